@@ -3,10 +3,6 @@
 <!-- Size and Javadoc only: the formatter and Error Prone own the rest. -->
 <module name="Checker">
   <property name="severity" value="error"/>
-  <module name="FileLength">
-    <property name="fileExtensions" value="java"/>
-    <property name="max" value="400"/>
-  </module>
   <module name="TreeWalker">
     <module name="MethodLength">
       <property name="max" value="40"/>

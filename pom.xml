@@ -6,7 +6,7 @@
   <artifactId>whence</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <name>Whence</name>
-  <description>At which offset does a moment begin? A gRPC service that answers it for Kafka-format logs, exactly.</description>
+  <description>A gRPC service that maps timestamps to exact Kafka offsets.</description>
 
   <licenses>
     <license>
@@ -106,6 +106,7 @@
       -Xep:UnusedVariable:ERROR
       -Xep:WaitNotInLoop:ERROR</errorprone.rules>
 
+    <assembly-plugin.version>3.7.1</assembly-plugin.version>
     <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
     <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
@@ -319,6 +320,27 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Declared after Quarkus, which writes target/quarkus-app in the same phase. -->
+        <artifactId>maven-assembly-plugin</artifactId>
+        <version>${assembly-plugin.version}</version>
+        <configuration>
+          <appendAssemblyId>false</appendAssemblyId>
+          <tarLongFileMode>posix</tarLongFileMode>
+          <descriptors>
+            <descriptor>src/main/assembly/distribution.xml</descriptor>
+          </descriptors>
+        </configuration>
+        <executions>
+          <execution>
+            <id>distribution</id>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <phase>package</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>${compiler-plugin.version}</version>
         <configuration>
@@ -499,6 +521,9 @@
     <!-- For load tests: a server with a method that does nothing (src/bench) and JMH (src/jmh), in an output directory of their own. -->
     <profile>
       <id>bench</id>
+      <properties>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>org.openjdk.jmh</groupId>
