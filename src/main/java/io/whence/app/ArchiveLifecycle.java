@@ -1,9 +1,11 @@
 package io.whence.app;
 
-import io.whence.commit.ArchivedGroupOffsets;
+import io.whence.app.config.WhenceConfig;
+import io.whence.app.threads.NamedThreads;
 import io.whence.commit.GroupOffsets;
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.commit.local.ArchivedGroupOffsets;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
 import io.whence.source.LogSource;
 import io.whence.source.archive.ArchiveOptions;
 import io.whence.source.archive.ArchiveSource;

@@ -1,8 +1,10 @@
 package io.whence.app;
 
 import io.quarkus.arc.DefaultBean;
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.app.config.KafkaConfig;
+import io.whence.app.config.WhenceConfig;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
 import io.whence.ops.GroupMetrics;
 import io.whence.ops.KafkaMetrics;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -1,10 +1,14 @@
 package io.whence.app;
 
-import io.whence.commit.EmbeddedGroupOffsets;
+import io.whence.app.config.GroupsConfig;
+import io.whence.app.config.WhenceConfig;
+import io.whence.app.threads.NamedThreads;
+import io.whence.app.threads.PeriodicThread;
 import io.whence.commit.GroupOffsets;
-import io.whence.commit.GroupOptions;
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.commit.local.EmbeddedGroupOffsets;
+import io.whence.commit.local.GroupOptions;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
 import io.whence.ops.GroupMetrics;
 import io.whence.source.LogSource;
 import io.whence.source.embedded.EmbeddedOptions;

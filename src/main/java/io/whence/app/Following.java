@@ -1,7 +1,7 @@
 package io.whence.app;
 
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
 import io.whence.ops.KafkaMetrics;
 import java.time.InstantSource;
 

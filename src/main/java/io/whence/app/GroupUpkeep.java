@@ -1,6 +1,9 @@
 package io.whence.app;
 
-import io.whence.commit.EmbeddedGroupOffsets;
+import io.whence.app.config.GroupsConfig;
+import io.whence.app.threads.NamedThreads;
+import io.whence.app.threads.PeriodicThread;
+import io.whence.commit.local.EmbeddedGroupOffsets;
 import io.whence.ops.GroupMetrics;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,14 +1,19 @@
 package io.whence.app;
 
+import io.whence.app.config.GroupsConfig;
+import io.whence.app.config.KafkaConfig;
+import io.whence.app.config.StartSetting;
+import io.whence.app.threads.NamedThreads;
+import io.whence.app.threads.PeriodicThread;
 import io.whence.commit.GroupOffsets;
-import io.whence.commit.LagReader;
-import io.whence.commit.LagSurvey;
 import io.whence.commit.kafka.KafkaGroupOffsets;
 import io.whence.commit.kafka.KafkaGroupOptions;
+import io.whence.commit.lag.LagReader;
+import io.whence.commit.lag.LagSurvey;
+import io.whence.kafka.ClientProperties;
 import io.whence.ops.KafkaMetrics;
 import io.whence.resolve.LogResolver;
 import io.whence.source.LogSource;
-import io.whence.source.kafka.ClientProperties;
 import io.whence.source.kafka.KafkaOptions;
 import io.whence.source.kafka.KafkaSource;
 import java.io.IOException;

@@ -1,7 +1,9 @@
 package io.whence.app;
 
-import io.whence.commit.LagFindings;
-import io.whence.commit.LagSurvey;
+import io.whence.app.threads.NamedThreads;
+import io.whence.app.threads.PeriodicThread;
+import io.whence.commit.lag.LagFindings;
+import io.whence.commit.lag.LagSurvey;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.FailureText;

@@ -1,8 +1,10 @@
 package io.whence.app;
 
-import io.whence.log.LogMemory;
-import io.whence.log.Preload;
-import io.whence.log.PreloadSource;
+import io.whence.app.threads.NamedThreads;
+import io.whence.app.threads.PeriodicThread;
+import io.whence.log.index.LogMemory;
+import io.whence.log.preload.Preload;
+import io.whence.log.preload.PreloadSource;
 import io.whence.ops.PreloadMetrics;
 import io.whence.source.LogSource;
 import jakarta.inject.Singleton;

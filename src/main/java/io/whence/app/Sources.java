@@ -1,10 +1,11 @@
 package io.whence.app;
 
+import io.whence.app.threads.NamedThreads;
 import io.whence.commit.GroupOffsets;
 import io.whence.grpc.CatalogAccess;
 import io.whence.grpc.OpenSources;
 import io.whence.log.FoundDamage;
-import io.whence.log.PreloadSource;
+import io.whence.log.preload.PreloadSource;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.ops.LogMetrics;

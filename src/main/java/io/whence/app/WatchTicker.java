@@ -1,5 +1,7 @@
 package io.whence.app;
 
+import io.whence.app.threads.NamedThreads;
+import io.whence.app.threads.PeriodicThread;
 import io.whence.grpc.Watches;
 import jakarta.inject.Singleton;
 import java.time.Duration;

@@ -1,4 +1,8 @@
-/** Configuration, wiring, thread pools, ordered start and stop. */
+/**
+ * Wires the server together, and opens and closes its sources.
+ *
+ * <p>Entry point: {@link io.whence.app.ServerLifecycle}.
+ */
 @NullMarked
 package io.whence.app;
 

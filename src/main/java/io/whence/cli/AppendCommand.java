@@ -1,6 +1,15 @@
 package io.whence.cli;
 
 import com.google.protobuf.ByteString;
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.TimeOptions;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
+import io.whence.cli.output.TopicWords;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;

@@ -1,5 +1,10 @@
 package io.whence.cli;
 
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TopicWords;
 import io.whence.v1.CreateTopicRequest;
 import io.whence.v1.CreateTopicResponse;
 import java.util.Map;

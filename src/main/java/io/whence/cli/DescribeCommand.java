@@ -1,5 +1,12 @@
 package io.whence.cli;
 
+import io.whence.cli.options.Client;
+import io.whence.cli.options.PartitionList;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.ZoneOption;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
 import java.util.concurrent.Callable;

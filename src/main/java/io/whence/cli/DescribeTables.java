@@ -1,6 +1,14 @@
 package io.whence.cli;
 
-import io.whence.cli.TextTable.Cell;
+import io.whence.cli.output.Cells;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextTable;
+import io.whence.cli.output.TextTable.Cell;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.cli.output.TopicWords;
 import io.whence.v1.DamagedRange;
 import io.whence.v1.DescribeTopicResponse;
 import io.whence.v1.PartitionDescription;

@@ -1,5 +1,15 @@
 package io.whence.cli;
 
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.ZoneOption;
+import io.whence.cli.output.Cells;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextTable;
+import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.OffsetAnswer;
 import io.whence.v1.OffsetQuery;

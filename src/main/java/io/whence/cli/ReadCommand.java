@@ -1,7 +1,18 @@
 package io.whence.cli;
 
 import com.google.protobuf.ByteString;
-import io.whence.cli.TextTable.Cell;
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.ZoneOption;
+import io.whence.cli.output.Cells;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextTable;
+import io.whence.cli.output.TextTable.Cell;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.cli.output.TopicWords;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.ReadRequest;

@@ -1,5 +1,8 @@
 package io.whence.cli;
 
+import io.whence.cli.options.TimeOptions;
+import io.whence.cli.options.TimeText;
+import io.whence.cli.output.BadInputException;
 import io.whence.v1.LocalTime;
 import io.whence.v1.LocalTimeChoice;
 import io.whence.v1.TimePoint;

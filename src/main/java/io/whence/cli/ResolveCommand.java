@@ -1,5 +1,12 @@
 package io.whence.cli;
 
+import io.whence.cli.options.Client;
+import io.whence.cli.options.PositionChoice;
+import io.whence.cli.options.QueryOptions;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.TimeOptions;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
 import io.whence.v1.TimestampQuery;

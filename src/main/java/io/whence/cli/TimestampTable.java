@@ -1,6 +1,12 @@
 package io.whence.cli;
 
-import io.whence.cli.TextTable.Cell;
+import io.whence.cli.output.Cells;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextTable;
+import io.whence.cli.output.TextTable.Cell;
+import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.DescribeTopicResponse;
 import io.whence.v1.PartitionDescription;
 import io.whence.v1.RecordInfo;

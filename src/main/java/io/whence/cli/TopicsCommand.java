@@ -1,6 +1,13 @@
 package io.whence.cli;
 
-import io.whence.cli.TextTable.Cell;
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextTable;
+import io.whence.cli.output.TextTable.Cell;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.SourceInfo;

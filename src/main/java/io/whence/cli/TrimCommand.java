@@ -1,5 +1,11 @@
 package io.whence.cli;
 
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.output.Consent;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
 import io.whence.v1.TrimEntry;
 import io.whence.v1.TrimLogRequest;
 import io.whence.v1.TrimLogResponse;

@@ -1,6 +1,18 @@
 package io.whence.cli;
 
 import io.grpc.Status;
+import io.whence.cli.options.Client;
+import io.whence.cli.options.DurationText;
+import io.whence.cli.options.IsolationOption;
+import io.whence.cli.options.PartitionList;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.TimeOptions;
+import io.whence.cli.options.TimeText;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.cli.output.Watch;
 import io.whence.v1.WatchQuery;
 import io.whence.v1.WatchTimestampRequest;
 import java.time.Duration;

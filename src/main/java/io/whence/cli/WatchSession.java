@@ -1,5 +1,13 @@
 package io.whence.cli;
 
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Failure;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
+import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.Outcome;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampAnswer;

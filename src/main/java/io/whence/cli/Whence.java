@@ -1,5 +1,13 @@
 package io.whence.cli;
 
+import io.whence.cli.group.CommitCommand;
+import io.whence.cli.group.GroupsCommand;
+import io.whence.cli.group.LagCommand;
+import io.whence.cli.group.OffsetsCommand;
+import io.whence.cli.group.ResetCommand;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.FailureHandler;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;

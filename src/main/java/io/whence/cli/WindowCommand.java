@@ -1,5 +1,12 @@
 package io.whence.cli;
 
+import io.whence.cli.options.Client;
+import io.whence.cli.options.QueryOptions;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.TimeOptions;
+import io.whence.cli.options.TimeText;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
 import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.WindowQuery;

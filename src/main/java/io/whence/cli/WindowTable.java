@@ -1,6 +1,13 @@
 package io.whence.cli;
 
-import io.whence.cli.TextTable.Cell;
+import io.whence.cli.output.Cells;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
+import io.whence.cli.output.TextTable;
+import io.whence.cli.output.TextTable.Cell;
+import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.RecordInfo;
 import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQueryResult;

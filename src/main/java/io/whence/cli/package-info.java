@@ -1,4 +1,8 @@
-/** The command line: a thin gRPC client. */
+/**
+ * The command line, with its topic and lookup commands.
+ *
+ * <p>Entry point: {@link io.whence.cli.Whence}.
+ */
 @NullMarked
 package io.whence.cli;
 

@@ -112,7 +112,7 @@ public final class Group {
    *
    * @param changes by topic and partition; nothing removes what is committed
    */
-  Group with(Map<String, ? extends SortedMap<Integer, Optional<CommittedOffset>>> changes) {
+  public Group with(Map<String, ? extends SortedMap<Integer, Optional<CommittedOffset>>> changes) {
     TreeMap<String, TopicOffsets> next = new TreeMap<>();
     for (int i = 0; i < topics.length; i++) {
       next.put(topics[i], offsets[i]);
@@ -134,7 +134,7 @@ public final class Group {
   }
 
   /** Returns the group without offsets of some partitions. */
-  Group without(List<TopicPartition> partitions) {
+  public Group without(List<TopicPartition> partitions) {
     Map<String, TreeMap<Integer, Optional<CommittedOffset>>> changes = new TreeMap<>();
     for (TopicPartition partition : partitions) {
       changes

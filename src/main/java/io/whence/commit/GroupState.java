@@ -16,7 +16,7 @@ public record GroupState(GroupKind kind, int memberCount, long sinceMs) {
   public static final GroupState SIMPLE = new GroupState(GroupKind.SIMPLE, 0, -1);
 
   /** A group whose metadata could not be read. */
-  static final GroupState UNREADABLE = new GroupState(GroupKind.CLASSIC, -1, -1);
+  public static final GroupState UNREADABLE = new GroupState(GroupKind.CLASSIC, -1, -1);
 
   /** Returns since when the group has been in this state, in epoch milliseconds. */
   public OptionalLong since() {

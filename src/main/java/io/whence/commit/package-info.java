@@ -1,4 +1,8 @@
-/** Offsets that groups have committed: guards, history, expiry, lag, reset plans. */
+/**
+ * The interface to committed group offsets, and its value types.
+ *
+ * <p>Entry point: {@link io.whence.commit.GroupOffsets}.
+ */
 @NullMarked
 package io.whence.commit;
 

@@ -1,7 +1,7 @@
 package io.whence.grpc;
 
 import com.google.protobuf.ByteString;
-import io.whence.log.AppendBatch;
+import io.whence.log.leader.AppendBatch;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
 import io.whence.v1.AppendEntry;

@@ -1,6 +1,6 @@
 package io.whence.grpc;
 
-import io.whence.log.AppendBatch;
+import io.whence.log.leader.AppendBatch;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
 import io.whence.source.WritableLogSource;

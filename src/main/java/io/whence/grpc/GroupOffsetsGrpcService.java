@@ -2,7 +2,7 @@ package io.whence.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
-import io.whence.commit.LagReader;
+import io.whence.commit.lag.LagReader;
 import io.whence.commit.reset.ResetPlanner;
 import io.whence.commit.reset.ResetPlans;
 import io.whence.resolve.LogResolver;

@@ -1,6 +1,6 @@
 package io.whence.grpc;
 
-import io.whence.commit.LagStatus;
+import io.whence.commit.lag.LagStatus;
 import io.whence.model.TopicPartition;
 import io.whence.v1.LagSum;
 import io.whence.v1.PartitionLag;
@@ -11,7 +11,7 @@ final class LagAnswers {
 
   /** Returns the answer of one partition; the error of a failed one is not in it. */
   static PartitionLag.Builder partition(
-      TopicPartition partition, io.whence.commit.PartitionLag lag) {
+      TopicPartition partition, io.whence.commit.lag.PartitionLag lag) {
     PartitionLag.Builder answer =
         PartitionLag.newBuilder()
             .setTopic(partition.topic())
@@ -31,7 +31,7 @@ final class LagAnswers {
   }
 
   /** Returns the answer of all partitions together. */
-  static LagSum sum(io.whence.commit.LagSum sum) {
+  static LagSum sum(io.whence.commit.lag.LagSum sum) {
     LagSum.Builder answer =
         LagSum.newBuilder()
             .setPartitionCount(sum.partitionCount())

@@ -1,9 +1,9 @@
 package io.whence.grpc;
 
-import io.whence.log.LogSetting;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentInfo;
-import io.whence.log.TimestampHealth;
+import io.whence.log.index.TimestampHealth;
+import io.whence.log.segment.LogSetting;
 import io.whence.model.TimestampSurvey;
 import io.whence.model.TopicPartition;
 import io.whence.resolve.LogResolver;

@@ -1,9 +1,9 @@
 package io.whence.grpc;
 
-import io.whence.log.Damage;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentInfo;
-import io.whence.log.TimestampHealth;
+import io.whence.log.file.Damage;
+import io.whence.log.index.TimestampHealth;
 import io.whence.model.TopicPartition;
 import io.whence.source.LogSource;
 import io.whence.source.TopicInfo;

@@ -1,5 +1,7 @@
 package io.whence.log;
 
+import io.whence.log.file.Damage;
+import io.whence.log.index.SegmentIndex;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -9,9 +11,9 @@ import java.util.OptionalLong;
  * and the markers in the log: a batch belongs to the transaction that the next marker of its
  * producer ends. Thread safety: immutable, but for what {@link AbortedSpans} says.
  */
-final class AbortedTransactions {
+public final class AbortedTransactions {
   /** A log without transactions. */
-  static final AbortedTransactions NONE =
+  public static final AbortedTransactions NONE =
       new AbortedTransactions(new AbortedSpans(), Map.of(), OptionalLong.empty(), List.of());
 
   private final AbortedSpans aborted;
@@ -48,7 +50,7 @@ final class AbortedTransactions {
    *     offset
    * @param damages what can't be read of the segments, by offset: a marker may have been there
    */
-  static AbortedTransactions of(
+  public static AbortedTransactions of(
       List<SegmentIndex> segments, Map<Long, Long> openBefore, List<Damage> damages) {
     TransactionTracker tracker = new TransactionTracker(openBefore, damages);
     segments.forEach(segment -> segment.transactions().forEach(tracker::add));

@@ -1,5 +1,8 @@
 package io.whence.log;
 
+import io.whence.log.index.BlockIndex;
+import io.whence.log.index.SegmentIndex;
+import io.whence.log.index.TimestampHealth;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;

@@ -1,5 +1,7 @@
 package io.whence.log;
 
+import io.whence.log.index.BlockIndex;
+import io.whence.log.index.SegmentIndex;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.record.BatchFault;
@@ -16,9 +18,9 @@ import java.util.Optional;
  * record of it is given, since the file may have been damaged after it was indexed. Thread safety:
  * single-writer; each thread has its own.
  */
-final class BlockReader {
+public final class BlockReader {
   /** How many bytes the records of one batch may decompress to. */
-  static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
+  public static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
 
   private static final int USUAL_BLOCK_BYTES = 64 << 10;
   private static final int LARGEST_KEPT_BYTES = 4 << 20;

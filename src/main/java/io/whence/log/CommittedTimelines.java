@@ -1,5 +1,7 @@
 package io.whence.log;
 
+import io.whence.log.index.SegmentIndex;
+import io.whence.log.preload.Preload;
 import io.whence.model.IsolationLevel;
 import io.whence.model.WhenceException;
 import io.whence.timeline.SegmentTimeline;

@@ -1,5 +1,6 @@
 package io.whence.log;
 
+import io.whence.log.file.Damage;
 import java.util.OptionalLong;
 
 /**

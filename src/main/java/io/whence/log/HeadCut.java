@@ -11,11 +11,11 @@ import java.util.Optional;
  * The timeline of what a log start leaves of the segment that it lies in. Records that are gone may
  * have hidden others from the staircase; these are read again. Thread safety: thread-safe.
  */
-final class HeadCut {
+public final class HeadCut {
   private HeadCut() {}
 
   /** Lets the timeline of the segment that the log begins in begin there, too. */
-  static void apply(List<SegmentView> segments, long logStartOffset) {
+  public static void apply(List<SegmentView> segments, long logStartOffset) {
     due(segments, logStartOffset)
         .ifPresent(
             head ->
@@ -25,7 +25,7 @@ final class HeadCut {
   }
 
   /** Returns the segment that the log begins in, if its timeline is in memory and begins below. */
-  static Optional<SegmentView> due(LogSnapshot log) {
+  public static Optional<SegmentView> due(LogSnapshot log) {
     return due(log.views(), log.logStartOffset());
   }
 
@@ -51,7 +51,8 @@ final class HeadCut {
    *
    * @param maxOffsets how many offsets are read for it at the most
    */
-  static Optional<SegmentTimeline> of(SegmentView view, long logStartOffset, long maxOffsets) {
+  public static Optional<SegmentTimeline> of(
+      SegmentView view, long logStartOffset, long maxOffsets) {
     return view.timeline().flatMap(timeline -> of(view, timeline, logStartOffset, maxOffsets));
   }
 
@@ -72,7 +73,8 @@ final class HeadCut {
    * Returns the timeline of the records between a log start and where the timeline of their segment
    * is known from, if they can be read.
    */
-  static Optional<SegmentTimeline> hidden(SegmentView view, long logStartOffset, long knownFrom) {
+  public static Optional<SegmentTimeline> hidden(
+      SegmentView view, long logStartOffset, long knownFrom) {
     try {
       return Optional.of(read(view, logStartOffset, knownFrom));
     } catch (WhenceException e) {

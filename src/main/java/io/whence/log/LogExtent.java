@@ -1,5 +1,6 @@
 package io.whence.log;
 
+import io.whence.log.file.LeaderEpochs;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param head what of a log elsewhere is not here, from its start on; null if nothing
  * @param epochs where its leader epochs begin
  */
-record LogExtent(
+public record LogExtent(
     long logStartOffset, long highWatermark, @Nullable UnfollowedHead head, LeaderEpochs epochs) {
   /** Makes the extent of a log all of which is here. */
-  static LogExtent of(long logStartOffset, long highWatermark) {
+  public static LogExtent of(long logStartOffset, long highWatermark) {
     return new LogExtent(logStartOffset, highWatermark, null, LeaderEpochs.NONE);
   }
 }

@@ -1,5 +1,9 @@
 package io.whence.log;
 
+import io.whence.log.file.Damage;
+import io.whence.log.file.LeaderEpochs;
+import io.whence.log.index.SegmentIndex;
+import io.whence.log.preload.Preload;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -40,7 +44,7 @@ public final class LogSnapshot {
    * @param transactions the fate of the transactions in the segments
    * @param damages what can't be read, by offset
    */
-  LogSnapshot(
+  public LogSnapshot(
       List<SegmentView> segments,
       long logStartOffset,
       long highWatermark,
@@ -62,7 +66,7 @@ public final class LogSnapshot {
    *
    * @param committedTimelines what readers of committed records see, where there are transactions
    */
-  LogSnapshot(
+  public LogSnapshot(
       SegmentTable sealed,
       @Nullable SegmentView last,
       LogExtent extent,
@@ -227,7 +231,7 @@ public final class LogSnapshot {
   }
 
   /** Returns the first damage for which {@link #requireReadable} fails, if there is one. */
-  Optional<Damage> firstDamage(long startOffset, long endOffset, IsolationLevel isolation) {
+  public Optional<Damage> firstDamage(long startOffset, long endOffset, IsolationLevel isolation) {
     for (Damage damage : damages) {
       if (damage.range().intersects(startOffset, endOffset)) {
         return Optional.of(damage);
@@ -291,7 +295,7 @@ public final class LogSnapshot {
     }
   }
 
-  List<SegmentView> views() {
+  public List<SegmentView> views() {
     return new AbstractList<>() {
       @Override
       public SegmentView get(int i) {
@@ -305,12 +309,12 @@ public final class LogSnapshot {
     };
   }
 
-  int segmentCount() {
+  public int segmentCount() {
     return sealed.count() + (last == null ? 0 : 1);
   }
 
   /** Returns a segment, by base offset from 0. */
-  SegmentView segment(int i) {
+  public SegmentView segment(int i) {
     return last != null && i == sealed.count() ? last : sealed.segment(i);
   }
 
@@ -328,7 +332,7 @@ public final class LogSnapshot {
    *
    * @param preload says what there is room for
    */
-  LogSnapshot withCommittedTimelines(Preload preload) {
+  public LogSnapshot withCommittedTimelines(Preload preload) {
     return transactions == AbortedTransactions.NONE
         ? this
         : new LogSnapshot(
@@ -341,23 +345,23 @@ public final class LogSnapshot {
   }
 
   /** Returns the fate of its transactions. */
-  AbortedTransactions transactions() {
+  public AbortedTransactions transactions() {
     return transactions;
   }
 
   /** Returns whether it has, or may have, transactions. */
-  boolean hasTransactions() {
+  public boolean hasTransactions() {
     return transactions != AbortedTransactions.NONE;
   }
 
   /** Returns whether readers of committed records don't see some records of a segment. */
-  boolean hidesSome(SegmentIndex segment) {
+  public boolean hidesSome(SegmentIndex segment) {
     return segment.nextOffset() > lastStableOffset()
         || transactions.mayHide(segment.baseOffset(), segment.nextOffset());
   }
 
   /** Returns a number that tells what readers of committed records don't see of a segment. */
-  long hiddenFingerprint(SegmentIndex segment) {
+  public long hiddenFingerprint(SegmentIndex segment) {
     return transactions.fingerprint(segment.baseOffset(), segment.nextOffset());
   }
 

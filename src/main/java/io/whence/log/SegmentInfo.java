@@ -1,5 +1,7 @@
 package io.whence.log;
 
+import io.whence.log.index.TimestampHealth;
+
 /**
  * A segment as operators see it.
  *

@@ -1,12 +1,13 @@
 package io.whence.log;
 
+import io.whence.log.index.TimestampHealth;
 import java.util.List;
 
 /**
  * The segments of a log but the last, and what of their timestamps a search over all of them needs.
  * Shared by the snapshots between two changes of it. Thread safety: immutable.
  */
-final class SegmentTable {
+public final class SegmentTable {
   static final SegmentTable EMPTY = new SegmentTable(List.of());
 
   private final SegmentView[] segments;
@@ -20,7 +21,7 @@ final class SegmentTable {
   /** The last segment with timestamps; -1 if none has any. */
   private final int lastTimed;
 
-  SegmentTable(List<SegmentView> segments) {
+  public SegmentTable(List<SegmentView> segments) {
     this.segments = segments.toArray(SegmentView[]::new);
     this.maxMsUpTo = new long[this.segments.length];
     this.minMsFrom = new long[this.segments.length];

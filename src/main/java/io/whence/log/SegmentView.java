@@ -1,5 +1,9 @@
 package io.whence.log;
 
+import io.whence.log.file.SegmentFile;
+import io.whence.log.index.SegmentIndex;
+import io.whence.log.index.StoredBlocks;
+import io.whence.log.index.TimelineSlot;
 import io.whence.timeline.SegmentTimeline;
 import java.util.Optional;
 
@@ -11,20 +15,20 @@ import java.util.Optional;
  * @param slot its timeline, while it is in memory: of all its records, or of those from the log
  *     start on
  */
-record SegmentView(SegmentFile file, SegmentIndex index, TimelineSlot slot) {
-  SegmentView(SegmentFile file, SegmentIndex index, Optional<SegmentTimeline> timeline) {
+public record SegmentView(SegmentFile file, SegmentIndex index, TimelineSlot slot) {
+  public SegmentView(SegmentFile file, SegmentIndex index, Optional<SegmentTimeline> timeline) {
     this(file, index, new TimelineSlot(timeline));
   }
 
   /** Returns how much memory its timeline takes, or would take. */
-  long timelineBytes() {
+  public long timelineBytes() {
     long bytes = slot.sizeInBytes();
     return bytes == 0 && index.blocks() instanceof StoredBlocks stored
         ? stored.files().timelineMemoryBytes()
         : bytes;
   }
 
-  Optional<SegmentTimeline> timeline() {
+  public Optional<SegmentTimeline> timeline() {
     return Optional.ofNullable(slot.timeline());
   }
 }

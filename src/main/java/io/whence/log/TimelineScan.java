@@ -1,5 +1,6 @@
 package io.whence.log;
 
+import io.whence.log.index.TimestampHealth;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.record.RecordBatch;
@@ -8,7 +9,7 @@ import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.SegmentTimelineBuilder;
 
 /** Reads visible records of a log for a timeline of them. Thread safety: single-writer. */
-final class TimelineScan implements RecordVisitor {
+public final class TimelineScan implements RecordVisitor {
   private final long startOffset;
   private final long endOffset;
   private final SegmentTimelineBuilder timeline;
@@ -29,7 +30,7 @@ final class TimelineScan implements RecordVisitor {
    *
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code STORAGE_ERROR}
    */
-  static TimelineScan of(
+  public static TimelineScan of(
       LogSnapshot log, IsolationLevel isolation, long startOffset, long endOffset) {
     return of(log, isolation, startOffset, endOffset, new SegmentTimelineBuilder());
   }
@@ -40,7 +41,7 @@ final class TimelineScan implements RecordVisitor {
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code STORAGE_ERROR}; some may
    *     have been added then
    */
-  static TimelineScan of(
+  public static TimelineScan of(
       LogSnapshot log,
       IsolationLevel isolation,
       long startOffset,
@@ -50,7 +51,7 @@ final class TimelineScan implements RecordVisitor {
   }
 
   /** Reads records as above, unless it is cancelled. */
-  static TimelineScan of(
+  public static TimelineScan of(
       LogSnapshot log,
       IsolationLevel isolation,
       long startOffset,
@@ -87,12 +88,12 @@ final class TimelineScan implements RecordVisitor {
     }
   }
 
-  SegmentTimeline timeline() {
+  public SegmentTimeline timeline() {
     return timeline.build();
   }
 
   /** Returns the figures of the records; how far out of order they are is not among them. */
-  TimestampHealth figures() {
+  public TimestampHealth figures() {
     return new TimestampHealth(recordCount, recordCount - timedCount, minMs, maxMs, 0);
   }
 }

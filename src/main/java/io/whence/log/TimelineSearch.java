@@ -1,5 +1,7 @@
 package io.whence.log;
 
+import io.whence.log.index.TimelineSlot;
+import io.whence.log.index.TimestampHealth;
 import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.TimelineHit;
 import java.util.List;
@@ -52,7 +54,7 @@ public final class TimelineSearch {
   }
 
   /** Searches all records of segments from the log start on. */
-  static TimelineSearch of(List<SegmentView> views, long logStartOffset) {
+  public static TimelineSearch of(List<SegmentView> views, long logStartOffset) {
     int sealedCount = Math.max(0, views.size() - 1);
     return new TimelineSearch(
         new SegmentTable(views.subList(0, sealedCount)),

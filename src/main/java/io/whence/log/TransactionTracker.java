@@ -1,5 +1,7 @@
 package io.whence.log;
 
+import io.whence.log.file.Damage;
+import io.whence.log.index.TransactionEvent;
 import io.whence.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * #transactions} costs nothing where nothing has happened since, and else what the open
  * transactions take, not what the log has. Thread safety: single-writer.
  */
-final class TransactionTracker {
+public final class TransactionTracker {
   private final AbortedSpans aborted = new AbortedSpans();
 
   /** By producer: the start of its undecided transaction, the lowest first. */
@@ -32,7 +34,7 @@ final class TransactionTracker {
    * @param openBefore transactions that were open before it: producer to first offset
    * @param damages what can't be read, by offset
    */
-  TransactionTracker(Map<Long, Long> openBefore, List<Damage> damages) {
+  public TransactionTracker(Map<Long, Long> openBefore, List<Damage> damages) {
     openBefore.entrySet().stream()
         .sorted(Map.Entry.comparingByValue())
         .forEach(entry -> open.put(entry.getKey(), entry.getValue()));
@@ -40,12 +42,12 @@ final class TransactionTracker {
   }
 
   /** Adds what can't be read, behind all that was; nothing behind it was told before. */
-  void addDamage(Damage damage) {
+  public void addDamage(Damage damage) {
     damages.add(damage);
   }
 
   /** Goes on to an event; none lies before an earlier one. */
-  void add(TransactionEvent event) {
+  public void add(TransactionEvent event) {
     fates.passTo(event, open);
     switch (event.kind()) {
       case NONE -> {}
@@ -70,7 +72,7 @@ final class TransactionTracker {
   }
 
   /** Returns where the first undecided transaction begins, if there is one. */
-  OptionalLong firstOpenOffset() {
+  public OptionalLong firstOpenOffset() {
     return open.isEmpty() ? OptionalLong.empty() : OptionalLong.of(open.values().iterator().next());
   }
 
@@ -82,7 +84,7 @@ final class TransactionTracker {
    * @param endOffset the end of what was read, exclusive
    * @return what a reader of committed records can't be told for it
    */
-  List<Damage> endOrphans(long decidedOffset, long endOffset, String log) {
+  public List<Damage> endOrphans(long decidedOffset, long endOffset, String log) {
     List<Damage> found = new ArrayList<>();
     while (!open.isEmpty()) {
       Map.Entry<Long, Long> first = open.entrySet().iterator().next();
@@ -99,7 +101,7 @@ final class TransactionTracker {
   }
 
   /** Adds what a reader of committed records can't be told. */
-  void addUnknown(List<Damage> unknown) {
+  public void addUnknown(List<Damage> unknown) {
     if (!unknown.isEmpty()) {
       orphans.addAll(unknown);
       current = null;
@@ -107,7 +109,7 @@ final class TransactionTracker {
   }
 
   /** Returns the state of the log. */
-  AbortedTransactions transactions() {
+  public AbortedTransactions transactions() {
     AbortedTransactions state = current;
     if (state == null) {
       state = transactions(firstOpenOffset());
@@ -121,7 +123,7 @@ final class TransactionTracker {
    *
    * @param firstOpenOffset from where on nothing is known to be decided
    */
-  AbortedTransactions transactions(OptionalLong firstOpenOffset) {
+  public AbortedTransactions transactions(OptionalLong firstOpenOffset) {
     List<Damage> unknown = new ArrayList<>(fates.found());
     unknown.addAll(orphans);
     return open.isEmpty() && aborted.isEmpty() && unknown.isEmpty() && firstOpenOffset.isEmpty()

@@ -1,5 +1,7 @@
 package io.whence.log;
 
+import io.whence.log.file.Damage;
+import io.whence.log.index.TransactionEvent;
 import io.whence.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.HashMap;

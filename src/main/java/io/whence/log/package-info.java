@@ -1,4 +1,8 @@
-/** Segmented logs on disk: append, recovery, retention, and immutable snapshots for readers. */
+/**
+ * The read side of a partition log: immutable snapshots, cursors and transaction state.
+ *
+ * <p>Entry point: {@link io.whence.log.LogSnapshot}.
+ */
 @NullMarked
 package io.whence.log;
 

@@ -1,4 +1,8 @@
-/** Value types and failures that every layer speaks. */
+/**
+ * Values and errors shared by all layers.
+ *
+ * <p>Entry point: {@link io.whence.model.Position}.
+ */
 @NullMarked
 package io.whence.model;
 

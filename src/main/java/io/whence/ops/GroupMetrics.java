@@ -2,7 +2,7 @@ package io.whence.ops;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.whence.commit.GroupFigures;
+import io.whence.commit.local.GroupFigures;
 import jakarta.inject.Singleton;
 import org.jboss.logging.Logger;
 

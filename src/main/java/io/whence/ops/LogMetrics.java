@@ -3,7 +3,7 @@ package io.whence.ops;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.whence.log.LogEvents;
+import io.whence.log.file.LogEvents;
 import io.whence.model.TopicPartition;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.whence.ops;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.whence.log.PreloadEvents;
-import io.whence.log.PreloadStatus;
+import io.whence.log.index.PreloadEvents;
+import io.whence.log.preload.PreloadStatus;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import jakarta.inject.Singleton;

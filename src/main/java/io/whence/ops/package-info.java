@@ -1,4 +1,8 @@
-/** Health and metrics. */
+/**
+ * Metrics and readiness checks.
+ *
+ * <p>Entry point: {@link io.whence.ops.Metric}.
+ */
 @NullMarked
 package io.whence.ops;
 

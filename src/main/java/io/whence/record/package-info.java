@@ -1,4 +1,8 @@
-/** Kafka record batches, format version 2: layout, read-only views, building, codecs. */
+/**
+ * Reads and writes Kafka's record batch format, version 2.
+ *
+ * <p>Entry point: {@link io.whence.record.RecordBatch}.
+ */
 @NullMarked
 package io.whence.record;
 

@@ -1,4 +1,8 @@
-/** Positions, windows and offsets to answers, one partition at a time. */
+/**
+ * Searches one partition by timestamp, window or offset.
+ *
+ * <p>Entry point: {@link io.whence.resolve.LogResolver}.
+ */
 @NullMarked
 package io.whence.resolve;
 

@@ -1,8 +1,8 @@
 package io.whence.source;
 
-import io.whence.log.AppendBatch;
 import io.whence.log.LogSnapshot;
-import io.whence.log.RecordKeeper;
+import io.whence.log.leader.AppendBatch;
+import io.whence.log.segment.RecordKeeper;
 import io.whence.model.OffsetRange;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;

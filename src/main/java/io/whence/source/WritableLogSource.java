@@ -1,6 +1,6 @@
 package io.whence.source;
 
-import io.whence.log.AppendBatch;
+import io.whence.log.leader.AppendBatch;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;

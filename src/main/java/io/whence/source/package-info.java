@@ -1,4 +1,8 @@
-/** The port that a source of logs fulfils, and the catalog of sources. */
+/**
+ * The interface to a named set of topics, and the rules for reading it consistently.
+ *
+ * <p>Entry point: {@link io.whence.source.LogSource}.
+ */
 @NullMarked
 package io.whence.source;
 

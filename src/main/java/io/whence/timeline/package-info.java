@@ -1,4 +1,8 @@
-/** The exact time index of records in memory: staircases of timestamps, packed. */
+/**
+ * The compressed in-memory time index of a segment.
+ *
+ * <p>Entry point: {@link io.whence.timeline.Timeline}.
+ */
 @NullMarked
 package io.whence.timeline;
 

@@ -23,6 +23,7 @@ class FrameworksTest {
   private static final String CLI = "io.whence.cli..";
   private static final String RECORD = "io.whence.record..";
   private static final String SOURCE_KAFKA = "io.whence.source.kafka..";
+  private static final String KAFKA_CLIENTS = "io.whence.kafka..";
   private static final String COMMIT_KAFKA = "io.whence.commit.kafka..";
   private static final String FETCH = "io.whence.source.kafka.fetch..";
   private static final String KAFKA = "org.apache.kafka..";
@@ -73,7 +74,7 @@ class FrameworksTest {
   static final ArchRule kafkasClient_isKnownOnlyToRecordAndWhatFollowsClusters =
       noClasses()
           .that()
-          .resideOutsideOfPackages(RECORD, SOURCE_KAFKA, COMMIT_KAFKA)
+          .resideOutsideOfPackages(RECORD, KAFKA_CLIENTS, SOURCE_KAFKA, COMMIT_KAFKA)
           .should()
           .dependOnClassesThat()
           .resideInAPackage(KAFKA);
@@ -95,7 +96,7 @@ class FrameworksTest {
   static final ArchRule kafkasInternals_areKnownOnlyToFetch =
       noClasses()
           .that()
-          .resideInAnyPackage(SOURCE_KAFKA, COMMIT_KAFKA)
+          .resideInAnyPackage(KAFKA_CLIENTS, SOURCE_KAFKA, COMMIT_KAFKA)
           .and()
           .resideOutsideOfPackage(FETCH)
           .should()

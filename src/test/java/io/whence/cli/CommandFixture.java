@@ -7,14 +7,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Commands run against a server that gives the answers it is told. */
-abstract class CommandFixture {
+public abstract class CommandFixture {
   /** Says that questions can be asked. */
-  static final String ASKS = "whence.asks";
+  public static final String ASKS = "whence.asks";
 
   private final InputStream console = System.in;
-  final StringWriter out = new StringWriter();
-  final StringWriter err = new StringWriter();
-  FakeServer server;
+  public final StringWriter out = new StringWriter();
+  public final StringWriter err = new StringWriter();
+  public FakeServer server;
 
   @BeforeEach
   void startServer() throws IOException {
@@ -29,7 +29,7 @@ abstract class CommandFixture {
   }
 
   /** Returns the exit code. */
-  int run(String... args) {
+  public int run(String... args) {
     return Invocation.run(server.address(), out, err, args);
   }
 }

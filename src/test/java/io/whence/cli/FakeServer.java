@@ -64,7 +64,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** A server on a free loopback port that gives the answers it was told, and keeps the requests. */
-final class FakeServer implements AutoCloseable {
+public final class FakeServer implements AutoCloseable {
   private final Deque<Supplier<Object>> answers = new ArrayDeque<>();
   private final List<Object> requests = new CopyOnWriteArrayList<>();
   private final Server server;
@@ -80,15 +80,15 @@ final class FakeServer implements AutoCloseable {
             .start();
   }
 
-  static FakeServer start() throws IOException {
+  public static FakeServer start() throws IOException {
     return start(InsecureServerCredentials.create());
   }
 
-  static FakeServer start(ServerCredentials credentials) throws IOException {
+  public static FakeServer start(ServerCredentials credentials) throws IOException {
     return new FakeServer(credentials);
   }
 
-  static StatusRuntimeException failure(
+  public static StatusRuntimeException failure(
       Code code, String reason, String message, Map<String, String> metadata) {
     ErrorInfo info =
         ErrorInfo.newBuilder()
@@ -104,18 +104,18 @@ final class FakeServer implements AutoCloseable {
             .build());
   }
 
-  String address() {
+  public String address() {
     return "127.0.0.1:" + server.getPort();
   }
 
   /** Gives this answer to the next call that no earlier answer is kept for. */
-  synchronized FakeServer answer(Object response) {
+  public synchronized FakeServer answer(Object response) {
     answers.add(() -> response);
     return this;
   }
 
   /** Fails the next call that no earlier answer is kept for. */
-  synchronized FakeServer fail(RuntimeException failure) {
+  public synchronized FakeServer fail(RuntimeException failure) {
     answers.add(
         () -> {
           throw failure;
@@ -123,7 +123,7 @@ final class FakeServer implements AutoCloseable {
     return this;
   }
 
-  <T> T request(Class<T> type) {
+  public <T> T request(Class<T> type) {
     return requests.stream()
         .filter(type::isInstance)
         .map(type::cast)
@@ -131,7 +131,7 @@ final class FakeServer implements AutoCloseable {
         .orElseThrow(() -> new AssertionError("no " + type.getSimpleName() + " in " + requests));
   }
 
-  <T> List<T> requests(Class<T> type) {
+  public <T> List<T> requests(Class<T> type) {
     return requests.stream().filter(type::isInstance).map(type::cast).toList();
   }
 

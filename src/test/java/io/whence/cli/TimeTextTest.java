@@ -3,6 +3,10 @@ package io.whence.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.cli.options.TimeOptions;
+import io.whence.cli.options.TimeText;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.LocalTimeChoice;
 import io.whence.v1.TimePoint;
 import java.time.Instant;

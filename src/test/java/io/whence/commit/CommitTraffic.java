@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * Calls to group offsets, recorded: who called when, what was asked and what was answered. Thread
  * safety: thread-safe.
  */
-final class CommitTraffic implements InstantSource {
+public final class CommitTraffic implements InstantSource {
   private static final int REMEMBERED_REQUESTS = 40;
 
   private final long startMs;
@@ -101,7 +101,7 @@ final class CommitTraffic implements InstantSource {
   }
 
   /** Returns what a group has committed. */
-  static Map<TopicPartition, CommittedOffset> offsetsOf(GroupOffsets offsets, String group) {
+  public static Map<TopicPartition, CommittedOffset> offsetsOf(GroupOffsets offsets, String group) {
     Map<TopicPartition, CommittedOffset> seen = new HashMap<>();
     offsets
         .group(group)

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class Entries {
   private Entries() {}
 
-  static CommitEntry entry(int partition, long offset) {
+  public static CommitEntry entry(int partition, long offset) {
     return new CommitEntry(
         new TopicPartition(GroupsDir.TOPIC, partition),
         offset,
@@ -27,11 +27,11 @@ public final class Entries {
     return with(entry, e -> e.partition = new TopicPartition(topic, entry.partition().partition()));
   }
 
-  static CommitEntry expecting(CommitEntry entry, Expected expected) {
+  public static CommitEntry expecting(CommitEntry entry, Expected expected) {
     return with(entry, e -> e.expected = expected);
   }
 
-  static CommitEntry withMetadata(CommitEntry entry, String metadata) {
+  public static CommitEntry withMetadata(CommitEntry entry, String metadata) {
     return with(entry, e -> e.metadata = metadata);
   }
 
@@ -50,7 +50,7 @@ public final class Entries {
     return with(entry, e -> e.topicId = id);
   }
 
-  static CommitEntry allowing(CommitEntry entry, boolean rewind, boolean outOfRange) {
+  public static CommitEntry allowing(CommitEntry entry, boolean rewind, boolean outOfRange) {
     return with(
         entry,
         e -> {

@@ -6,7 +6,7 @@ import static io.whence.commit.GroupsDir.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whence.log.FaultyDisk;
+import io.whence.log.file.FaultyDisk;
 import io.whence.model.Cancellation;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.whence.commit;
 
-import io.whence.log.Disk;
+import io.whence.log.file.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

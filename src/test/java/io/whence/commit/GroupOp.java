@@ -20,12 +20,12 @@ import java.util.stream.IntStream;
  * @param offset the offset that is committed; larger than all before it
  * @param partitions of which partitions, ascending
  */
-record GroupOp(Kind kind, String group, long offset, List<Integer> partitions) {
-  static final String TOPIC = "work";
-  static final int PARTITIONS = 50;
+public record GroupOp(Kind kind, String group, long offset, List<Integer> partitions) {
+  public static final String TOPIC = "work";
+  public static final int PARTITIONS = 50;
 
   /** What can be done. */
-  enum Kind {
+  public enum Kind {
     COMMIT,
     /** Refused as a whole, for its last entry, and remembered as such. */
     REFUSED,
@@ -35,7 +35,7 @@ record GroupOp(Kind kind, String group, long offset, List<Integer> partitions) {
     DELETE_GROUP
   }
 
-  static GroupOp random(String group, long offset, Random random) {
+  public static GroupOp random(String group, long offset, Random random) {
     List<Integer> partitions =
         new ArrayList<>(
             random
@@ -59,7 +59,7 @@ record GroupOp(Kind kind, String group, long offset, List<Integer> partitions) {
   }
 
   /** Returns the request; every other one has an id. */
-  CommitRequest request() {
+  public CommitRequest request() {
     List<CommitEntry> entries = new ArrayList<>();
     for (int partition : partitions) {
       boolean last = entries.size() == partitions.size() - 1;
@@ -94,7 +94,7 @@ record GroupOp(Kind kind, String group, long offset, List<Integer> partitions) {
     return isCommit() && offset % 2 == 0;
   }
 
-  List<TopicPartition> topicPartitions() {
+  public List<TopicPartition> topicPartitions() {
     return partitions.stream().map(GroupOp::partition).toList();
   }
 
@@ -119,7 +119,7 @@ record GroupOp(Kind kind, String group, long offset, List<Integer> partitions) {
   }
 
   /** Returns results as text. */
-  static String textOf(CommitReply reply) {
+  public static String textOf(CommitReply reply) {
     return reply.results().stream()
         .map(
             result ->
@@ -132,7 +132,7 @@ record GroupOp(Kind kind, String group, long offset, List<Integer> partitions) {
         .collect(Collectors.joining(","));
   }
 
-  String toLine() {
+  public String toLine() {
     return kind
         + " "
         + group
@@ -152,7 +152,7 @@ record GroupOp(Kind kind, String group, long offset, List<Integer> partitions) {
   }
 
   /** Returns the names of the groups of a thread. */
-  static List<String> groupsOf(int thread) {
+  public static List<String> groupsOf(int thread) {
     return IntStream.range(0, 3).mapToObj(i -> "kept-" + thread + "-" + i).toList();
   }
 }

@@ -1,7 +1,10 @@
 package io.whence.commit;
 
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.commit.format.OffsetsTopic;
+import io.whence.commit.local.EmbeddedGroupOffsets;
+import io.whence.commit.local.GroupOptions;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.source.embedded.EmbeddedOptions;

@@ -1,9 +1,11 @@
 package io.whence.commit;
 
-import io.whence.log.AppendBatch;
-import io.whence.log.Disk;
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.commit.local.EmbeddedGroupOffsets;
+import io.whence.commit.local.GroupOptions;
+import io.whence.log.file.Disk;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
+import io.whence.log.leader.AppendBatch;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.record.CompressionCodec;
@@ -23,11 +25,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** A source of our own under test, with the offsets of its groups. Single-writer. */
-final class GroupsDir implements AutoCloseable {
-  static final long START_MS = 1_700_000_000_000L;
-  static final String TOPIC = "orders";
+public final class GroupsDir implements AutoCloseable {
+  public static final long START_MS = 1_700_000_000_000L;
+  public static final String TOPIC = "orders";
 
-  final ManualClock clock = new ManualClock(START_MS);
+  public final ManualClock clock = new ManualClock(START_MS);
   private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(1);
   private final Path path;
   private final Executor flusher;
@@ -35,8 +37,8 @@ final class GroupsDir implements AutoCloseable {
   private GroupOptions options =
       new GroupOptions(
           clock, Duration.ofDays(7), 10, Duration.ofMinutes(15), 1_000, 4_096, 8 << 20);
-  EmbeddedSource source;
-  EmbeddedGroupOffsets offsets;
+  public EmbeddedSource source;
+  public EmbeddedGroupOffsets offsets;
 
   private GroupsDir(Path path, Executor flusher, Disk disk) {
     this.path = path;
@@ -45,11 +47,11 @@ final class GroupsDir implements AutoCloseable {
   }
 
   /** Opens a directory whose flushes run on the thread that commits. */
-  static GroupsDir open(Path path) {
+  public static GroupsDir open(Path path) {
     return open(path, Runnable::run);
   }
 
-  static GroupsDir open(Path path, Executor flusher) {
+  public static GroupsDir open(Path path, Executor flusher) {
     return open(path, flusher, Disk.REAL);
   }
 
@@ -82,23 +84,23 @@ final class GroupsDir implements AutoCloseable {
   }
 
   /** Closes and opens again. */
-  void reopen() {
+  public void reopen() {
     closeSource();
     openAll();
   }
 
   /** Opens again with other options. */
-  void reopen(GroupOptions other) {
+  public void reopen(GroupOptions other) {
     options = other;
     reopen();
   }
 
-  GroupOptions options() {
+  public GroupOptions options() {
     return options;
   }
 
   /** Makes a topic with so many records in each partition. */
-  GroupsDir withTopic(String topic, int partitions, int records) {
+  public GroupsDir withTopic(String topic, int partitions, int records) {
     source.createTopic(topic, partitions, Map.of());
     for (int partition = 0; partition < partitions && records > 0; partition++) {
       append(topic, partition, records);
@@ -118,28 +120,28 @@ final class GroupsDir implements AutoCloseable {
   }
 
   /** Commits one entry and waits. */
-  CommitResult commit(String group, CommitEntry entry) {
+  public CommitResult commit(String group, CommitEntry entry) {
     return commit(request(group, entry)).results().get(0);
   }
 
   /** Commits and waits. */
-  CommitReply commit(CommitRequest request) {
+  public CommitReply commit(CommitRequest request) {
     CommitReply reply = offsets.commit(request, Cancellation.NONE);
     reply.durable().toCompletableFuture().join();
     return reply;
   }
 
-  static CommitRequest request(String group, CommitEntry... entries) {
+  public static CommitRequest request(String group, CommitEntry... entries) {
     return new CommitRequest(
         group, List.of(entries), "", false, false, "tester", ChangeCause.COMMIT);
   }
 
-  static CommitRequest request(String group, String requestId, CommitEntry... entries) {
+  public static CommitRequest request(String group, String requestId, CommitEntry... entries) {
     return new CommitRequest(
         group, List.of(entries), requestId, false, false, "tester", ChangeCause.COMMIT);
   }
 
-  long committed(String group, int partition) {
+  public long committed(String group, int partition) {
     return offsets
         .group(group)
         .flatMap(g -> g.offset(TOPIC, partition))

@@ -2,6 +2,7 @@ package io.whence.commit;
 
 import io.whence.commit.RecordedOp.Answer;
 import io.whence.commit.RecordedOp.Ask;
+import io.whence.commit.format.LoggedChange;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import java.util.ArrayDeque;

@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.commit.RecordedOp.Answer;
 import io.whence.commit.RecordedOp.Ask;
+import io.whence.commit.format.LoggedChange;
+import io.whence.commit.format.OffsetsTopic;
+import io.whence.commit.local.GroupOptions;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package io.whence.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.commit.local.CommittingServer;
+import io.whence.commit.local.EmbeddedGroupOffsets;
 import io.whence.model.Cancellation;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KillHarness;

@@ -14,7 +14,7 @@ import java.util.Map;
  * @param ask what was asked
  * @param answer what was answered
  */
-record RecordedOp(long id, long call, long end, Ask ask, Answer answer) {
+public record RecordedOp(long id, long call, long end, Ask ask, Answer answer) {
   /** What was asked. */
   sealed interface Ask {
     String group();
@@ -44,8 +44,8 @@ record RecordedOp(long id, long call, long end, Ask ask, Answer answer) {
   record Results(List<Verdict> verdicts, boolean replayed) implements Answer {}
 
   /** What became of an entry; the reason is empty unless it failed. */
-  record Verdict(CommitOutcome outcome, long before, long now, String reason) {
-    static Verdict of(CommitResult result) {
+  public record Verdict(CommitOutcome outcome, long before, long now, String reason) {
+    public static Verdict of(CommitResult result) {
       return new Verdict(
           result.outcome(),
           result.before(),

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param partitions how many it has
  * @param end of each partition; all start at 0
  */
-record SequentialGroups(TopicId id, int partitions, long end) {
+public record SequentialGroups(TopicId id, int partitions, long end) {
   /**
    * What a call comes to.
    *
@@ -31,7 +31,7 @@ record SequentialGroups(TopicId id, int partitions, long end) {
   record Step(Answer answer, List<Write> writes, Map<TopicPartition, CommittedOffset> after) {}
 
   /** A record of an offset. */
-  record Write(TopicPartition partition, Optional<CommittedOffset> value) {}
+  public record Write(TopicPartition partition, Optional<CommittedOffset> value) {}
 
   /**
    * Answers a call.

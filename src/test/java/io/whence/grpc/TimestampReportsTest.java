@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.grpc.TimestampReports.RetentionRule;
 import io.whence.log.SegmentInfo;
-import io.whence.log.TimestampHealth;
+import io.whence.log.index.TimestampHealth;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,12 +5,12 @@ import static io.whence.testkit.BatchBuilder.batch;
 import static io.whence.testkit.BatchBuilder.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.log.ArchiveRules;
-import io.whence.log.ArchivedLog;
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
+import io.whence.log.archive.ArchiveRules;
+import io.whence.log.archive.ArchivedLog;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;

@@ -3,7 +3,7 @@ package io.whence.k8s;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyEgressRule;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
-import io.whence.app.WhenceConfig;
+import io.whence.app.config.WhenceConfig;
 import java.net.URI;
 import java.util.List;
 import java.util.regex.Pattern;

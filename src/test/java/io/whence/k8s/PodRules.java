@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.whence.app.WhenceConfig;
+import io.whence.app.config.WhenceConfig;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.whence.k8s;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Probe;
-import io.whence.app.WhenceConfig;
+import io.whence.app.config.WhenceConfig;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.ResolverServiceGrpc;

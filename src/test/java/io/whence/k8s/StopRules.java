@@ -1,6 +1,6 @@
 package io.whence.k8s;
 
-import io.whence.app.WhenceConfig;
+import io.whence.app.config.WhenceConfig;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Matcher;

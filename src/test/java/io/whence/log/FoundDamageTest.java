@@ -4,6 +4,10 @@ import static io.whence.model.IsolationLevel.READ_UNCOMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.log.file.SegmentNames;
+import io.whence.log.index.BlockIndexCache;
+import io.whence.log.leader.OwnedLog;
+import io.whence.log.segment.LogSegment;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;

@@ -4,6 +4,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.log.file.SegmentNames;
+import io.whence.log.follower.Follower;
+import io.whence.log.leader.OwnedLog;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.record.CompressionCodec;

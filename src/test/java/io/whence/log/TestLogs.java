@@ -3,6 +3,15 @@ package io.whence.log;
 import static io.whence.model.Cancellation.NONE;
 import static io.whence.model.IsolationLevel.READ_UNCOMMITTED;
 
+import io.whence.log.archive.ArchiveRules;
+import io.whence.log.archive.ArchivedLog;
+import io.whence.log.archive.ArchivedSegments;
+import io.whence.log.file.LogEvents;
+import io.whence.log.file.SegmentFile;
+import io.whence.log.index.LogMemory;
+import io.whence.log.index.SegmentIndex;
+import io.whence.log.index.SegmentIndexBuilder;
+import io.whence.log.index.SegmentScanner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

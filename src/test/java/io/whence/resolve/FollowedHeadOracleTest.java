@@ -2,13 +2,13 @@ package io.whence.resolve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.log.FollowedEnds;
-import io.whence.log.FollowedLog;
-import io.whence.log.FollowedLogOptions;
-import io.whence.log.LogConfig;
-import io.whence.log.LogEnvironment;
-import io.whence.log.LogEvents;
 import io.whence.log.LogSnapshot;
+import io.whence.log.file.LogEvents;
+import io.whence.log.follower.FollowedEnds;
+import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.FollowedLogOptions;
+import io.whence.log.segment.LogConfig;
+import io.whence.log.segment.LogEnvironment;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;

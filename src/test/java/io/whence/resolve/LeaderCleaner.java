@@ -2,9 +2,9 @@ package io.whence.resolve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.log.FollowedLog;
-import io.whence.log.LeaderRecords;
 import io.whence.log.LogSnapshot;
+import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.LeaderRecords;
 import io.whence.testkit.LeaderHistory;
 import io.whence.testkit.OracleRecord;
 import io.whence.testkit.OracleRecord.Kind;

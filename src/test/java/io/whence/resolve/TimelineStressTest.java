@@ -2,14 +2,14 @@ package io.whence.resolve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.log.AppendBatch;
-import io.whence.log.BlockIndexCache;
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
 import io.whence.log.LogSnapshot;
-import io.whence.log.Preload;
-import io.whence.log.PreloadEvents;
-import io.whence.log.PreloadOptions;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.BlockIndexCache;
+import io.whence.log.index.LogMemory;
+import io.whence.log.index.PreloadEvents;
+import io.whence.log.leader.AppendBatch;
+import io.whence.log.preload.Preload;
+import io.whence.log.preload.PreloadOptions;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetRange;

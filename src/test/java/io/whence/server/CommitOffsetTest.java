@@ -8,7 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
-import io.whence.app.GrpcServerHandle;
+import io.whence.app.server.GrpcServerHandle;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.CommitOffsetResponse;
 import io.whence.v1.CommitOutcome;

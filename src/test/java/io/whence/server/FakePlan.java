@@ -2,9 +2,9 @@ package io.whence.server;
 
 import io.whence.app.SourceLifecycle;
 import io.whence.app.SourcePlan;
-import io.whence.commit.EmbeddedGroupOffsets;
 import io.whence.commit.GroupOffsets;
-import io.whence.commit.GroupOptions;
+import io.whence.commit.local.EmbeddedGroupOffsets;
+import io.whence.commit.local.GroupOptions;
 import io.whence.source.LogSource;
 import io.whence.testkit.Directories;
 import jakarta.enterprise.inject.Alternative;

@@ -1,10 +1,10 @@
 package io.whence.server;
 
-import io.whence.log.AppendBatch;
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
+import io.whence.log.leader.AppendBatch;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicId;

@@ -15,7 +15,7 @@ import io.grpc.stub.ClientCalls;
 import io.netty.handler.codec.http2.Http2Error;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
-import io.whence.app.GrpcServerHandle;
+import io.whence.app.server.GrpcServerHandle;
 import io.whence.grpc.CallRunner;
 import io.whence.testkit.BytesMarshaller;
 import io.whence.v1.AppendEntry;

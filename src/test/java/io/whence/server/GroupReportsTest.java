@@ -10,7 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
-import io.whence.app.GrpcServerHandle;
+import io.whence.app.server.GrpcServerHandle;
 import io.whence.v1.ChangeCause;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.CommitOutcome;

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
-import io.whence.app.GrpcServerHandle;
+import io.whence.app.server.GrpcServerHandle;
 import io.whence.grpc.CallRunner;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;

@@ -13,7 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
-import io.whence.app.GrpcServerHandle;
+import io.whence.app.server.GrpcServerHandle;
 import io.whence.grpc.CallRunner;
 import io.whence.grpc.TimestampStreams;
 import io.whence.v1.ErrorReason;

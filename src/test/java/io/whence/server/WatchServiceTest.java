@@ -12,7 +12,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
-import io.whence.app.GrpcServerHandle;
+import io.whence.app.server.GrpcServerHandle;
 import io.whence.grpc.Watches;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;

@@ -1,4 +1,8 @@
-/** Certificates of the gRPC server: read and checked, and read again while it runs. */
+/**
+ * Loads, validates and reloads the server's TLS certificates.
+ *
+ * <p>Entry point: {@link io.whence.app.tls.ServerCredentials}.
+ */
 @NullMarked
 package io.whence.app.tls;
 

@@ -1,13 +1,13 @@
 package io.whence.cli.demo;
 
-import io.whence.cli.BadInputException;
-import io.whence.cli.Client;
-import io.whence.cli.ExitCode;
-import io.whence.cli.Ink;
-import io.whence.cli.OutputOptions;
-import io.whence.cli.Tally;
-import io.whence.cli.TimeDisplay;
 import io.whence.cli.Whence;
+import io.whence.cli.options.Client;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
+import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;

@@ -1,12 +1,12 @@
 package io.whence.cli.demo;
 
 import com.google.protobuf.Duration;
-import io.whence.cli.Client;
-import io.whence.cli.Ink;
-import io.whence.cli.LagTable;
-import io.whence.cli.OutputOptions;
-import io.whence.cli.PlanTable;
-import io.whence.cli.TimeDisplay;
+import io.whence.cli.group.LagTable;
+import io.whence.cli.group.PlanTable;
+import io.whence.cli.options.Client;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.CommitEntry;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.CommitOffsetResponse;

@@ -1,7 +1,7 @@
 package io.whence.cli.demo;
 
-import io.whence.cli.Ink;
-import io.whence.cli.OutputOptions;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
 import java.time.LocalDateTime;
 
 /** Says what to type after the demo. Immutable. */

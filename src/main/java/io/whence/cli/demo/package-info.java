@@ -1,4 +1,8 @@
-/** The demo: a server of its own, believable traffic, and the question that Whence exists for. */
+/**
+ * A guided demo that runs against a temporary server.
+ *
+ * <p>Entry point: {@link io.whence.cli.demo.DemoCommand}.
+ */
 @NullMarked
 package io.whence.cli.demo;
 

@@ -1,5 +1,6 @@
 package io.whence.commit.kafka;
 
+import io.whence.kafka.Deadline;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaFuture;

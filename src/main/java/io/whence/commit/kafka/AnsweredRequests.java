@@ -6,7 +6,7 @@ import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
-import io.whence.commit.CommitRules;
+import io.whence.commit.rules.CommitRules;
 import io.whence.model.Cancellation;
 import io.whence.model.WhenceException;
 import java.time.InstantSource;

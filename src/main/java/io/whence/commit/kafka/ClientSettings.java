@@ -1,6 +1,6 @@
 package io.whence.commit.kafka;
 
-import io.whence.source.kafka.QuestionLimits;
+import io.whence.kafka.QuestionLimits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.whence.commit.kafka;
 
+import io.whence.kafka.KafkaText;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.KafkaText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;

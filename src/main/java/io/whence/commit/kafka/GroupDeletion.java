@@ -1,12 +1,13 @@
 package io.whence.commit.kafka;
 
-import io.whence.commit.CommitRules;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
 import io.whence.commit.Group;
+import io.whence.commit.rules.CommitRules;
+import io.whence.kafka.Deadline;
+import io.whence.kafka.RenewedAdmin;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.RenewedAdmin;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

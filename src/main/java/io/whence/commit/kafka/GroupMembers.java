@@ -1,8 +1,9 @@
 package io.whence.commit.kafka;
 
+import io.whence.kafka.Deadline;
+import io.whence.kafka.RenewedAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.RenewedAdmin;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.whence.commit.kafka;
 
-import io.whence.commit.EntryFacts;
+import io.whence.commit.rules.EntryFacts;
 import io.whence.model.TopicId;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,9 +2,10 @@ package io.whence.commit.kafka;
 
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
-import io.whence.commit.EntryFacts;
 import io.whence.commit.Expected;
 import io.whence.commit.Group;
+import io.whence.commit.rules.EntryFacts;
+import io.whence.kafka.Deadline;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;

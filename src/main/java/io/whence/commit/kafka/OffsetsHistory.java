@@ -1,13 +1,14 @@
 package io.whence.commit.kafka;
 
-import io.whence.commit.OffsetChanges;
+import io.whence.commit.format.OffsetChanges;
+import io.whence.kafka.Deadline;
+import io.whence.kafka.GrouplessConsumer;
+import io.whence.kafka.RenewedAdmin;
 import io.whence.model.Cancellation;
 import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.GrouplessConsumer;
-import io.whence.source.kafka.RenewedAdmin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

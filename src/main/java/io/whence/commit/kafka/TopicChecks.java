@@ -1,13 +1,14 @@
 package io.whence.commit.kafka;
 
 import io.whence.commit.CommitEntry;
-import io.whence.commit.CommitRules;
-import io.whence.commit.EntryFacts;
+import io.whence.commit.rules.CommitRules;
+import io.whence.commit.rules.EntryFacts;
+import io.whence.kafka.Deadline;
+import io.whence.kafka.RenewedAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.RenewedAdmin;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.whence.commit.kafka;
 
+import io.whence.kafka.Deadline;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

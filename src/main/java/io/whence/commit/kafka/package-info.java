@@ -1,6 +1,7 @@
 /**
- * The offsets that the groups of a Kafka cluster have committed, in the cluster's own {@code
- * __consumer_offsets}, through its public client. Nothing of Kafka's client leaves this package.
+ * Group offsets stored in a Kafka cluster.
+ *
+ * <p>Entry point: {@link io.whence.commit.kafka.KafkaGroupOffsets}.
  */
 @NullMarked
 package io.whence.commit.kafka;

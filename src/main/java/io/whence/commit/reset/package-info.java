@@ -1,4 +1,8 @@
-/** Resets of committed offsets: planned first, then applied as planned or not at all. */
+/**
+ * Plans and applies group offset resets.
+ *
+ * <p>Entry point: {@link io.whence.commit.reset.ResetPlanner}.
+ */
 @NullMarked
 package io.whence.commit.reset;
 

@@ -1,6 +1,6 @@
 package io.whence.source.archive;
 
-import io.whence.log.PreloadSource;
+import io.whence.log.preload.PreloadSource;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.source.LogSource;

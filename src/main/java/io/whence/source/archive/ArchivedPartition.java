@@ -1,10 +1,10 @@
 package io.whence.source.archive;
 
-import io.whence.log.ArchiveRules;
-import io.whence.log.ArchivedLog;
-import io.whence.log.CorruptFileException;
 import io.whence.log.LogSnapshot;
-import io.whence.log.PartitionMetadataFile;
+import io.whence.log.archive.ArchiveRules;
+import io.whence.log.archive.ArchivedLog;
+import io.whence.log.file.CorruptFileException;
+import io.whence.log.file.PartitionMetadataFile;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;

@@ -1,7 +1,7 @@
 package io.whence.source.archive;
 
 import io.whence.log.LogSnapshot;
-import io.whence.log.PreloadSource;
+import io.whence.log.preload.PreloadSource;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;

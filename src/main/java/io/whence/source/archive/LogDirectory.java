@@ -1,9 +1,9 @@
 package io.whence.source.archive;
 
-import io.whence.log.ArchiveRules;
-import io.whence.log.CleanShutdownMarker;
-import io.whence.log.CorruptFileException;
-import io.whence.log.OffsetCheckpoint;
+import io.whence.log.archive.ArchiveRules;
+import io.whence.log.file.CleanShutdownMarker;
+import io.whence.log.file.CorruptFileException;
+import io.whence.log.file.OffsetCheckpoint;
 import io.whence.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;

@@ -1,4 +1,8 @@
-/** The source that opens existing Kafka data directories, read-only. */
+/**
+ * The read-only source over a broker's log directories.
+ *
+ * <p>Entry point: {@link io.whence.source.archive.ArchiveSource}.
+ */
 @NullMarked
 package io.whence.source.archive;
 

@@ -1,7 +1,7 @@
 package io.whence.source.embedded;
 
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,15 +1,15 @@
 package io.whence.source.embedded;
 
-import io.whence.log.AppendBatch;
-import io.whence.log.DataDirectory;
-import io.whence.log.DelayedDeleter;
-import io.whence.log.Disk;
-import io.whence.log.LogEnvironment;
 import io.whence.log.LogWatch;
-import io.whence.log.PartitionLog;
-import io.whence.log.Preload;
-import io.whence.log.PreloadSource;
-import io.whence.log.StorageFailures;
+import io.whence.log.file.Disk;
+import io.whence.log.file.StorageFailures;
+import io.whence.log.leader.AppendBatch;
+import io.whence.log.leader.DataDirectory;
+import io.whence.log.leader.PartitionLog;
+import io.whence.log.preload.Preload;
+import io.whence.log.preload.PreloadSource;
+import io.whence.log.segment.DelayedDeleter;
+import io.whence.log.segment.LogEnvironment;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicId;

@@ -1,9 +1,9 @@
 package io.whence.source.embedded;
 
-import io.whence.log.LogConfig;
 import io.whence.log.LogSnapshot;
-import io.whence.log.PartitionLog;
-import io.whence.log.TopicsFile;
+import io.whence.log.leader.PartitionLog;
+import io.whence.log.leader.TopicsFile;
+import io.whence.log.segment.LogConfig;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.source.PartitionLogs;

@@ -1,11 +1,11 @@
 package io.whence.source.embedded;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.whence.log.DataDirectory;
-import io.whence.log.LogConfig;
-import io.whence.log.LogEvents;
-import io.whence.log.PartitionLog;
-import io.whence.log.TopicsFile;
+import io.whence.log.file.LogEvents;
+import io.whence.log.leader.DataDirectory;
+import io.whence.log.leader.PartitionLog;
+import io.whence.log.leader.TopicsFile;
+import io.whence.log.segment.LogConfig;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicName;

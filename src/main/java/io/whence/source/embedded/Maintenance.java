@@ -1,7 +1,7 @@
 package io.whence.source.embedded;
 
-import io.whence.log.DataDirectory;
-import io.whence.log.PartitionLog;
+import io.whence.log.leader.DataDirectory;
+import io.whence.log.leader.PartitionLog;
 import io.whence.model.TopicPartition;
 import java.io.IOException;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.whence.source.embedded;
 
-import io.whence.log.AppendBatch;
 import io.whence.log.LogSnapshot;
-import io.whence.log.RecordKeeper;
+import io.whence.log.leader.AppendBatch;
+import io.whence.log.segment.RecordKeeper;
 import io.whence.model.OffsetRange;
 import io.whence.source.InternalTopic;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.whence.source.embedded;
 
-import io.whence.log.DataDirectory;
-import io.whence.log.LogConfig;
-import io.whence.log.LogEnvironment;
-import io.whence.log.PartitionLog;
-import io.whence.log.PartitionLogLoader;
-import io.whence.log.PartitionMetadataFile;
-import io.whence.log.TopicsFile;
+import io.whence.log.file.PartitionMetadataFile;
+import io.whence.log.leader.DataDirectory;
+import io.whence.log.leader.PartitionLog;
+import io.whence.log.leader.PartitionLogLoader;
+import io.whence.log.leader.TopicsFile;
+import io.whence.log.segment.LogConfig;
+import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicId;
 import io.whence.model.TopicName;
 import io.whence.model.TopicPartition;

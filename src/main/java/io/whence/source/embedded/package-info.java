@@ -1,4 +1,8 @@
-/** The source whose logs this server owns and writes. */
+/**
+ * The source whose topics this server stores itself.
+ *
+ * <p>Entry point: {@link io.whence.source.embedded.EmbeddedSource}.
+ */
 @NullMarked
 package io.whence.source.embedded;
 

@@ -1,8 +1,10 @@
 package io.whence.source.kafka;
 
-import io.whence.log.LeaderRecords;
+import io.whence.kafka.GrouplessConsumer;
+import io.whence.log.follower.LeaderRecords;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
+import io.whence.source.kafka.replica.FollowedPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.KafkaText;
+import io.whence.kafka.RenewedAdmin;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import java.io.IOException;

@@ -1,9 +1,13 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.QuestionLimits;
+import io.whence.kafka.RenewedAdmin;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
+import io.whence.source.kafka.replica.LeaderOffset;
+import io.whence.source.kafka.replica.Leaders;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.GrouplessConsumer;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -9,6 +10,7 @@ import io.whence.model.WhenceException;
 import io.whence.record.SourceRecord;
 import io.whence.source.ReadRange;
 import io.whence.source.kafka.fetch.FetchFault;
+import io.whence.source.kafka.replica.LeaderFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

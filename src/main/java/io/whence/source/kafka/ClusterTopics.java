@@ -1,14 +1,17 @@
 package io.whence.source.kafka;
 
-import io.whence.log.FollowedLog;
-import io.whence.log.FollowedLogOptions;
-import io.whence.log.LogConfig;
-import io.whence.log.LogEnvironment;
-import io.whence.log.StorageFailures;
+import io.whence.log.file.StorageFailures;
+import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.FollowedLogOptions;
+import io.whence.log.segment.LogConfig;
+import io.whence.log.segment.LogEnvironment;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.Follower;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

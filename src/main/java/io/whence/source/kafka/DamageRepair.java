@@ -1,6 +1,8 @@
 package io.whence.source.kafka;
 
 import io.whence.log.FoundDamage;
+import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.Lanes;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

@@ -4,6 +4,7 @@ import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.SourceHealth.State;
 import io.whence.source.kafka.fetch.FetchFault;
+import io.whence.source.kafka.replica.FollowedPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

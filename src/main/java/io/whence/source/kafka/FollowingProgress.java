@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import io.whence.source.kafka.replica.FollowedPartition;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,7 +1,8 @@
 package io.whence.source.kafka;
 
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
+import io.whence.source.kafka.replica.StartPoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,8 +1,10 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.KafkaText;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.replica.Starts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,8 @@
-/** The source that follows the partitions of a Kafka cluster. */
+/**
+ * The source that follows a Kafka cluster: topic discovery, health and compaction checks.
+ *
+ * <p>Entry point: {@link io.whence.source.kafka.KafkaSource}.
+ */
 @NullMarked
 package io.whence.source.kafka;
 

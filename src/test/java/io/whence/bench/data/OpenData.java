@@ -1,7 +1,7 @@
 package io.whence.bench.data;
 
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
 import io.whence.source.embedded.EmbeddedOptions;
 import io.whence.source.embedded.EmbeddedSource;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.whence.source.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.whence.log.Damage;
 import io.whence.log.LogSnapshot;
-import io.whence.log.OffsetCheckpoint;
+import io.whence.log.file.Damage;
+import io.whence.log.file.OffsetCheckpoint;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.whence.log.CleanShutdownMarker;
-import io.whence.log.OffsetCheckpoint;
-import io.whence.log.PartitionMetadataFile;
+import io.whence.log.file.CleanShutdownMarker;
+import io.whence.log.file.OffsetCheckpoint;
+import io.whence.log.file.PartitionMetadataFile;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;

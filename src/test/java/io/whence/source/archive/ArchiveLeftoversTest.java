@@ -3,9 +3,9 @@ package io.whence.source.archive;
 import static io.whence.testkit.BatchBuilder.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.log.CleanShutdownMarker;
 import io.whence.log.LogSnapshot;
-import io.whence.log.OffsetCheckpoint;
+import io.whence.log.file.CleanShutdownMarker;
+import io.whence.log.file.OffsetCheckpoint;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position.AtOrAfter;
 import io.whence.model.Position.AtOrBefore;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.log.FoundDamage;
-import io.whence.log.LogEvents;
 import io.whence.log.LogSnapshot;
+import io.whence.log.file.LogEvents;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;

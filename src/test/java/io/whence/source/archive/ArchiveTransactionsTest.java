@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.whence.log.BlockCursor;
-import io.whence.log.CleanShutdownMarker;
 import io.whence.log.LogSnapshot;
 import io.whence.log.StoredRecord;
+import io.whence.log.file.CleanShutdownMarker;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;

@@ -3,8 +3,8 @@ package io.whence.source.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.whence.log.Damage;
 import io.whence.log.LogSnapshot;
+import io.whence.log.file.Damage;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;

@@ -2,7 +2,7 @@ package io.whence.source.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.log.AppendBatch;
+import io.whence.log.leader.AppendBatch;
 import io.whence.model.TopicPartition;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;

@@ -1,8 +1,8 @@
 package io.whence.source.embedded;
 
-import io.whence.log.AppendBatch;
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
+import io.whence.log.leader.AppendBatch;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
 import io.whence.record.CompressionCodec;

@@ -3,7 +3,7 @@ package io.whence.source.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whence.log.AppendBatch;
+import io.whence.log.leader.AppendBatch;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;

@@ -3,8 +3,8 @@ package io.whence.source.embedded;
 import static io.whence.model.IsolationLevel.READ_UNCOMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.log.AppendBatch;
 import io.whence.log.LogSnapshot;
+import io.whence.log.leader.AppendBatch;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.record.CompressionCodec;

@@ -3,10 +3,14 @@ package io.whence.source.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whence.log.DirectoryLock;
-import io.whence.log.LogEnvironment;
-import io.whence.log.LogEvents;
+import io.whence.log.file.DirectoryLock;
+import io.whence.log.file.LogEvents;
+import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicId;
+import io.whence.source.kafka.replica.BoundsQuestion;
+import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.Lanes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

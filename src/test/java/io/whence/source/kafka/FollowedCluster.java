@@ -1,10 +1,11 @@
 package io.whence.source.kafka;
 
-import io.whence.log.LogEvents;
-import io.whence.log.LogMemory;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
 import io.whence.source.kafka.fetch.FetchEvents;
 import io.whence.source.kafka.fetch.FetchLane;
 import io.whence.source.kafka.fetch.FetchLimits;
+import io.whence.source.kafka.replica.StartPoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,7 +75,7 @@ public final class FollowedCluster implements AutoCloseable {
   }
 
   /** Returns a lane of a cluster that isn't there. */
-  static FetchLane idleLane() {
+  public static FetchLane idleLane() {
     return FetchLane.start(
         "idle",
         Map.of("bootstrap.servers", "127.0.0.1:1"),

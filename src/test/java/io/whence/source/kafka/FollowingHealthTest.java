@@ -2,11 +2,11 @@ package io.whence.source.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.log.FollowedLog;
-import io.whence.log.FollowedLogOptions;
-import io.whence.log.LogConfig;
-import io.whence.log.LogEnvironment;
-import io.whence.log.LogEvents;
+import io.whence.log.file.LogEvents;
+import io.whence.log.follower.FollowedLog;
+import io.whence.log.follower.FollowedLogOptions;
+import io.whence.log.segment.LogConfig;
+import io.whence.log.segment.LogEnvironment;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -15,6 +15,8 @@ import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.SourceHealth.State;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.FetchedBounds;
+import io.whence.source.kafka.replica.BoundsQuestion;
+import io.whence.source.kafka.replica.FollowedPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

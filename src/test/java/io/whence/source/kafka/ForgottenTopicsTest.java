@@ -3,6 +3,8 @@ package io.whence.source.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.model.TopicId;
+import io.whence.source.kafka.replica.FakeLeaders;
+import io.whence.source.kafka.replica.TestPartitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,6 +13,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.ClusterAnswer;
 import io.whence.source.ClusterQuestion;
+import io.whence.source.kafka.replica.StartPoint;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCluster;
 import io.whence.testkit.KafkaSecurity;

@@ -17,6 +17,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.ClusterAnswer;
 import io.whence.source.ClusterQuestion;
+import io.whence.source.kafka.replica.StartPoint;
 import io.whence.testkit.BrokerComparison;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.KafkaBroker;

@@ -1,7 +1,7 @@
 /**
- * Partitions of a Kafka cluster, fetched as they are: whole record batches, with their transaction
- * markers, and the bounds of their logs. The only package that knows kafka-clients' internal
- * network classes, and nothing of them comes out.
+ * Sends raw Fetch requests. This is the only package that uses kafka-clients internals.
+ *
+ * <p>Entry point: {@link io.whence.source.kafka.fetch.FetchLane}.
  */
 @NullMarked
 package io.whence.source.kafka.fetch;
