@@ -2,7 +2,6 @@ package io.whence.app;
 
 import io.whence.app.threads.NamedThreads;
 import io.whence.app.threads.PeriodicThread;
-import io.whence.log.index.LogMemory;
 import io.whence.log.preload.Preload;
 import io.whence.log.preload.PreloadSource;
 import io.whence.ops.PreloadMetrics;
@@ -35,8 +34,8 @@ class Preloading implements AutoCloseable {
 
   private volatile boolean closed;
 
-  Preloading(LogMemory memory, PreloadMetrics metrics, InstantSource clock) {
-    this.preload = memory.preload();
+  Preloading(Preload preload, PreloadMetrics metrics, InstantSource clock) {
+    this.preload = preload;
     this.metrics = metrics;
     this.clock = clock;
     metrics.watch(preload::status);

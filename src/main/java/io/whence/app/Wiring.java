@@ -58,7 +58,7 @@ class Wiring {
 
   @Produces
   @Singleton
-  LogMemory memory(CheckedConfig config, PreloadMetrics metrics) {
+  Preload preload(CheckedConfig config, PreloadMetrics metrics) {
     PreloadConfig settings = config.values().preload();
     long memoryBytes =
         settings
@@ -67,9 +67,14 @@ class Wiring {
             .orElse(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
     PreloadOptions options =
         new PreloadOptions(memoryBytes, settings.mode(), settings.recent().toMillis());
+    return new Preload(options, metrics);
+  }
+
+  @Produces
+  @Singleton
+  LogMemory memory(CheckedConfig config, Preload preload) {
     return new LogMemory(
-        new BlockIndexCache(config.values().indexCache().memory().asLongValue()),
-        new Preload(options, metrics));
+        new BlockIndexCache(config.values().indexCache().memory().asLongValue()), preload);
   }
 
   @Produces

@@ -19,8 +19,6 @@ import java.util.Optional;
  * single-writer; each thread has its own.
  */
 public final class BlockReader {
-  /** How many bytes the records of one batch may decompress to. */
-  public static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
 
   private static final int USUAL_BLOCK_BYTES = 64 << 10;
   private static final int LARGEST_KEPT_BYTES = 4 << 20;
@@ -28,7 +26,7 @@ public final class BlockReader {
       ThreadLocal.withInitial(BlockReader::new);
 
   private final RecordBatch batch = new RecordBatch();
-  private final RecordCursor records = new RecordCursor(MAX_DECOMPRESSED_BYTES);
+  private final RecordCursor records = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
   private ByteBuffer buffer = ByteBuffer.allocate(USUAL_BLOCK_BYTES);
 
   /** Returns the reader of this thread. Visitors must not read another block meanwhile. */

@@ -1,7 +1,7 @@
 package io.whence.log;
 
 import io.whence.log.index.SegmentIndex;
-import io.whence.log.preload.Preload;
+import io.whence.log.index.TimelineBudget;
 import io.whence.model.IsolationLevel;
 import io.whence.model.WhenceException;
 import io.whence.timeline.SegmentTimeline;
@@ -20,9 +20,9 @@ final class CommittedTimelines {
   /**
    * Returns a search, if all that it needs can be read.
    *
-   * @param preload has room for timelines that are made, or not: then the log answers
+   * @param budget has room for timelines that are made, or not: then the log answers
    */
-  static Optional<TimelineSearch> of(LogSnapshot log, Preload preload) {
+  static Optional<TimelineSearch> of(LogSnapshot log, TimelineBudget budget) {
     long logStartOffset = log.logStartOffset();
     long endOffset = log.lastStableOffset();
     List<SegmentView> views = new ArrayList<>();
@@ -30,7 +30,7 @@ final class CommittedTimelines {
       for (SegmentView view : log.views()) {
         SegmentIndex index = view.index();
         if (index.nextOffset() > logStartOffset && index.baseOffset() < endOffset) {
-          views.add(log.hidesSome(index) ? committed(log, view, preload) : view);
+          views.add(log.hidesSome(index) ? committed(log, view, budget) : view);
         }
       }
     } catch (WhenceException e) {
@@ -39,7 +39,7 @@ final class CommittedTimelines {
     return Optional.of(TimelineSearch.of(views, logStartOffset));
   }
 
-  private static SegmentView committed(LogSnapshot log, SegmentView view, Preload preload) {
+  private static SegmentView committed(LogSnapshot log, SegmentView view, TimelineBudget budget) {
     SegmentIndex index = view.index();
     TimelineScan scan =
         TimelineScan.of(log, IsolationLevel.READ_COMMITTED, index.baseOffset(), index.nextOffset());
@@ -47,6 +47,6 @@ final class CommittedTimelines {
     return new SegmentView(
         view.file(),
         index.withTimestamps(scan.figures()),
-        preload.reserve(timeline.sizeInBytes()) ? Optional.of(timeline) : Optional.empty());
+        budget.reserve(timeline.sizeInBytes()) ? Optional.of(timeline) : Optional.empty());
   }
 }

@@ -3,7 +3,7 @@ package io.whence.log;
 import io.whence.log.file.Damage;
 import io.whence.log.file.LeaderEpochs;
 import io.whence.log.index.SegmentIndex;
-import io.whence.log.preload.Preload;
+import io.whence.log.index.TimelineBudget;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -330,9 +330,9 @@ public final class LogSnapshot {
   /**
    * Returns the same with answers for readers of committed records from memory, if possible.
    *
-   * @param preload says what there is room for
+   * @param budget says what there is room for
    */
-  public LogSnapshot withCommittedTimelines(Preload preload) {
+  public LogSnapshot withCommittedTimelines(TimelineBudget budget) {
     return transactions == AbortedTransactions.NONE
         ? this
         : new LogSnapshot(
@@ -341,7 +341,7 @@ public final class LogSnapshot {
             new LogExtent(logStartOffset, highWatermark, head, epochs),
             transactions,
             damages,
-            CommittedTimelines.of(this, preload).orElse(null));
+            CommittedTimelines.of(this, budget).orElse(null));
   }
 
   /** Returns the fate of its transactions. */

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * and without waiting for anything in between: others may wait for the memory.
  */
 public final class RecordCursor {
+  /** The largest decompressed size of one batch that a log reads. */
+  public static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
+
   private static final int NO_RECORD = -1;
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 

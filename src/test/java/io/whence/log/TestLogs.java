@@ -105,7 +105,7 @@ public final class TestLogs {
     HeadCut.apply(views, logStartOffset);
     return new Loaded(
         new LogSnapshot(views, logStartOffset, highWatermark, transactions, List.of())
-            .withCommittedTimelines(LogMemory.usual().preload()));
+            .withCommittedTimelines(LogMemory.usual().timelines()));
   }
 
   private static SegmentView scan(Path path, long baseOffset, int indexIntervalBytes)

@@ -6,6 +6,7 @@ import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
+import io.whence.commit.rules.CommitFailures;
 import io.whence.commit.rules.CommitRules;
 import io.whence.model.Cancellation;
 import io.whence.model.WhenceException;
@@ -74,11 +75,11 @@ final class AnsweredRequests {
       forgetOld();
       known = answers.containsKey(key);
       if (!known && answers.size() >= memory.limit()) {
-        throw CommitRules.tooManyRequests(memory.limit());
+        throw CommitFailures.tooManyRequests(memory.limit());
       }
       answer = answers.computeIfAbsent(key, k -> new Answer(k, fingerprint, clock.millis()));
       if (answer.fingerprint != fingerprint) {
-        throw CommitRules.reused(request.group(), request.requestId());
+        throw CommitFailures.reused(request.group(), request.requestId());
       }
       begins = answer.join(cancellation);
       results = answer.results;

@@ -3,7 +3,7 @@ package io.whence.commit.kafka;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
 import io.whence.commit.Group;
-import io.whence.commit.rules.CommitRules;
+import io.whence.commit.rules.CommitFailures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.TopicPartition;
@@ -136,7 +136,7 @@ final class GroupDeletion {
           deadline);
       return count;
     } catch (GroupIdNotFoundException e) {
-      throw CommitRules.unknownGroup(group);
+      throw CommitFailures.unknownGroup(group);
     } catch (RuntimeException e) {
       throw refusal(e, group, deadline);
     }
@@ -146,7 +146,7 @@ final class GroupDeletion {
     try {
       return reads.all(group, deadline).offsetCount();
     } catch (GroupIdNotFoundException e) {
-      throw CommitRules.unknownGroup(group);
+      throw CommitFailures.unknownGroup(group);
     } catch (RuntimeException e) {
       throw failures.ofGroup(e, group);
     }

@@ -169,7 +169,7 @@ final class OffsetsPartition {
   private CommitReply stored(CommitRequest request, long fingerprint, long position) {
     AnsweredRequest answered = StoredCommits.answerAt(log(), position);
     if (answered.fingerprint() != fingerprint) {
-      throw RequestTable.reused(request.group(), request.requestId());
+      throw CommitFailures.reused(request.group(), request.requestId());
     }
     return new CommitReply(answered.results(), true, CompletableFuture.completedFuture(null));
   }

@@ -2,8 +2,7 @@ package io.whence.commit.local;
 
 import io.whence.commit.CommitReply;
 import io.whence.commit.format.RequestKey;
-import io.whence.model.ErrorReason;
-import io.whence.model.WhenceException;
+import io.whence.commit.rules.CommitFailures;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * its time; if there is no room, new ones are refused. Thread safety: single-writer; the lock of
  * the partition guards it.
  */
-public final class RequestTable {
+final class RequestTable {
   private final long windowMs;
   private final Room room;
   private final Map<RequestKey, Entry> byAge = new LinkedHashMap<>();
@@ -66,7 +65,7 @@ public final class RequestTable {
     /** Fails if the id was used for another request; only while the answer is not on disk. */
     void requireFingerprint(long wanted, String group, String requestId) {
       if (fingerprint != wanted) {
-        throw reused(group, requestId);
+        throw CommitFailures.reused(group, requestId);
       }
     }
   }
@@ -74,16 +73,6 @@ public final class RequestTable {
   RequestTable(long windowMs, Room room) {
     this.windowMs = windowMs;
     this.room = room;
-  }
-
-  public static WhenceException reused(String group, String requestId) {
-    return WhenceException.of(
-        ErrorReason.REQUEST_ID_REUSED,
-        "request_id: '" + requestId + "' was used for another request; take a new one",
-        "group",
-        group,
-        "request_id",
-        requestId);
   }
 
   Optional<Entry> find(RequestKey key, long nowMs) {
@@ -95,17 +84,8 @@ public final class RequestTable {
   void requireRoom(long nowMs) {
     forgetOld(nowMs);
     if (room.isFull()) {
-      throw full(room.limit);
+      throw CommitFailures.tooManyRequests(room.limit);
     }
-  }
-
-  public static WhenceException full(int limit) {
-    return WhenceException.of(
-        ErrorReason.OVERLOADED,
-        "request_id: "
-            + limit
-            + " requests are remembered (whence.groups.max-requests), and none is old enough to"
-            + " be forgotten; retry later, or commit without a request_id");
   }
 
   /** Adds a request whose answer is not on disk yet. */

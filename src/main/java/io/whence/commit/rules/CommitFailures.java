@@ -42,4 +42,23 @@ public final class CommitFailures {
         "group",
         group);
   }
+
+  public static WhenceException reused(String group, String requestId) {
+    return WhenceException.of(
+        ErrorReason.REQUEST_ID_REUSED,
+        "request_id: '" + requestId + "' was used for another request; take a new one",
+        "group",
+        group,
+        "request_id",
+        requestId);
+  }
+
+  public static WhenceException tooManyRequests(int limit) {
+    return WhenceException.of(
+        ErrorReason.OVERLOADED,
+        "request_id: "
+            + limit
+            + " requests are remembered (whence.groups.max-requests), and none is old enough to"
+            + " be forgotten; retry later, or commit without a request_id");
+  }
 }

@@ -5,7 +5,6 @@ import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.Group;
 import io.whence.commit.format.AnsweredRequest;
-import io.whence.commit.local.RequestTable;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
 import java.util.List;
@@ -46,20 +45,5 @@ public final class CommitRules {
   /** Returns a number that tells requests apart; the same for the same request, in any process. */
   public static long fingerprint(CommitRequest request) {
     return AnsweredRequest.fingerprintOf(request);
-  }
-
-  /** Returns the failure of a request whose id was used for another one. */
-  public static WhenceException reused(String group, String requestId) {
-    return RequestTable.reused(group, requestId);
-  }
-
-  /** Returns the failure of a request that can't be remembered, as there are too many. */
-  public static WhenceException tooManyRequests(int limit) {
-    return RequestTable.full(limit);
-  }
-
-  /** Returns the failure of a group that is not there. */
-  public static WhenceException unknownGroup(String group) {
-    return CommitFailures.unknownGroup(group);
   }
 }

@@ -89,7 +89,7 @@ final class ArchivedIndexCache {
   }
 
   private boolean takesAtStart(long timelineBytes) {
-    return rules.memory().preload().takesAtStart(timelineBytes);
+    return rules.memory().timelines().takesAtStart(timelineBytes);
   }
 
   private SegmentView view(SegmentFile log, IndexFiles files, Optional<SegmentTimeline> timeline) {

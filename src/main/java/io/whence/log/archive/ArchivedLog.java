@@ -229,7 +229,7 @@ public final class ArchivedLog {
     known.addAll(cut);
     HeadCut.apply(segments, logStartOffset);
     return new LogSnapshot(segments, logStartOffset, logEndOffset, transactions, known)
-        .withCommittedTimelines(rules.memory().preload());
+        .withCommittedTimelines(rules.memory().timelines());
   }
 
   /**

@@ -14,6 +14,7 @@ public final class SegmentNames {
   public static final String TIME_INDEX = ".timeindex";
   static final String TRANSACTION_INDEX = ".txnindex";
   public static final String PRODUCER_SNAPSHOT = ".snapshot";
+  public static final String COMMITTED = ".committed";
 
   /** The suffixes of all files that Kafka renames together when it replaces a segment. */
   public static final List<String> OF_SEGMENT =

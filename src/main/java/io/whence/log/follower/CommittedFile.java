@@ -21,8 +21,7 @@ import java.util.Optional;
  * and the aborted transactions in it are those that it was made of. Thread safety: thread-safe, it
  * has no state.
  */
-public final class CommittedFile {
-  public static final String SUFFIX = ".committed";
+final class CommittedFile {
 
   private CommittedFile() {}
 
@@ -70,12 +69,12 @@ public final class CommittedFile {
 
   private static TimelineFile file(LogSnapshot log, SegmentView view) {
     Path directory = Objects.requireNonNull(view.file().path().getParent(), "has a directory");
-    Path path = SegmentNames.path(directory, view.index().baseOffset(), SUFFIX);
+    Path path = SegmentNames.path(directory, view.index().baseOffset(), SegmentNames.COMMITTED);
     return new TimelineFile(path, new Key(log.hiddenFingerprint(view.index()), 0));
   }
 
   /** Deletes that of a segment, if there is one. */
-  public static void delete(Path directory, long baseOffset) throws IOException {
-    Files.deleteIfExists(SegmentNames.path(directory, baseOffset, SUFFIX));
+  static void delete(Path directory, long baseOffset) throws IOException {
+    Files.deleteIfExists(SegmentNames.path(directory, baseOffset, SegmentNames.COMMITTED));
   }
 }

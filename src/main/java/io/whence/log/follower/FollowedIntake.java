@@ -1,6 +1,5 @@
 package io.whence.log.follower;
 
-import io.whence.log.BlockReader;
 import io.whence.log.TransactionTracker;
 import io.whence.log.file.Damage;
 import io.whence.log.follower.FollowedState.Poison;
@@ -20,6 +19,7 @@ import io.whence.record.BatchStripper;
 import io.whence.record.BatchValidator;
 import io.whence.record.InvalidBatchException;
 import io.whence.record.RecordBatch;
+import io.whence.record.RecordCursor;
 import io.whence.record.RecordSink;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -63,7 +63,7 @@ final class FollowedIntake {
 
     Tools() {
       this(
-          new BatchStripper(BlockReader.MAX_DECOMPRESSED_BYTES),
+          new BatchStripper(RecordCursor.MAX_DECOMPRESSED_BYTES),
           new RecordBatch(),
           new BatchInspector(),
           new RecordBatch());

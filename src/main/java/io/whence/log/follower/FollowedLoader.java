@@ -131,7 +131,7 @@ final class FollowedLoader {
       // Damage would look like a gap, and undecided transactions like none.
       dropAll(logs);
     }
-    finishTrim(logs);
+    PartitionFiles.finishTrim(directory, logs, state.logStartOffset());
     for (long baseOffset : List.copyOf(logs.keySet())) {
       Path path = Objects.requireNonNull(logs.get(baseOffset), "a listed file");
       if (cut || !follows(baseOffset)) {
@@ -170,22 +170,8 @@ final class FollowedLoader {
 
   private void drop(long baseOffset, Path path) throws IOException {
     warn("dropped, to be fetched again: " + path);
-    deleteIndexes(baseOffset);
+    PartitionFiles.deleteIndexes(directory, baseOffset);
     Files.delete(path);
-  }
-
-  private void deleteIndexes(long baseOffset) throws IOException {
-    LogSegment.deleteIndexes(directory, baseOffset);
-    CommittedFile.delete(directory, baseOffset);
-  }
-
-  /** Deletes the segments that a raised log start had still to delete, but never the last one. */
-  private void finishTrim(TreeMap<Long, Path> logs) throws IOException {
-    while (logs.size() > 1 && logs.higherKey(logs.firstKey()) <= state.logStartOffset()) {
-      long baseOffset = logs.firstKey();
-      Files.delete(Objects.requireNonNull(logs.remove(baseOffset), "a listed file"));
-      deleteIndexes(baseOffset);
-    }
   }
 
   /** A file that is lost leaves a gap between those before and behind. */
@@ -247,7 +233,7 @@ final class FollowedLoader {
             : loaded.damages().get(0);
     warn("cut, to be fetched again: " + fault);
     // Before the log: what it gets next may look like what it had.
-    deleteIndexes(baseOffset);
+    PartitionFiles.deleteIndexes(directory, baseOffset);
     SegmentFile file = new SegmentFile(path, true, environment.disk(), environment.events());
     file.cutTo(fault.position());
     file.close();

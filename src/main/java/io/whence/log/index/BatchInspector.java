@@ -1,13 +1,12 @@
 package io.whence.log.index;
 
-import io.whence.log.BlockReader;
 import io.whence.record.ControlMarker;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
 /** Reads batches for what an index keeps of them. Thread safety: single-writer. */
 public final class BatchInspector {
-  private final RecordCursor records = new RecordCursor(BlockReader.MAX_DECOMPRESSED_BYTES);
+  private final RecordCursor records = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
 
   /**
    * Reads a batch.

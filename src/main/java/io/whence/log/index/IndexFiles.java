@@ -202,7 +202,7 @@ public final class IndexFiles {
       throw changed();
     }
     replace(found, bytes);
-    memory.preload().events().rebuilt(log.path());
+    memory.timelines().events().rebuilt(log.path());
     return found;
   }
 

@@ -1,22 +1,18 @@
 package io.whence.log.index;
 
-import io.whence.log.preload.Preload;
-import io.whence.log.preload.PreloadOptions;
 
 /**
  * The memory that all logs of the process share. Thread safety: immutable.
  *
  * @param blocks holds the blocks of segments that are no longer appended to
- * @param preload holds their timelines
+ * @param timelines limits their timelines
  */
-public record LogMemory(BlockIndexCache blocks, Preload preload) {
+public record LogMemory(BlockIndexCache blocks, TimelineBudget timelines) {
   /** What a process takes that says nothing else, in bytes. */
   public static final long USUAL_BLOCK_BYTES = 64L << 20;
 
   /** Returns memory of the usual size that nobody else shares. */
   public static LogMemory usual() {
-    return new LogMemory(
-        new BlockIndexCache(USUAL_BLOCK_BYTES),
-        new Preload(PreloadOptions.UNBOUNDED, PreloadEvents.NOOP));
+    return new LogMemory(new BlockIndexCache(USUAL_BLOCK_BYTES), TimelineBudget.UNLIMITED);
   }
 }

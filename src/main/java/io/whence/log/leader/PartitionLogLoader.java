@@ -90,7 +90,7 @@ public final class PartitionLogLoader {
 
   private LoadedSegments load(long storedStartOffset) throws IOException {
     TreeMap<Long, Path> logs = PartitionFiles.cleanAndListLogs(directory, LEFTOVERS, this::warn);
-    finishTrim(logs, storedStartOffset);
+    PartitionFiles.finishTrim(directory, logs, storedStartOffset);
     for (long baseOffset : List.copyOf(logs.keySet())) {
       loadSegment(baseOffset, logs, storedStartOffset);
     }
@@ -106,15 +106,6 @@ public final class PartitionLogLoader {
     }
     writeEpochs();
     return new LoadedSegments(segments, damages, logStartOffset);
-  }
-
-  /** Deletes the segments that a trim had still to delete, but never the last one. */
-  private void finishTrim(TreeMap<Long, Path> logs, long logStartOffset) throws IOException {
-    while (logs.size() > 1 && logs.higherKey(logs.firstKey()) <= logStartOffset) {
-      long baseOffset = logs.firstKey();
-      Files.delete(Objects.requireNonNull(logs.remove(baseOffset), "a listed file"));
-      LogSegment.deleteIndexes(directory, baseOffset);
-    }
   }
 
   private void loadSegment(long baseOffset, NavigableMap<Long, Path> logs, long logStartOffset)

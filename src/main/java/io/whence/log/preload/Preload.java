@@ -3,6 +3,7 @@ package io.whence.log.preload;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.log.HeadCut;
 import io.whence.log.index.PreloadEvents;
+import io.whence.log.index.TimelineBudget;
 import io.whence.log.index.TimelineSlot;
 import io.whence.log.preload.PreloadPlan.Candidate;
 import io.whence.model.WhenceException;
@@ -27,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * readers never wait for it. Invariant: after each look, what is held takes no more than the
  * budget, unless that of the active segments alone does. Thread safety: thread-safe.
  */
-public final class Preload {
+public final class Preload implements TimelineBudget {
   /** How often a start tells how far it is, at the most. */
   private static final int PROGRESS_STEPS = 20;
 
@@ -63,6 +64,7 @@ public final class Preload {
     this.status = new PreloadStatus(false, 0, 0, 0, 0, options.memoryBytes());
   }
 
+  @Override
   public PreloadEvents events() {
     return events;
   }
@@ -72,7 +74,7 @@ public final class Preload {
     return status;
   }
 
-  /** Returns what the operator should know of a source whose timelines are not all in memory. */
+  @Override
   public Optional<String> warning() {
     PreloadStatus now = status;
     if (!now.settled() || now.unloadedCount() == 0 || options.mode() == PreloadOptions.Mode.LAZY) {
@@ -89,10 +91,8 @@ public final class Preload {
             + " are used");
   }
 
-  /**
-   * Returns whether a segment that is opened may get its timeline at once. What that leaves of the
-   * order is put right by the first look.
-   */
+  /** Admits segments in opening order; the next pass restores the newest-first order. */
+  @Override
   public boolean takesAtStart(long memoryBytes) {
     if (options.mode() != PreloadOptions.Mode.ALL) {
       return false;
@@ -104,10 +104,7 @@ public final class Preload {
     return false;
   }
 
-  /**
-   * Returns whether there is room for a timeline that is of no segment alone, and that nothing
-   * drops again; if so, it counts from now on.
-   */
+  @Override
   public boolean reserve(long memoryBytes) {
     boolean taken = takesAtStart(memoryBytes);
     if (taken) {

@@ -1,6 +1,5 @@
 package io.whence.log.segment;
 
-import io.whence.log.BlockReader;
 import io.whence.log.file.AtomicFile;
 import io.whence.log.file.SegmentFile;
 import io.whence.log.file.SegmentNames;
@@ -9,6 +8,7 @@ import io.whence.log.index.SegmentIndexBuilder;
 import io.whence.model.Cancellation;
 import io.whence.record.BatchFilter;
 import io.whence.record.RecordBatch;
+import io.whence.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ public final class CleanedSegment {
   private final SegmentFile file;
   private final SegmentIndexBuilder builder;
   private final BatchInspector inspector = new BatchInspector();
-  private final BatchFilter filter = new BatchFilter(BlockReader.MAX_DECOMPRESSED_BYTES);
+  private final BatchFilter filter = new BatchFilter(RecordCursor.MAX_DECOMPRESSED_BYTES);
   private final RecordBatch added = new RecordBatch();
   private final ByteBuffer pending = ByteBuffer.allocate(WRITE_BYTES);
   private long writtenBytes;

@@ -369,7 +369,7 @@ public final class LogSegment {
   /** Lets go of the timeline, if it is in a file and a start has no room for it. */
   public void releaseTimeline(LogMemory memory) {
     TimelineSlot slot = view().slot();
-    if (checkpoint.hasTimeline() && !memory.preload().takesAtStart(slot.sizeInBytes())) {
+    if (checkpoint.hasTimeline() && !memory.timelines().takesAtStart(slot.sizeInBytes())) {
       slot.set(Optional.empty());
     }
   }

@@ -1,7 +1,6 @@
 package io.whence.log.segment;
 
 import io.whence.log.file.SegmentNames;
-import io.whence.log.follower.CommittedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +58,7 @@ public final class PartitionFiles {
     for (String suffix : LogSegment.INDEX_SUFFIXES) {
       SegmentNames.baseOffset(name, suffix).ifPresent(indexed::add);
     }
-    SegmentNames.baseOffset(name, CommittedFile.SUFFIX).ifPresent(indexed::add);
+    SegmentNames.baseOffset(name, SegmentNames.COMMITTED).ifPresent(indexed::add);
     if (leftoverSuffixes.stream().anyMatch(name::endsWith)) {
       leftovers.add(file);
     }
@@ -76,8 +75,27 @@ public final class PartitionFiles {
     }
     indexed.removeAll(logs.keySet());
     for (long baseOffset : indexed) {
-      LogSegment.deleteIndexes(directory, baseOffset);
-      CommittedFile.delete(directory, baseOffset);
+      deleteIndexes(directory, baseOffset);
     }
+  }
+
+  /**
+   * Finishes an interrupted trim: deletes the segments below the log start, but never the last one.
+   *
+   * @param logs the segment files by base offset; deleted files are removed from the map
+   */
+  public static void finishTrim(Path directory, TreeMap<Long, Path> logs, long logStartOffset)
+      throws IOException {
+    while (logs.size() > 1 && logs.higherKey(logs.firstKey()) <= logStartOffset) {
+      Map.Entry<Long, Path> oldest = logs.pollFirstEntry();
+      Files.delete(oldest.getValue());
+      deleteIndexes(directory, oldest.getKey());
+    }
+  }
+
+  /** Deletes all files derived from a segment, including its read-committed timeline. */
+  public static void deleteIndexes(Path directory, long baseOffset) throws IOException {
+    LogSegment.deleteIndexes(directory, baseOffset);
+    Files.deleteIfExists(SegmentNames.path(directory, baseOffset, SegmentNames.COMMITTED));
   }
 }

@@ -91,7 +91,7 @@ final class SegmentCheckpoint {
                         && coversAll(summary.index(), endOffset)
                         && isOfLog(summary.index(), summary.blocks())
                         // Last, since nobody gives back what is taken.
-                        && memory.preload().takesAtStart(summary.memoryBytes()))
+                        && memory.timelines().takesAtStart(summary.memoryBytes()))
             .filter(contents -> coversAll(contents.summary().index(), endOffset))
             .filter(contents -> isOfLog(contents.summary().index(), contents.summary().blocks()));
     return known.isPresent() && !checksBlocks && blockIndexFile.hasSizeFor(known.get().summary())

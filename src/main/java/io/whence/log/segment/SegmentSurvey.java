@@ -1,6 +1,5 @@
 package io.whence.log.segment;
 
-import io.whence.log.BlockReader;
 import io.whence.model.Cancellation;
 import io.whence.record.BatchFormat;
 import io.whence.record.CompressionCodec;
@@ -26,7 +25,7 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
    */
   static SegmentSurvey of(LogSegment segment, RecordKeeper keeper, Cancellation cancellation) {
     SealedBatches batches = new SealedBatches(segment.view(), cancellation);
-    RecordCursor records = new RecordCursor(BlockReader.MAX_DECOMPRESSED_BYTES);
+    RecordCursor records = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
     BitSet dropped = new BitSet();
     int first = 0;
     long keptBytes = 0;

@@ -109,7 +109,7 @@ public final class ArchiveSource implements LogSource, PreloadSource {
     ArchivedTopics loaded = topics;
     if (loaded != null) {
       all.addAll(loaded.warnings());
-      options.memory().preload().warning().ifPresent(all::add);
+      options.memory().timelines().warning().ifPresent(all::add);
     }
     return List.copyOf(all);
   }

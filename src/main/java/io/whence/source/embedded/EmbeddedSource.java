@@ -3,10 +3,10 @@ package io.whence.source.embedded;
 import io.whence.log.LogWatch;
 import io.whence.log.file.Disk;
 import io.whence.log.file.StorageFailures;
+import io.whence.log.index.TimelineBudget;
 import io.whence.log.leader.AppendBatch;
 import io.whence.log.leader.DataDirectory;
 import io.whence.log.leader.PartitionLog;
-import io.whence.log.preload.Preload;
 import io.whence.log.preload.PreloadSource;
 import io.whence.log.segment.DelayedDeleter;
 import io.whence.log.segment.LogEnvironment;
@@ -40,14 +40,14 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   private final EmbeddedTopics topics;
   private final Maintenance maintenance;
   private final DelayedDeleter deleter;
-  private final Preload preload;
+  private final TimelineBudget budget;
   private List<String> warnings = List.of();
 
   private EmbeddedSource(String name, DataDirectory data, EmbeddedOptions options, Disk disk) {
     this.name = name;
     this.data = data;
     this.opener = options.opener();
-    this.preload = options.memory().preload();
+    this.budget = options.memory().timelines();
     this.deleter = new DelayedDeleter(options.scheduler(), options.deleteDelay());
     this.maintenance = new Maintenance(options, data, this::logs);
     LogEnvironment environment =
@@ -130,7 +130,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   @Override
   public List<String> warnings() {
     List<String> all = new ArrayList<>(warnings);
-    preload.warning().ifPresent(all::add);
+    budget.warning().ifPresent(all::add);
     return List.copyOf(all);
   }
 

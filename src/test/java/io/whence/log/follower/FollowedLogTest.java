@@ -150,7 +150,7 @@ class FollowedLogTest {
       assertThat(follower.offsets(READ_COMMITTED)).isEqualTo(committed).hasSize(10_000);
       follower.log().raiseStart(20_000);
       try (var files = Files.list(directory)) {
-        assertThat(files.filter(file -> file.toString().endsWith(CommittedFile.SUFFIX)))
+        assertThat(files.filter(file -> file.toString().endsWith(SegmentNames.COMMITTED)))
             .hasSizeLessThan(4);
       }
     }
