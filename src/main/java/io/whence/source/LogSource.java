@@ -87,7 +87,7 @@ public interface LogSource {
    */
   default List<ClusterAnswer> askCluster(
       List<ClusterQuestion> questions, IsolationLevel isolation, Cancellation cancellation) {
-    throw new UnsupportedOperationException("source '" + name() + "' follows no cluster");
+    throw new UnsupportedOperationException("source '" + name() + "' is not a Kafka source");
   }
 
   /**
@@ -106,7 +106,7 @@ public interface LogSource {
         ErrorReason.UNSUPPORTED,
         "source '"
             + name()
-            + "' is read-only: its logs don't grow, so there is nothing to wait for",
+            + "' is read-only and receives no new records; use a lookup instead of a watch",
         "source",
         name());
   }

@@ -14,7 +14,7 @@ public final class SourceCatalog {
   public SourceCatalog(List<LogSource> sources) {
     for (LogSource source : sources) {
       if (byName.put(source.name(), source) != null) {
-        throw new IllegalArgumentException("two sources are named '" + source.name() + "'");
+        throw new IllegalArgumentException("duplicate source name '" + source.name() + "'");
       }
     }
   }
@@ -33,8 +33,9 @@ public final class SourceCatalog {
     if (source == null) {
       String message =
           name.isEmpty()
-              ? "source: not given, and there are several; name one of " + byName.keySet()
-              : "source: no source is named '" + name + "'; there are " + byName.keySet();
+              ? "source: required when the server has several sources; choose one of "
+                  + byName.keySet()
+              : "source: unknown source '" + name + "'; choose one of " + byName.keySet();
       throw WhenceException.of(ErrorReason.UNKNOWN_SOURCE, message, "source", name);
     }
     return source;

@@ -142,7 +142,7 @@ class ResetOverStoreTest {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 51), -1, 3));
     assertThatThrownBy(() -> apply(plan))
-        .hasMessageContaining("orders-5 moved since the plan was made");
+        .hasMessageContaining("orders-5 changed since the plan was created");
     assertThat(committed()).containsExactlyInAnyOrder(50L, 51L);
   }
 
@@ -158,7 +158,7 @@ class ResetOverStoreTest {
   void newerWriter_isNotOvertaken() {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 50), -1, 4));
-    assertThatThrownBy(() -> apply(plan)).hasMessageContaining("orders-5 moved");
+    assertThatThrownBy(() -> apply(plan)).hasMessageContaining("orders-5 changed");
     assertThat(committed()).containsExactly(50L);
   }
 
@@ -167,7 +167,7 @@ class ResetOverStoreTest {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 60), -1, 3));
     dir.commit(GROUP, allowing(withEpochs(entry(5, 50), -1, 3), true, false));
-    assertThatThrownBy(() -> apply(plan)).hasMessageContaining("orders-5 moved");
+    assertThatThrownBy(() -> apply(plan)).hasMessageContaining("orders-5 changed");
   }
 
   @Test

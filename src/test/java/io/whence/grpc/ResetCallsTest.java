@@ -139,8 +139,8 @@ class ResetCallsTest {
         .extracting(PlannedReset::getReason)
         .containsExactly(
             "the first record at or after 2023-11-14T22:13:21Z",
-            "nothing at or after 2023-11-14T22:13:21Z yet; would go to the end, 2",
-            "the log holds no records; would go to the end, 0");
+            "no record at or after 2023-11-14T22:13:21Z yet; falls back to the log end, 2",
+            "the log is empty; falls back to the log end, 0");
     assertThat(calls.refusal(plan.getPlanId(), decision -> {}).reason())
         .isEqualTo(ErrorReason.FALLBACK_NOT_ACCEPTED);
     assertThat(
@@ -206,7 +206,7 @@ class ResetCallsTest {
             () -> calls.apply(old.getPlanId(), decision -> {}));
 
     assertThat(shift.getPartitions(0).getOutcome()).isEqualTo(PlanOutcome.PLAN_OUTCOME_SKIP);
-    assertThat(shift.getPartitions(0).getWarnings(0)).contains("of an earlier topic");
+    assertThat(shift.getPartitions(0).getWarnings(0)).contains("predates the recreation");
     assertThat(((WhenceException) thrown.getCause()).reason()).isEqualTo(ErrorReason.PLAN_OUTDATED);
     PlanResetResponse anew = calls.plan(LATEST);
     assertThat(calls.apply(anew.getPlanId(), decision -> {}).getPartitions(0).hasOffsetBefore())

@@ -106,7 +106,7 @@ class WatchIsolationTest {
     assertThat(answer(uncommitted).getOffset()).isZero();
     assertThat(answer(committed).getError().getReason())
         .isEqualTo(io.whence.v1.ErrorReason.ERROR_REASON_UNSUPPORTED);
-    assertThat(answer(committed).getError().getMessage()).contains("don't grow");
+    assertThat(answer(committed).getError().getMessage()).contains("receives no new records");
     assertThat(committed.messages().get(2).getDone().getFailedCount()).isEqualTo(1);
     assertThat(watches.watchCount()).isZero();
   }

@@ -45,7 +45,7 @@ class KafkaLateProcessIT {
           Client client = server.impatientClient()) {
         assertThatThrownBy(() -> describe(client))
             .isInstanceOf(StatusRuntimeException.class)
-            .hasMessageContaining("does not know its topics yet");
+            .hasMessageContaining("has no topic metadata yet");
 
         Files.writeString(hosts, "127.0.0.1 localhost\n127.0.0.1 " + NAME + "\n");
         await()

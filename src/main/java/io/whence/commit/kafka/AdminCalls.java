@@ -29,7 +29,7 @@ final class AdminCalls {
       }
       throw new IllegalStateException(cause);
     } catch (java.util.concurrent.TimeoutException e) {
-      throw new TimeoutException("no answer in time", e);
+      throw new TimeoutException("request timed out", e);
     } catch (InterruptedException e) {
       // Sets the flag again.
       throw new InterruptException(e);

@@ -103,12 +103,12 @@ final class ClusterFailures {
 
   /** Returns the failure of a commit that may have been made all the same. */
   WhenceException untold(Throwable failure, String group) {
-    return untold(failure, group, "the commit was made");
+    return untold(failure, group, "the commit succeeded");
   }
 
   /** Returns the failure of a removal which nobody said whether it was made. */
   WhenceException untoldRemoval(Throwable failure, String group) {
-    return untold(failure, group, "the removal was made");
+    return untold(failure, group, "the deletion succeeded");
   }
 
   private WhenceException untold(Throwable failure, String group, String what) {
@@ -116,10 +116,9 @@ final class ClusterFailures {
         ErrorReason.LEADER_UNAVAILABLE,
         "group '"
             + group
-            + "': the cluster did not say whether "
+            + "': it is unknown whether "
             + what
-            + "; read the offsets, or send"
-            + " the request again ("
+            + "; check the committed offsets or retry the request ("
             + KafkaText.of(causeOf(failure))
             + ")",
         "source",
@@ -171,15 +170,15 @@ final class ClusterFailures {
 
   private static String advice(ErrorReason reason) {
     return switch (reason) {
-      case LEADER_UNAVAILABLE -> "the broker that answers for it is away or slow; try again";
-      case NOT_AUTHORIZED -> "the cluster does not let this server do it";
-      case UNKNOWN_PARTITION, UNKNOWN_TOPIC -> "the cluster does not have it";
-      case METADATA_TOO_LARGE -> "the metadata is larger than the cluster allows";
-      case GROUP_ACTIVE -> "it has members, which would not notice";
-      case UNKNOWN_GROUP -> "the cluster does not know it";
-      case INVALID_ARGUMENT -> "the cluster does not take the name";
-      case UNSUPPORTED -> "the brokers are too old for it";
-      default -> "the cluster refused it";
+      case LEADER_UNAVAILABLE -> "the broker is unreachable or slow; retry later";
+      case NOT_AUTHORIZED -> "access denied; check this server's Kafka credentials and ACLs";
+      case UNKNOWN_PARTITION, UNKNOWN_TOPIC -> "not found in the cluster";
+      case METADATA_TOO_LARGE -> "the metadata exceeds the broker's offset.metadata.max.bytes";
+      case GROUP_ACTIVE -> "the group has active members; stop the consumers first";
+      case UNKNOWN_GROUP -> "not found in the cluster";
+      case INVALID_ARGUMENT -> "the broker rejected the group ID as invalid";
+      case UNSUPPORTED -> "the brokers do not support this request; upgrade them";
+      default -> "the broker rejected the request";
     };
   }
 }

@@ -102,7 +102,7 @@ final class GroupDeletion {
         ? refusal
         : WhenceException.of(
             refusal.reason(),
-            refusal.getMessage() + "; " + removed + " other offsets were removed",
+            refusal.getMessage() + "; " + removed + " other offsets were deleted",
             refusal.metadata().entrySet().stream()
                 .flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()))
                 .toArray());

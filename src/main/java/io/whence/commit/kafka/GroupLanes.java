@@ -87,7 +87,7 @@ final class GroupLanes implements AutoCloseable {
   @GuardedBy("lock")
   private void requireOpen() {
     if (closed) {
-      throw WhenceException.of(ErrorReason.DRAINING, "the source is being closed");
+      throw WhenceException.of(ErrorReason.DRAINING, "the source is shutting down");
     }
     if (waiting >= MAX_WAITING) {
       throw overloaded();
@@ -96,7 +96,7 @@ final class GroupLanes implements AutoCloseable {
 
   private static WhenceException overloaded() {
     return WhenceException.of(
-        ErrorReason.OVERLOADED, "too many commits wait for the cluster; retry after a pause");
+        ErrorReason.OVERLOADED, "too many pending commits for this cluster; retry later");
   }
 
   /** Work may have come for a group while it was being rejected. */
@@ -163,6 +163,6 @@ final class GroupLanes implements AutoCloseable {
       waiting = 0;
     }
     refused.forEach(
-        task -> task.fail(WhenceException.of(ErrorReason.DRAINING, "the source is being closed")));
+        task -> task.fail(WhenceException.of(ErrorReason.DRAINING, "the source is shutting down")));
   }
 }

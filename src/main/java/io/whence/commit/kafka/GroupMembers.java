@@ -65,7 +65,7 @@ final class GroupMembers {
   static WhenceException active(String group, Collection<MemberDescription> members) {
     String shown =
         members.isEmpty()
-            ? "who they are could not be told"
+            ? "member list unavailable"
             : members.stream()
                 .limit(SHOWN_MEMBERS)
                 .map(GroupMembers::shown)
@@ -76,8 +76,7 @@ final class GroupMembers {
         ErrorReason.GROUP_ACTIVE,
         "group '"
             + group
-            + "' has members, which would not notice a change of its offsets and would commit over"
-            + " it; stop them first: "
+            + "' has active members that would overwrite the new offsets; stop them first: "
             + all,
         "group",
         group,

@@ -126,7 +126,7 @@ final class GuardedCommit {
         request.entries().stream()
             .anyMatch(entry -> !(entry.expected() instanceof Expected.Anything));
     if (exclusive || !unknown.isMadeIn(now)) {
-      throw untold(new TimeoutException("the answer was lost"));
+      throw untold(new TimeoutException("the response was lost"));
     }
     return unknown.results();
   }
@@ -148,7 +148,7 @@ final class GuardedCommit {
       if (deadline.remainingMs() < LAST_READ_MS) {
         throw undecided == null
             ? stuck(read.undecided().iterator().next())
-            : untold(new TimeoutException("somebody's transaction has not ended"));
+            : untold(new TimeoutException("another transaction is still open"));
       }
       deadline.pause(PAUSE_NANOS);
     }
@@ -282,13 +282,13 @@ final class GuardedCommit {
               ErrorReason.LEADER_UNAVAILABLE,
               "group '"
                   + request.group()
-                  + "': others commit for it so often that this commit found no time between;"
-                  + " nothing was committed, try again",
+                  + "': repeated conflicts with concurrent commits; nothing was committed,"
+                  + " retry later",
               "source",
               with.source(),
               "group",
               request.group())
-          : untold(new TimeoutException("no answer in time"));
+          : untold(new TimeoutException("request timed out"));
     }
   }
 
@@ -301,10 +301,9 @@ final class GuardedCommit {
         ErrorReason.LEADER_UNAVAILABLE,
         "group '"
             + request.group()
-            + "': somebody's transaction for "
+            + "': an open transaction blocks reading the committed offset of "
             + partition
-            + " has not ended, so what is committed can't be told; try again, and if this lasts,"
-            + " look for it with Kafka's kafka-transactions.sh find-hanging",
+            + "; retry, and if this persists, run kafka-transactions.sh find-hanging",
         "source",
         with.source(),
         "group",

@@ -241,7 +241,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
                 ErrorReason.OVERLOADED,
                 "group '"
                     + group
-                    + "': its turn did not come in time, as others commit for it; try again",
+                    + "': timed out waiting for earlier commits to this group; retry later",
                 "group",
                 group);
           }

@@ -40,7 +40,7 @@ public record KafkaGroupOptions(
     /** Rejects what would remember nothing. */
     public RequestMemory {
       if (window.isNegative() || window.isZero() || limit < 1) {
-        throw new IllegalArgumentException(limit + " requests for " + window + ": none at all");
+        throw new IllegalArgumentException(limit + " requests in " + window + ": must be positive");
       }
     }
   }
@@ -49,7 +49,8 @@ public record KafkaGroupOptions(
   public KafkaGroupOptions {
     clientConfig = Map.copyOf(clientConfig);
     if (requestTimeout.toMillis() < 1 || requestTimeout.toHours() > 1) {
-      throw new IllegalArgumentException("request time-out " + requestTimeout + ": 1 ms to 1 h");
+      throw new IllegalArgumentException(
+          "request timeout " + requestTimeout + ": must be 1ms to 1h");
     }
   }
 

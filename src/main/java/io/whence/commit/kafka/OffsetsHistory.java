@@ -63,7 +63,8 @@ final class OffsetsHistory {
   OffsetChanges read(String group, int limit, Cancellation cancellation) {
     if (!readers.tryAcquire()) {
       throw WhenceException.of(
-          ErrorReason.OVERLOADED, MAX_READERS + " histories are read from the cluster already");
+          ErrorReason.OVERLOADED,
+          MAX_READERS + " commit history reads are in progress; retry later");
     }
     try (ClusterWait unused = ClusterWait.begin()) {
       KafkaConsumer<byte[], byte[]> consumer =
@@ -76,12 +77,11 @@ final class OffsetsHistory {
     } catch (AuthorizationException e) {
       throw WhenceException.of(
           ErrorReason.NOT_AUTHORIZED,
-          "the history of group '"
+          "not authorized to read the history of group '"
               + group
-              + "' is in topic "
+              + "' from topic "
               + TOPIC
-              + ", which the cluster does not let this server read: allow READ on it, or ask without"
-              + " history",
+              + "; grant this server READ on the topic, or omit the history",
           "source",
           options.source(),
           "group",
@@ -132,7 +132,7 @@ final class OffsetsHistory {
       } else if (position >= decidedEnd && settling.isOver()) {
         return changes; // The rest is of a transaction that may take minutes to end.
       } else if (silence.isOver()) {
-        throw new TimeoutException("nothing more came of " + kept + " from offset " + position);
+        throw new TimeoutException("timed out fetching " + kept + " from offset " + position);
       }
     }
     return changes;

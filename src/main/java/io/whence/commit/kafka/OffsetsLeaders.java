@@ -84,7 +84,7 @@ final class OffsetsLeaders {
                 + topic.partitions().size()
                 + " partitions of "
                 + OffsetsHistory.TOPIC
-                + " have no leader now, so nobody tells the groups that are kept there; try again",
+                + " have no leader, so their groups cannot be listed; retry later",
             "source",
             source));
   }

@@ -148,13 +148,14 @@ final class TopicChecks {
     }
     if (!mayRead(topic)) {
       throw failures.ofTopic(
-          new TopicAuthorizationException("commits need READ", Set.of(topic.name())), topic.name());
+          new TopicAuthorizationException("commits require the READ ACL", Set.of(topic.name())),
+          topic.name());
     }
     if (entry.writerEpoch() >= 0) {
       throw WhenceException.of(
           ErrorReason.UNSUPPORTED,
-          "writer_epoch: a Kafka cluster keeps none with an offset, so nobody would be fenced;"
-              + " leave it out, or guard the commit with expected_offset",
+          "writer_epoch: not supported by Kafka sources, because Kafka stores no writer"
+              + " epoch; omit it, or guard the commit with expected_offset",
           "topic",
           partition.topic(),
           "partition",

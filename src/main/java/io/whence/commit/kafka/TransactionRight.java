@@ -48,9 +48,9 @@ final class TransactionRight {
         : Optional.of(
             "source '"
                 + source
-                + "': the cluster allows no transactions with ids that begin with '"
+                + "': not authorized to use transactional IDs with prefix '"
                 + prefix
-                + "', so what others commit between the reading and the writing of a guarded commit"
-                + " is written over; grant WRITE on these transactional ids");
+                + "', so a guarded commit can overwrite a concurrent commit; grant WRITE on"
+                + " these transactional IDs");
   }
 }

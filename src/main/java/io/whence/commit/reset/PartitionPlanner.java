@@ -93,8 +93,8 @@ final class PartitionPlanner {
 
   private static String gone(ErrorReason reason) {
     return reason == ErrorReason.UNKNOWN_TOPIC
-        ? "the topic is gone"
-        : "the topic has no such partition any more";
+        ? "the topic was deleted"
+        : "the partition no longer exists";
   }
 
   private PlannedReset planned(ResetStart start, LogSnapshot log) {
@@ -136,17 +136,17 @@ final class PartitionPlanner {
     }
     String offset = "the committed offset " + stored.nextOffset();
     if (start.isStale()) {
-      return Optional.of(offset + " is of an earlier topic of this name and counts as none");
+      return Optional.of(offset + " predates the recreation of the topic and is ignored");
     }
     if (stored.nextOffset() < bounds.logStartOffset()) {
       return Optional.of(
           offset
-              + " lies below the log start, "
+              + " is below the log start, "
               + bounds.logStartOffset()
-              + ": what lay between is gone and is not counted");
+              + ": deleted records are not counted");
     }
     return stored.nextOffset() > bounds.endOffset()
-        ? Optional.of(offset + " lies above the end, " + bounds.endOffset())
+        ? Optional.of(offset + " is beyond the log end, " + bounds.endOffset())
         : Optional.empty();
   }
 

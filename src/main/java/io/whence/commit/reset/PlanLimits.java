@@ -14,7 +14,7 @@ public record PlanLimits(Duration timeToLive, int plans, long partitions) {
   /** Rejects limits that keep nothing. */
   public PlanLimits {
     if (timeToLive.isNegative() || timeToLive.isZero() || plans < 1 || partitions < 1) {
-      throw new IllegalArgumentException("limits of plans must be positive");
+      throw new IllegalArgumentException("plan limits must be positive");
     }
   }
 }

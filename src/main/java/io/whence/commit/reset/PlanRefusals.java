@@ -16,7 +16,7 @@ final class PlanRefusals {
         ErrorReason.PLAN_INCOMPLETE,
         plan,
         failed.partition(),
-        failed.partition() + " could not be planned: " + failed.reason() + "; make a new plan");
+        failed.partition() + " could not be planned: " + failed.reason() + "; create a new plan");
   }
 
   static WhenceException notAccepted(ResetPlan plan, List<PlannedReset> fallbacks) {
@@ -26,7 +26,7 @@ final class PlanRefusals {
         ErrorReason.FALLBACK_NOT_ACCEPTED,
         plan,
         first.partition(),
-        "fallbacks: neither accepted nor left out are "
+        "fallbacks: accept or skip the fallback offset of "
             + first.partition()
             + " ("
             + first.reason()
@@ -41,17 +41,16 @@ final class PlanRefusals {
       case CONFLICT, FENCED, REGRESSION ->
           outdated(kept, planned, committed(planned.offsetBefore(), result.offsetBefore()));
       case STALE_TOPIC, UNKNOWN_TOPIC, UNKNOWN_PARTITION ->
-          outdated(kept, planned, "the topic was deleted, and perhaps created again");
+          outdated(kept, planned, "the topic was deleted or recreated");
       case OFFSET_OUT_OF_RANGE ->
-          outdated(
-              kept, planned, "the planned offset lies outside the log: " + failure.getMessage());
+          outdated(kept, planned, "the planned offset is out of range: " + failure.getMessage());
       default -> failure;
     };
   }
 
   private static String committed(OptionalLong before, OptionalLong now) {
     return before.equals(now)
-        ? shown(now) + " was committed, and was committed again since"
+        ? shown(now) + " was committed again"
         : shown(before) + " was committed, and now it is " + shown(now);
   }
 
@@ -65,12 +64,12 @@ final class PlanRefusals {
         kept.plan(),
         planned.partition(),
         planned.partition()
-            + " moved since the plan was made: "
+            + " changed since the plan was created: "
             + what
             + (kept.isMaybeApplied()
-                ? "; an earlier try of this plan, of which the cluster did not say what became of"
-                    + " it, may have moved it: look at the offsets, and make a new plan"
-                : "; nothing was changed, make a new plan"));
+                ? "; an earlier attempt to apply this plan may have succeeded;"
+                    + " check the committed offsets and create a new plan"
+                : "; nothing was changed, create a new plan"));
   }
 
   private static WhenceException refusal(

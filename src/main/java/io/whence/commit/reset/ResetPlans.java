@@ -83,9 +83,9 @@ public final class ResetPlans {
       if (kept == null || kept.untilMs() <= clock.millis()) {
         throw WhenceException.of(
             ErrorReason.UNKNOWN_PLAN,
-            "plan_id: there is no plan '"
+            "plan_id: unknown plan '"
                 + id
-                + "'; it expired, or the server was restarted since; make a new one",
+                + "'; it expired or the server restarted; create a new plan",
             "plan_id",
             id);
       }

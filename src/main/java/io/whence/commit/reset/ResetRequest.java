@@ -34,7 +34,7 @@ public record ResetRequest(
     }
     if (target instanceof ResetTarget.Offsets given
         && !given.offsets().keySet().containsAll(partitions)) {
-      throw new IllegalArgumentException("a partition has no offset to go to");
+      throw new IllegalArgumentException("a partition has no target offset");
     }
   }
 }

@@ -85,7 +85,7 @@ final class SourceGroupFinder {
   Aim find(TopicPartition partition, LogSnapshot log) {
     Optional<CommittedOffset> committed = group.offset(partition);
     if (committed.isEmpty()) {
-      return Aim.nowhere(name() + " has committed nothing here");
+      return Aim.nowhere(name() + " has no committed offset for this partition");
     }
     WhenceException failure = behind.get(partition);
     if (failure != null) {
@@ -97,7 +97,7 @@ final class SourceGroupFinder {
       requireSamePartitions(partition.topic());
     } catch (WhenceException e) {
       if (e.reason() == ErrorReason.UNKNOWN_TOPIC) {
-        return Aim.nowhere("source '" + there.name() + "' has no such topic any more");
+        return Aim.nowhere("the topic no longer exists in source '" + there.name() + "'");
       }
       throw e;
     }
@@ -105,8 +105,8 @@ final class SourceGroupFinder {
     long offset = committed.get().nextOffset();
     return committed.get().isStaleFor(id)
         ? Aim.nowhere(
-            name() + " has committed nothing in this topic",
-            "the offset " + offset + " of " + name() + " is of an earlier topic of this name")
+            name() + " has no committed offset for this topic",
+            "offset " + offset + " of " + name() + " predates the recreation of the topic")
         : place(offset, other, log);
   }
 
@@ -130,7 +130,7 @@ final class SourceGroupFinder {
               + ours
               + " in '"
               + here.name()
-              + "': its records can't be told to be in the same ones",
+              + "'; offset translation requires equal partition counts",
           "topic",
           topic,
           "expected",
@@ -158,10 +158,10 @@ final class SourceGroupFinder {
             : from(unread.minTimestampMs(), "the oldest of the " + found, false, log);
     if (offset < bounds.logStartOffset()) {
       return doubtful(
-          aim, "its offset " + offset + " lies below the log start there: records are gone");
+          aim, "offset " + offset + " is below the original log start: records were deleted");
     }
     return offset > bounds.endOffset()
-        ? doubtful(aim, "its offset " + offset + " lies above the end there")
+        ? doubtful(aim, "offset " + offset + " is beyond the original log end")
         : aim;
   }
 
@@ -199,7 +199,7 @@ final class SourceGroupFinder {
                 cancellation)
             .record();
     return last == null
-        ? start(log, name() + " has read all, and no record is left there to tell when that was")
+        ? start(log, name() + " has no lag, and no record remains to take a timestamp from")
         : from(last.timestampMs(), "the last record that " + name() + " has read", true, log);
   }
 
@@ -210,14 +210,16 @@ final class SourceGroupFinder {
     String place = "the first record at or after " + time + ", " + what;
     return switch (found.outcome()) {
       case FOUND -> judged(Aim.hit(found.offset(), place), found);
-      case NO_TIMESTAMP -> start(log, "no record of the log has a timestamp");
+      case NO_TIMESTAMP -> start(log, "no record has a timestamp");
       case AFTER_END, EMPTY -> {
-        String end = "nothing at or after " + time + ", " + what;
+        String end = "no record at or after " + time + ", " + what;
         yield endIsSafe
-            ? Aim.hit(found.bounds().endOffset(), end + ": the end")
+            ? Aim.hit(found.bounds().endOffset(), end + ": the log end")
             : Aim.nearest(
                 found.bounds().endOffset(),
-                end + ", is here yet; would go to the end, " + found.bounds().endOffset());
+                end
+                    + ", has been mirrored yet; falls back to the log end, "
+                    + found.bounds().endOffset());
       }
       default -> throw new IllegalStateException("unexpected outcome " + found.outcome());
     };
@@ -228,24 +230,24 @@ final class SourceGroupFinder {
     if (record != null && record.timestampType() == TimestampType.LOG_APPEND_TIME) {
       return doubtful(
           aim,
-          "the timestamps here are those of the broker, not of the producer: they may not be those"
-              + " of the other source");
+          "the target topic uses LogAppendTime, so its timestamps may differ from the"
+              + " original topic's");
     }
     return found.startCut()
         ? aim.warning(
             "the log starts at "
                 + found.bounds().logStartOffset()
-                + ": older records are gone, and some may be unread")
+                + ": older records were deleted, possibly unread")
         : aim;
   }
 
   private Aim start(LogSnapshot log, String problem) {
     long offset = log.bounds(isolation).logStartOffset();
-    return Aim.nearest(offset, problem + "; would go to the log start, " + offset);
+    return Aim.nearest(offset, problem + "; falls back to the log start, " + offset);
   }
 
   private static Aim doubtful(Aim aim, String problem) {
     return Aim.nearest(
-        aim.offset(), problem + "; would go to " + aim.offset() + ": " + aim.reason());
+        aim.offset(), problem + "; falls back to " + aim.offset() + ": " + aim.reason());
   }
 }

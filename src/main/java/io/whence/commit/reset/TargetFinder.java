@@ -50,7 +50,7 @@ final class TargetFinder {
     } else if (target instanceof ResetTarget.Earliest) {
       return Aim.hit(bounds.logStartOffset(), "the log start");
     } else if (target instanceof ResetTarget.Latest) {
-      return Aim.hit(bounds.endOffset(), "the end");
+      return Aim.hit(bounds.endOffset(), "the log end");
     } else if (target instanceof ResetTarget.MaxTimestamp) {
       return maxTimestamp(log);
     } else if (target instanceof ResetTarget.Offset given) {
@@ -66,7 +66,7 @@ final class TargetFinder {
     } else if (elsewhere != null) {
       return elsewhere.find(start.partition(), log);
     }
-    throw new IllegalStateException("no kind of target: " + target);
+    throw new IllegalStateException("unknown target type: " + target);
   }
 
   private Aim atOrAfter(long timestampMs, LogSnapshot log) {
@@ -78,7 +78,7 @@ final class TargetFinder {
         Aim aim = Aim.hit(found.offset(), "the first record at or after " + time);
         yield found.startCut() ? aim.warning(startCut(found.bounds(), time)) : aim;
       }
-      case AFTER_END -> end(found.bounds(), "nothing at or after " + time + " yet");
+      case AFTER_END -> end(found.bounds(), "no record at or after " + time + " yet");
       default -> nothingTimed(found);
     };
   }
@@ -86,7 +86,7 @@ final class TargetFinder {
   private static String startCut(LogBounds bounds, Instant time) {
     return "the log starts at "
         + bounds.logStartOffset()
-        + ": older records are gone, and some may have been at or after "
+        + ": older records were deleted, and some may have been at or after "
         + time;
   }
 
@@ -100,15 +100,15 @@ final class TargetFinder {
 
   private static Aim nothingTimed(Resolution found) {
     return switch (found.outcome()) {
-      case EMPTY -> end(found.bounds(), "the log holds no records");
-      case NO_TIMESTAMP -> end(found.bounds(), "no record of the log has a timestamp");
+      case EMPTY -> end(found.bounds(), "the log is empty");
+      case NO_TIMESTAMP -> end(found.bounds(), "no record has a timestamp");
       default -> throw new IllegalStateException("unexpected outcome " + found.outcome());
     };
   }
 
   private static Aim shifted(long distance, ResetStart start, LogBounds bounds) {
     if (start.committed().isEmpty()) {
-      return Aim.nowhere("nothing is committed that could be shifted");
+      return Aim.nowhere("no committed offset to shift");
     }
     long committed = start.committed().get().nextOffset();
     // The committed offset is not negative, so only a shift forward can pass the largest number.
@@ -125,22 +125,21 @@ final class TargetFinder {
     return start
         .committed()
         .map(committed -> Aim.hit(committed.nextOffset(), "the committed offset"))
-        .orElseGet(() -> Aim.nowhere("nothing is committed"));
+        .orElseGet(() -> Aim.nowhere("no committed offset"));
   }
 
   private static Aim ofGroup(Group group, ResetStart start, LogBounds bounds) {
     Optional<CommittedOffset> other = group.offset(start.partition());
     String name = "group '" + group.name() + "'";
     if (other.isEmpty()) {
-      return Aim.nowhere(name + " has committed nothing here");
+      return Aim.nowhere(name + " has no committed offset for this partition");
     }
     long offset = other.get().nextOffset();
     if (other.get().isStaleFor(Optional.ofNullable(start.topicId()))) {
-      String warning =
-          "the offset " + offset + " of " + name + " is of an earlier topic of this name";
-      return Aim.nowhere(name + " has committed nothing in this topic", warning);
+      String warning = "offset " + offset + " of " + name + " predates the recreation of the topic";
+      return Aim.nowhere(name + " has no committed offset for this topic", warning);
     }
-    return within(bounds, offset, "offset " + offset + ", which " + name + " has committed,");
+    return within(bounds, offset, "offset " + offset + ", committed by " + name + ",");
   }
 
   private static Aim ofList(
@@ -158,17 +157,17 @@ final class TargetFinder {
       return Aim.nearest(
           bounds.logStartOffset(),
           place
-              + " lies below the log start; would go to the log start, "
+              + " is below the log start; falls back to the log start, "
               + bounds.logStartOffset());
     }
     if (offset > bounds.endOffset()) {
-      return end(bounds, place + " lies above the end");
+      return end(bounds, place + " is beyond the log end");
     }
     return Aim.hit(offset, place.endsWith(",") ? place.substring(0, place.length() - 1) : place);
   }
 
   private static Aim end(LogBounds bounds, String problem) {
     return Aim.nearest(
-        bounds.endOffset(), problem + "; would go to the end, " + bounds.endOffset());
+        bounds.endOffset(), problem + "; falls back to the log end, " + bounds.endOffset());
   }
 }

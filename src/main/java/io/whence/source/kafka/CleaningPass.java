@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import io.whence.kafka.GrouplessConsumer;
 import io.whence.log.follower.LeaderRecords;
+import io.whence.model.Durations;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.source.kafka.replica.FollowedPartition;
@@ -130,7 +131,9 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
   private static boolean isSame(ConsumerRecord<?, ?> record, long timestampMs) {
     if (record.timestamp() != timestampMs) {
       throw new CancellationException(
-          "offset " + record.offset() + " has another time: the lane will find the other history");
+          "the timestamp at offset "
+              + record.offset()
+              + " changed: the log diverged from the leader");
     }
     return true;
   }
@@ -153,7 +156,7 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
       if (position == before && System.nanoTime() - untilNanos > 0) {
         throw followed.failure(
             ErrorReason.LEADER_UNAVAILABLE,
-            "could not be read from offset " + position + " on within " + limit.toMillis() + " ms");
+            "fetch from offset " + position + " timed out after " + Durations.format(limit));
       }
     }
   }
@@ -182,7 +185,7 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
 
   private void requireGoingOn() {
     if (stopping.getCount() == 0) {
-      throw new CancellationException("the server stops");
+      throw new CancellationException("the server is shutting down");
     }
   }
 

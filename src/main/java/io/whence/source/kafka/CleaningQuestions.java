@@ -178,7 +178,7 @@ final class CleaningQuestions {
   }
 
   private static String untold(String topic, Exception why) {
-    return "the cluster doesn't tell the id of topic '" + topic + "': " + KafkaText.of(why);
+    return "cannot fetch the ID of topic '" + topic + "': " + KafkaText.of(why);
   }
 
   private Map<String, KafkaFuture<TopicDescription>> describe(Set<String> topics) {

@@ -141,7 +141,7 @@ final class ClusterAdmin implements Leaders, AutoCloseable {
       return OffsetSpec.forTimestamp(
           p.targetTimestampMs()); // Below 0 it would be another question.
     }
-    throw new IllegalArgumentException("brokers don't answer " + position);
+    throw new IllegalArgumentException("ListOffsets does not support " + position);
   }
 
   private static org.apache.kafka.common.IsolationLevel kafkas(IsolationLevel isolation) {

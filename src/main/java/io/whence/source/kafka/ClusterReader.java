@@ -3,6 +3,7 @@ package io.whence.source.kafka;
 import io.whence.kafka.GrouplessConsumer;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
+import io.whence.model.Durations;
 import io.whence.model.ErrorReason;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimestampType;
@@ -75,9 +76,9 @@ final class ClusterReader {
             CloseOptions.timeout(CLOSE_LIMIT)); // By itself it would wait for half a minute.
       }
     } catch (InterruptException e) {
-      throw failure(ErrorReason.DRAINING, range, "the server stops");
+      throw failure(ErrorReason.DRAINING, range, "the server is shutting down");
     } catch (OffsetOutOfRangeException e) {
-      throw failure(ErrorReason.OFFSET_OUT_OF_RANGE, range, "its records are no longer there");
+      throw failure(ErrorReason.OFFSET_OUT_OF_RANGE, range, "the records have been deleted");
     } catch (KafkaException e) {
       FetchFault fault = LeaderFailures.of(e);
       throw failure(fault.reason(), range, fault.message());
@@ -91,11 +92,12 @@ final class ClusterReader {
     try {
       if (!readers.tryAcquire(patienceNanos, TimeUnit.NANOSECONDS)) {
         throw WhenceException.of(
-            ErrorReason.OVERLOADED, MAX_READERS + " reads from the cluster are in work already");
+            ErrorReason.OVERLOADED,
+            MAX_READERS + " cluster reads are already in progress; retry later");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw WhenceException.of(ErrorReason.DRAINING, "the server stops");
+      throw WhenceException.of(ErrorReason.DRAINING, "the server is shutting down");
     }
   }
 
@@ -136,7 +138,9 @@ final class ClusterReader {
       cancellation.check();
       if (System.nanoTime() - endNanos > 0) {
         throw failure(
-            ErrorReason.LEADER_UNAVAILABLE, range, "no answer within " + limit.toMillis() + " ms");
+            ErrorReason.LEADER_UNAVAILABLE,
+            range,
+            "timed out after " + Durations.format(limit) + "; retry later");
       }
     }
     return records;

@@ -40,7 +40,7 @@ final class ClusterTopics {
   /** A topic that is missing so often in a row is gone: one answer may be from a broker behind. */
   private static final int ABSENCES_UNTIL_GONE = 2;
 
-  private static final String DELETE = "delete what was followed of it";
+  private static final String DELETE = "delete the local replica";
   private static final int CLOSING_THREADS = 8;
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
@@ -120,7 +120,12 @@ final class ClusterTopics {
     absences.remove(name);
     FollowedTopic known = topics.get(name);
     FollowedTopic old = known == null || known.id().equals(seen.id()) ? null : known;
-    keep(failed, name, seen.id(), "open its logs", () -> publish(name, grown(name, seen, closed)));
+    keep(
+        failed,
+        name,
+        seen.id(),
+        "open the local replica",
+        () -> publish(name, grown(name, seen, closed)));
     if (old != null) {
       if (failed.containsKey(name)) {
         publish(name, null);
@@ -181,7 +186,7 @@ final class ClusterTopics {
     try {
       for (int number = all.size(); number < seen.partitionCount(); number++) {
         if (closed.getAsBoolean()) {
-          throw WhenceException.of(ErrorReason.DRAINING, "the server stops");
+          throw WhenceException.of(ErrorReason.DRAINING, "the server is shutting down");
         }
         added.add(open(new TopicPartition(name, number), seen.id()));
       }

@@ -249,19 +249,19 @@ final class Compactions implements AutoCloseable {
     List<String> all = new ArrayList<>();
     String now = problem;
     if (now != null) {
-      all.add("records that the cluster removed may still be found: " + now);
+      all.add("lookups may return records removed by compaction: " + now);
     }
     new TreeMap<>(untold)
         .forEach(
             (topic, why) ->
                 all.add(
-                    "the cluster doesn't say whether topic '"
+                    "cannot read the cleanup.policy of topic '"
                         + topic
-                        + "' is compacted; if it is, records that it removes are still found: "
+                        + "', so lookups may return records removed by compaction: "
                         + why));
     problems.forEach(
         (partition, why) ->
-            all.add(partition + ": records that the cluster removed may still be found: " + why));
+            all.add(partition + ": lookups may return records removed by compaction: " + why));
     return all;
   }
 

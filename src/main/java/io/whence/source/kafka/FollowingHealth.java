@@ -49,13 +49,12 @@ final class FollowingHealth {
       return SourceHealth.of(State.NOT_SERVING, problem);
     }
     if (!told) {
-      return SourceHealth.of(State.LOADING, "the cluster has not told its topics yet");
+      return SourceHealth.of(State.LOADING, "waiting for topic metadata from the cluster");
     }
     Count count = new Count();
     partitions.forEach(count::add);
     if (!listed) {
-      return new SourceHealth(
-          State.LOADING, count.partitions(), "the logs of its topics are being opened");
+      return new SourceHealth(State.LOADING, count.partitions(), "opening local replicas");
     }
     State state = state(count, problem);
     String reason = count.reason.isEmpty() && problem != null ? problem : count.reason;
@@ -132,8 +131,8 @@ final class FollowingHealth {
 
     private static String unanswered(long stalenessMs) {
       return stalenessMs < 0
-          ? "is not followed to its end yet"
-          : "was last confirmed " + stalenessMs + " ms ago";
+          ? "has not caught up with the leader yet"
+          : "was last in sync with the leader " + stalenessMs + " ms ago";
     }
 
     Partitions partitions() {

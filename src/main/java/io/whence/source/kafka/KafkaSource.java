@@ -226,7 +226,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     }
     int more = all.size() - MAX_WARNINGS;
     List<String> first = new ArrayList<>(all.subList(0, MAX_WARNINGS));
-    first.add("and " + more + " more of these; describe shows each partition of a topic");
+    first.add("and " + more + " more; run whence describe to see every partition of a topic");
     return List.copyOf(first);
   }
 
@@ -365,7 +365,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       }
     }
     if (!isClosed) {
-      throw new IOException("not all is on disk: it takes too long; the next start fetches it");
+      throw new IOException("flush timed out; unflushed records will be fetched again at startup");
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.whence.source.kafka;
 
 import io.whence.kafka.KafkaText;
+import io.whence.model.Durations;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
@@ -128,10 +129,10 @@ final class TopicRefresh implements AutoCloseable {
               .map(Throwable::getMessage)
               .orElse(undeleted));
     } catch (IOException e) {
-      tell("the directory can't be read: " + e);
+      tell("cannot read the data directory: " + e);
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
       denied = isDenied(e.getCause());
-      tell("the cluster can't be asked for its topics: " + KafkaText.of(e));
+      tell("cannot list the cluster's topics: " + KafkaText.of(e));
     }
   }
 
@@ -145,7 +146,7 @@ final class TopicRefresh implements AutoCloseable {
       forgotten.look(followed);
       return null;
     } catch (IOException e) {
-      return "logs of topics that are gone could not be deleted: " + e; // They only take room.
+      return "cannot remove the local replicas of deleted topics: " + e; // They only take room.
     }
   }
 
@@ -191,9 +192,9 @@ final class TopicRefresh implements AutoCloseable {
     }
     if (listed && all.isEmpty() && topics.all().isEmpty()) {
       all.add(
-          "no topic is followed: the cluster has none that whence.kafka."
+          "no topic is followed; check whence.kafka."
               + source
-              + ".topics and .exclude let in, or does not let this server see it");
+              + ".topics and .exclude, and that this server has the DESCRIBE ACL on the topics");
     }
     return all;
   }
@@ -209,13 +210,13 @@ final class TopicRefresh implements AutoCloseable {
         ErrorReason.UNKNOWN_TOPIC,
         "topic '"
             + topic
-            + "' is not followed from source '"
+            + "' is not followed by source '"
             + source
-            + "': the cluster does not have it, does not let this server see it, or it is left out by"
+            + "'; check that it exists, that this server has the DESCRIBE ACL, and"
             + " whence.kafka."
             + source
-            + ".topics or .exclude; a new one is noticed within "
-            + options.timing().refresh(),
+            + ".topics and .exclude; new topics are discovered within "
+            + Durations.format(options.timing().refresh()),
         "source",
         source,
         "topic",
@@ -234,10 +235,8 @@ final class TopicRefresh implements AutoCloseable {
           now != null && denied ? ErrorReason.NOT_AUTHORIZED : ErrorReason.NOT_READY,
           "source '"
               + source
-              + (told
-                  ? "' is still opening the logs of its topics"
-                  : "' does not know its topics yet")
-              + (now == null ? "; try again soon" : ": " + now),
+              + (told ? "' is still opening its local replicas" : "' has no topic metadata yet")
+              + (now == null ? "; retry shortly" : ": " + now),
           "source",
           source);
     }

@@ -59,6 +59,6 @@ class GroupMembersTest {
   @Test
   void membersThatCantBeTold_areStillSaidToBeThere() {
     assertThat(GroupMembers.active("g", List.of()).metadata().get("members"))
-        .isEqualTo("who they are could not be told");
+        .isEqualTo("member list unavailable");
   }
 }

@@ -217,7 +217,7 @@ class GuardedCommitsIT {
                 assertThat(e.reason()).isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
                 assertThat(e.isOutcomeUnknown()).as("outcome is unknown").isFalse();
               })
-          .hasMessageContaining("has not ended");
+          .hasMessageContaining("an open transaction blocks");
 
       stranger.commitTransaction();
     }

@@ -144,7 +144,9 @@ class ResetApplierTest {
     assertThat(plan.isReady()).isFalse();
     assertThat(failure.reason()).isEqualTo(ErrorReason.FALLBACK_NOT_ACCEPTED);
     assertThat(failure.getMessage())
-        .contains("orders-2 (offset 2 lies above the end; would go to the end, 1) and 1 more");
+        .contains(
+            "orders-2 (offset 2 is beyond the log end; falls back to the log end, 1) and"
+                + " 1 more");
     assertNames(failure, plan, P2);
     assertThat(logs.offsets.made()).isEmpty();
   }
@@ -225,7 +227,7 @@ class ResetApplierTest {
     WhenceException failure = failure(() -> apply(plan, NONE));
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.PLAN_OUTDATED);
-    assertThat(failure.getMessage()).contains("offset 4 was committed, and was committed again");
+    assertThat(failure.getMessage()).contains("offset 4 was committed again");
   }
 
   @Test

@@ -63,12 +63,12 @@ class ResetPlannerTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "0|FALLBACK|10|offset 0 lies below the log start; would go to the log start, 10",
-        "9|FALLBACK|10|offset 9 lies below the log start; would go to the log start, 10",
+        "0|FALLBACK|10|offset 0 is below the log start; falls back to the log start, 10",
+        "9|FALLBACK|10|offset 9 is below the log start; falls back to the log start, 10",
         "10|MOVE|10|offset 10",
         "15|UNCHANGED|15|offset 15",
         "20|MOVE|20|offset 20",
-        "21|FALLBACK|20|offset 21 lies above the end; would go to the end, 20",
+        "21|FALLBACK|20|offset 21 is beyond the log end; falls back to the log end, 20",
       })
   void offset_isClampedOnlyAsFallback(
       long target, PlanOutcome outcome, long planned, String reason) {
@@ -88,15 +88,16 @@ class ResetPlannerTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "-6|FALLBACK|10|6 before the committed offset 15 lies below the log start; would go to the"
-            + " log start, 10",
+        "-6|FALLBACK|10|6 before the committed offset 15 is below the log start; falls"
+            + " back to the log start, 10",
         "-5|MOVE|10|5 before the committed offset 15",
         "5|MOVE|20|5 after the committed offset 15",
-        "6|FALLBACK|20|6 after the committed offset 15 lies above the end; would go to the end, 20",
-        "9223372036854775807|FALLBACK|20|9223372036854775807 after the committed offset 15 lies"
-            + " above the end; would go to the end, 20",
-        "-9223372036854775808|FALLBACK|10|9223372036854775808 before the committed offset 15 lies"
-            + " below the log start; would go to the log start, 10",
+        "6|FALLBACK|20|6 after the committed offset 15 is beyond the log end; falls back"
+            + " to the log end, 20",
+        "9223372036854775807|FALLBACK|20|9223372036854775807 after the committed offset"
+            + " 15 is beyond the log end; falls back to the log end, 20",
+        "-9223372036854775808|FALLBACK|10|9223372036854775808 before the committed"
+            + " offset 15 is below the log start; falls back to the log start, 10",
       })
   void shift_isClampedOnlyAsFallback(
       long distance, PlanOutcome outcome, long planned, String reason) {
@@ -118,9 +119,9 @@ class ResetPlannerTest {
     PlannedReset current = plan(new ResetTarget.Current());
 
     assertThat(shift.outcome()).isEqualTo(PlanOutcome.SKIP);
-    assertThat(shift.reason()).isEqualTo("nothing is committed that could be shifted");
+    assertThat(shift.reason()).isEqualTo("no committed offset to shift");
     assertThat(current.outcome()).isEqualTo(PlanOutcome.SKIP);
-    assertThat(current.reason()).isEqualTo("nothing is committed");
+    assertThat(current.reason()).isEqualTo("no committed offset");
     assertThat(current.planned()).isNull();
     assertThat(current.bounds()).isNotNull();
   }
@@ -135,7 +136,7 @@ class ResetPlannerTest {
     assertThat(current.outcome()).isEqualTo(PlanOutcome.UNCHANGED);
     assertThat(offset(current)).isEqualTo(25);
     assertThat(current.warnings())
-        .containsExactly("the committed offset 25 lies above the end, 20");
+        .containsExactly("the committed offset 25 is beyond the log end, 20");
   }
 
   @Test
@@ -149,7 +150,8 @@ class ResetPlannerTest {
     assertThat(reset.outcome()).isEqualTo(PlanOutcome.FALLBACK);
     assertThat(offset(reset)).isEqualTo(812);
     assertThat(reset.reason())
-        .isEqualTo("nothing at or after 2024-06-01T00:00:00Z yet; would go to the end, 812");
+        .isEqualTo(
+            "no record at or after 2024-06-01T00:00:00Z yet; falls back to the log end," + " 812");
   }
 
   @Test
@@ -161,7 +163,7 @@ class ResetPlannerTest {
 
     assertThat(reset.outcome()).isEqualTo(PlanOutcome.UNCHANGED);
     assertThat(offset(reset)).isEqualTo(812);
-    assertThat(reset.reason()).startsWith("nothing at or after");
+    assertThat(reset.reason()).startsWith("no record at or after");
   }
 
   @Test
@@ -172,7 +174,7 @@ class ResetPlannerTest {
         List.of(plan(new ResetTarget.AtOrAfter(5)), plan(new ResetTarget.MaxTimestamp()))) {
       assertThat(reset.outcome()).isEqualTo(PlanOutcome.FALLBACK);
       assertThat(offset(reset)).isEqualTo(20);
-      assertThat(reset.reason()).isEqualTo("the log holds no records; would go to the end, 20");
+      assertThat(reset.reason()).isEqualTo("the log is empty; falls back to the log end, 20");
     }
   }
 
@@ -185,7 +187,7 @@ class ResetPlannerTest {
       assertThat(reset.outcome()).isEqualTo(PlanOutcome.FALLBACK);
       assertThat(offset(reset)).isEqualTo(2);
       assertThat(reset.reason())
-          .isEqualTo("no record of the log has a timestamp; would go to the end, 2");
+          .isEqualTo("no record has a timestamp; falls back to the log end, 2");
     }
   }
 
@@ -200,8 +202,8 @@ class ResetPlannerTest {
     assertThat(cut.outcome()).isEqualTo(PlanOutcome.MOVE);
     assertThat(cut.warnings())
         .containsExactly(
-            "the log starts at 10: older records are gone, and some may have been at or after"
-                + " 1970-01-01T00:00:09Z");
+            "the log starts at 10: older records were deleted, and some may have been at"
+                + " or after 1970-01-01T00:00:09Z");
     assertThat(offset(whole)).isEqualTo(12);
     assertThat(whole.reason()).isEqualTo("the first record at or after 1970-01-01T00:00:11.500Z");
     assertThat(whole.warnings()).isEmpty();
@@ -252,8 +254,8 @@ class ResetPlannerTest {
     assertThat(reset.offsetBefore()).hasValue(3);
     assertThat(reset.warnings())
         .containsExactly(
-            "the committed offset 3 lies below the log start, 10: what lay between is gone and is"
-                + " not counted");
+            "the committed offset 3 is below the log start, 10: deleted records are not"
+                + " counted");
   }
 
   @Test
@@ -266,7 +268,8 @@ class ResetPlannerTest {
     assertThat(effect(reset).recordsReplayed()).isEqualTo(8);
     assertThat(effect(reset).nextUnread()).isNull();
     assertThat(reset.timeDistanceMs()).isEmpty();
-    assertThat(reset.warnings()).containsExactly("the committed offset 500 lies above the end, 20");
+    assertThat(reset.warnings())
+        .containsExactly("the committed offset 500 is beyond the log end, 20");
   }
 
   @Test
@@ -286,8 +289,8 @@ class ResetPlannerTest {
             reset ->
                 assertThat(reset.warnings())
                     .containsExactly(
-                        "the committed offset 15 is of an earlier topic of this name and counts as"
-                            + " none"));
+                        "the committed offset 15 predates the recreation of the topic"
+                            + " and is ignored"));
   }
 
   @Test
@@ -313,13 +316,13 @@ class ResetPlannerTest {
     assertThat(resets)
         .extracting(PlannedReset::reason)
         .containsExactly(
-            "offset 13, which group 'other' has committed",
-            "offset 5, which group 'other' has committed, lies above the end; would go to the end,"
-                + " 1",
-            "group 'other' has committed nothing in this topic",
-            "group 'other' has committed nothing here");
+            "offset 13, committed by group 'other'",
+            "offset 5, committed by group 'other', is beyond the log end; falls back to"
+                + " the log end, 1",
+            "group 'other' has no committed offset for this topic",
+            "group 'other' has no committed offset for this partition");
     assertThat(resets.get(2).warnings())
-        .containsExactly("the offset 1 of group 'other' is of an earlier topic of this name");
+        .containsExactly("offset 1 of group 'other' predates the recreation of the topic");
   }
 
   @Test
@@ -339,8 +342,8 @@ class ResetPlannerTest {
     assertThat(met)
         .extracting(PlannedReset::outcome)
         .containsExactly(PlanOutcome.SKIP, PlanOutcome.MOVE, PlanOutcome.SKIP);
-    assertThat(met.get(0).reason()).isEqualTo("the topic is gone");
-    assertThat(met.get(2).reason()).isEqualTo("the topic has no such partition any more");
+    assertThat(met.get(0).reason()).isEqualTo("the topic was deleted");
+    assertThat(met.get(2).reason()).isEqualTo("the partition no longer exists");
   }
 
   @Test

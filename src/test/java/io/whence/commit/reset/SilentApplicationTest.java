@@ -96,7 +96,7 @@ class SilentApplicationTest {
     logs.offsets.put(GROUP, P1, 3);
 
     assertFails(plan, ErrorReason.PLAN_OUTDATED)
-        .hasMessageContaining("an earlier try of this plan")
+        .hasMessageContaining("an earlier attempt to apply this plan")
         .hasMessageNotContaining("nothing was changed");
     assertThat(committed(P1)).isEqualTo(3);
   }

@@ -119,7 +119,7 @@ class SourceGroupTest {
 
     assertThat(plan.outcome()).isEqualTo(PlanOutcome.FALLBACK);
     assertThat(plan.planned().offset()).isEqualTo(6);
-    assertThat(plan.reason()).contains("below the log start there");
+    assertThat(plan.reason()).contains("below the original log start");
   }
 
   @Test
@@ -154,7 +154,8 @@ class SourceGroupTest {
     there.offsets.put("a", PlannerLogs.partition(1), 0);
 
     assertThat(plan().outcome()).isEqualTo(PlanOutcome.SKIP);
-    assertThat(plan().reason()).isEqualTo("group 'a' of source 'fixed' has committed nothing here");
+    assertThat(plan().reason())
+        .isEqualTo("group 'a' of source 'fixed' has no committed offset for this partition");
   }
 
   @Test
@@ -164,7 +165,8 @@ class SourceGroupTest {
     there.offsets.put("a", ORDERS, 0, PlannerLogs.OLD_ID);
 
     assertThat(plan().outcome()).isEqualTo(PlanOutcome.SKIP);
-    assertThat(plan().warnings()).anySatisfy(w -> assertThat(w).contains("earlier topic"));
+    assertThat(plan().warnings())
+        .anySatisfy(w -> assertThat(w).contains("predates the recreation"));
   }
 
   @Test
@@ -187,7 +189,7 @@ class SourceGroupTest {
     there.source.remove("orders");
 
     assertThat(plan().outcome()).isEqualTo(PlanOutcome.SKIP);
-    assertThat(plan().reason()).isEqualTo("source 'fixed' has no such topic any more");
+    assertThat(plan().reason()).isEqualTo("the topic no longer exists in source 'fixed'");
   }
 
   @Test
@@ -224,7 +226,7 @@ class SourceGroupTest {
       commit(1);
 
       assertThat(plan().outcome()).isEqualTo(PlanOutcome.FALLBACK);
-      assertThat(plan().reason()).contains("those of the broker", "would go to 0");
+      assertThat(plan().reason()).contains("uses LogAppendTime", "falls back to 0");
     } finally {
       Directories.delete(directory);
     }

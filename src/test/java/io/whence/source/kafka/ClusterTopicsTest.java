@@ -60,7 +60,7 @@ class ClusterTopicsTest {
     topics.update(cluster, () -> false);
     assertThat(topics.all()).containsOnlyKeys("other");
     assertThat(topics.failures().get("orders"))
-        .hasMessageContainingAll("open its logs", "orders", "no room");
+        .hasMessageContainingAll("open the local replica", "orders", "no room");
 
     opens = true;
     topics.update(cluster, () -> false);

@@ -103,7 +103,7 @@ class FollowingHealthTest {
     SourceHealth opening = health.look(true, false, null, partitions.subList(0, 1));
 
     assertThat(opening.state()).isEqualTo(State.LOADING);
-    assertThat(opening.reason()).isEqualTo("the logs of its topics are being opened");
+    assertThat(opening.reason()).isEqualTo("opening local replicas");
     assertThat(opening.partitions().followed()).as("so far").isEqualTo(1);
     assertThat(health.look(true, false, "could not open", List.of()).state())
         .isEqualTo(State.NOT_SERVING);
@@ -113,7 +113,7 @@ class FollowingHealthTest {
   void partitionsAreFollowedToTheirEnd_ready() {
     confirm(0, 0);
     assertThat(look().state()).isEqualTo(State.LOADING);
-    assertThat(look().reason()).isEqualTo("orders-1: is not followed to its end yet");
+    assertThat(look().reason()).isEqualTo("orders-1: has not caught up with the leader yet");
 
     confirm(1, 0);
 
@@ -152,7 +152,7 @@ class FollowingHealthTest {
 
     confirm(0, 0);
     assertThat(look().state()).isEqualTo(State.STALE);
-    assertThat(look().reason()).startsWith("orders-1: was last confirmed 35");
+    assertThat(look().reason()).startsWith("orders-1: was last in sync with the leader 35");
     assertThat(look().partitions().answering()).isEqualTo(1);
 
     confirm(0, 0);

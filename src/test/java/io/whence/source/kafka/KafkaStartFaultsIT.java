@@ -193,7 +193,7 @@ class KafkaStartFaultsIT {
         assertThat(cluster.source().warnings())
             .singleElement()
             .asString()
-            .contains("no topic is followed", "does not let this server see it");
+            .contains("no topic is followed", "has the DESCRIBE ACL");
 
         produce(security.clientSettings(broker, "admin"), "hidden", 0, 1_000);
         admin.createAcls(List.of(acl("hidden", AclOperation.READ))).all().get(1, TimeUnit.MINUTES);

@@ -163,8 +163,8 @@ class TopicRefreshTest {
     await(() -> refresh.problem() != null);
     assertThat(refresh.hasTold()).isFalse();
     assertThat(look().state()).isEqualTo(State.NOT_SERVING);
-    assertThat(look().reason()).contains("can't be asked for its topics: nobody answers");
-    assertNotReady("does not know its topics yet: the cluster can't be asked");
+    assertThat(look().reason()).contains("cannot list the cluster's topics: nobody answers");
+    assertNotReady("has no topic metadata yet: cannot list the cluster's topics");
 
     away.set(false);
     await(refresh::hasTold);
@@ -172,15 +172,15 @@ class TopicRefreshTest {
     assertThat(refresh.isListed()).isFalse();
     assertThat(refresh.problem()).as("it was that nobody answered").isNull();
     assertThat(look().state()).isEqualTo(State.LOADING);
-    assertThat(look().reason()).isEqualTo("the logs of its topics are being opened");
-    assertNotReady("is still opening the logs of its topics; try again soon");
+    assertThat(look().reason()).isEqualTo("opening local replicas");
+    assertNotReady("is still opening its local replicas; retry shortly");
 
     mayOpen.countDown();
     await(refresh::isListed);
 
     refresh.requireListed();
     assertThat(topics.all()).containsOnlyKeys("orders");
-    assertThat(look().reason()).isEqualTo("orders-0: is not followed to its end yet");
+    assertThat(look().reason()).isEqualTo("orders-0: has not caught up with the leader yet");
   }
 
   @Test
@@ -194,7 +194,7 @@ class TopicRefreshTest {
     assertThat(refresh.warnings())
         .singleElement()
         .asString()
-        .contains("none that whence.kafka.prod.topics", "does not let this server see it");
+        .contains("check whence.kafka.prod.topics", "has the DESCRIBE ACL");
 
     mayOpen.countDown();
     empty.set(false);

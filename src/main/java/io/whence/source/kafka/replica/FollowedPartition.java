@@ -161,17 +161,17 @@ public final class FollowedPartition implements PartitionFeed {
     if (!completeness.isCaughtUp()) {
       throw failure(
           now == null || now.reason().isRetriable() ? ErrorReason.NOT_READY : now.reason(),
-          "has not been followed to its end since the start" + progress());
+          "has not caught up with the leader since startup" + progress());
     }
     long stalenessMs = stalenessMs();
     if (stalenessMs > completeness.maxStalenessMs()) {
       throw failure(
           now == null ? ErrorReason.LEADER_UNAVAILABLE : now.reason(),
-          "was last confirmed "
+          "was last in sync with the leader "
               + stalenessMs
-              + " ms ago, longer than the "
+              + " ms ago, exceeding max-staleness ("
               + completeness.maxStalenessMs()
-              + " ms of max-staleness"
+              + " ms)"
               + (now == null ? progress() : ": " + now.message()));
     }
   }
@@ -190,7 +190,7 @@ public final class FollowedPartition implements PartitionFeed {
     try {
       LogSnapshot known = snapshot();
       known.requireReadable(known.logStartOffset(), known.firstOffset(), isolation);
-      return failure(ErrorReason.NOT_READY, "has just been followed to its end; ask again");
+      return failure(ErrorReason.NOT_READY, "has only just caught up; retry");
     } catch (WhenceException e) {
       return e;
     }
@@ -203,7 +203,7 @@ public final class FollowedPartition implements PartitionFeed {
       return ": " + now.message();
     }
     return known == null
-        ? "; its leader has not answered yet"
+        ? "; the leader has not responded yet"
         : ": at offset " + log.snapshot().highWatermark() + " of " + known.highWatermark();
   }
 

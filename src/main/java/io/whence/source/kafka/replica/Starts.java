@@ -152,7 +152,7 @@ public final class Starts implements Follower {
 
   private static FetchFault fault(Throwable failure) {
     FetchFault fault = LeaderFailures.of(failure);
-    return new FetchFault(fault.reason(), "can't be asked where to begin: " + fault.message());
+    return new FetchFault(fault.reason(), "cannot determine the start offset: " + fault.message());
   }
 
   /** Nobody leads a partition now. */

@@ -1,0 +1,23 @@
+package io.whence.model;
+
+import java.time.Duration;
+
+/** Formats durations for messages in the syntax that settings accept. Thread safety: stateless. */
+public final class Durations {
+  private static final String[] UNITS = {"d", "h", "m", "s"};
+  private static final long[] UNIT_SECONDS = {86_400, 3_600, 60, 1};
+
+  private Durations() {}
+
+  /** Uses the largest exact unit (7d, 90s, 1500ms), or ISO 8601 if milliseconds do not fit. */
+  public static String format(Duration duration) {
+    long seconds = duration.getSeconds();
+    for (int i = 0; i < UNITS.length; i++) {
+      if (duration.getNano() == 0 && seconds != 0 && seconds % UNIT_SECONDS[i] == 0) {
+        return seconds / UNIT_SECONDS[i] + UNITS[i];
+      }
+    }
+    boolean fits = duration.getNano() % 1_000_000 == 0 && seconds == (int) seconds;
+    return fits ? duration.toMillis() + "ms" : duration.toString();
+  }
+}
