@@ -107,7 +107,7 @@ func (c Conformance) step(ctx context.Context, s step) []string {
 	}
 	call := c.calls()[s.RPC]
 	if call == nil {
-		return []string{s.RPC + " is not known to this client"}
+		return []string{s.RPC + " is not supported by this client"}
 	}
 	messages, err := call(ctx, s.Requests)
 	var got []any
@@ -260,7 +260,7 @@ func differences(path string, wanted, got any) []string {
 			case !inGot:
 				lines = append(lines, fmt.Sprintf("%s.%s is missing", path, key))
 			case !inWanted:
-				lines = append(lines, fmt.Sprintf("%s.%s should not be there: %s", path, key, text(b)))
+				lines = append(lines, fmt.Sprintf("%s.%s is unexpected: %s", path, key, text(b)))
 			default:
 				lines = append(lines, differences(path+"."+key, a, b)...)
 			}

@@ -56,7 +56,7 @@ type Target struct {
 }
 
 // errHalfCertificate says that a certificate came without its key, or a key without its certificate.
-var errHalfCertificate = errors.New("--tls-cert and --tls-key need each other")
+var errHalfCertificate = errors.New("--tls-cert and --tls-key must be used together")
 
 // Open makes a connection; it connects with the first call, and again when it was lost.
 func (t Target) Open() (*grpc.ClientConn, error) {
@@ -86,7 +86,7 @@ func (t Target) credentials() (credentials.TransportCredentials, error) {
 		}
 		config.RootCAs = x509.NewCertPool()
 		if !config.RootCAs.AppendCertsFromPEM(ca) {
-			return nil, fmt.Errorf("%s holds no certificate", t.TLSCA)
+			return nil, fmt.Errorf("%s contains no PEM certificate", t.TLSCA)
 		}
 	}
 	if t.TLSCert != "" {

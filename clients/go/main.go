@@ -21,7 +21,7 @@ import (
 )
 
 // errRefused says that some partition failed; what was printed says which and why.
-var errRefused = errors.New("some partition was refused")
+var errRefused = errors.New("at least one partition failed")
 
 // errUsage says that the command line is wrong.
 var errUsage = errors.New("usage: whence-example window|commit|lag|watch|health|conformance [OPTIONS] ARGUMENTS")
@@ -94,17 +94,17 @@ func parse(name string, args []string) *command {
 	}
 	c := &command{flags: flag.NewFlagSet(name, flag.ExitOnError)}
 	c.flags.StringVar(&c.target.Server, "server", server, "`HOST:PORT`")
-	c.flags.BoolVar(&c.target.TLS, "tls", false, "speaks TLS, and trusts the CAs of the system; any tls-* turns it on, too")
-	c.flags.StringVar(&c.target.TLSCA, "tls-ca", "", "trusts this CA instead, a PEM `FILE`")
-	c.flags.StringVar(&c.target.TLSCert, "tls-cert", "", "our own certificate, for mutual TLS, a PEM `FILE`")
-	c.flags.StringVar(&c.target.TLSKey, "tls-key", "", "the key of our own certificate, a PEM `FILE`")
-	c.flags.StringVar(&c.source, "source", "", "needed where the server has several")
+	c.flags.BoolVar(&c.target.TLS, "tls", false, "use TLS with the system CAs (any tls-* option also enables TLS)")
+	c.flags.StringVar(&c.target.TLSCA, "tls-ca", "", "trust only the CA in this PEM `FILE`")
+	c.flags.StringVar(&c.target.TLSCert, "tls-cert", "", "client certificate for mutual TLS (PEM `FILE`)")
+	c.flags.StringVar(&c.target.TLSKey, "tls-key", "", "client private key (PEM `FILE`)")
+	c.flags.StringVar(&c.source, "source", "", "source name (required if the server has several)")
 	seconds := c.flags.Float64("timeout", 10, "the deadline of each call in `SECONDS`")
-	c.flags.IntVar(&c.records, "records", 2, "window: reads so many records of each partition")
-	c.flags.Func("expect", "commit: the `OFFSET` that must be committed now; none for nothing", c.expect)
-	c.flags.StringVar(&c.requestID, "request-id", "", "commit: default is a new random one")
-	c.flags.StringVar(&c.entry.Metadata, "metadata", "", "commit: a text to keep with the offset")
-	c.flags.BoolVar(&c.entry.AllowRewind, "rewind", false, "commit: allows a step back")
+	c.flags.IntVar(&c.records, "records", 2, "window: number of records to read per partition")
+	c.flags.Func("expect", "commit: expected committed `OFFSET`, or 'none' for no offset", c.expect)
+	c.flags.StringVar(&c.requestID, "request-id", "", "commit: idempotency key (default: random)")
+	c.flags.StringVar(&c.entry.Metadata, "metadata", "", "commit: metadata to store with the offset")
+	c.flags.BoolVar(&c.entry.AllowRewind, "rewind", false, "commit: allow an offset below the committed offset")
 	_ = c.flags.Parse(args) // exits on an error
 	c.timeout = time.Duration(*seconds * float64(time.Second))
 	return c

@@ -92,7 +92,7 @@ async function* call(s: Session, step: Step): AsyncGenerator<JsonValue> {
   const service = [ResolverService, LogService, GroupOffsetsService].find(({ name }) => name === serviceName);
   const method = service?.methods.find(({ name }) => name === methodName);
   if (method === undefined) {
-    throw new Error(`${step.rpc} is not known to this client`);
+    throw new Error(`${step.rpc} is not supported by this client`);
   }
   const requests = (step.requests ?? [step.request ?? {}]).map((request) => fromJson(method.input, request));
   const seconds = (step.deadline_ms ?? 10_000) / 1000;
@@ -132,7 +132,7 @@ export function differences(path: string, wanted: JsonValue, got: JsonValue): st
         return [`${path}.${key} is missing`];
       }
       return a === undefined
-        ? [`${path}.${key} should not be there: ${JSON.stringify(b)}`]
+        ? [`${path}.${key} is unexpected: ${JSON.stringify(b)}`]
         : differences(`${path}.${key}`, a, b);
     });
   }

@@ -57,7 +57,7 @@ export interface Target {
 export function open(target: Target): grpc.Client {
   const read = (path: string | undefined) => (path === undefined ? null : readFileSync(path));
   if ((target.tlsCert === undefined) !== (target.tlsKey === undefined)) {
-    throw new Error("--tls-cert and --tls-key need each other");
+    throw new Error("--tls-cert and --tls-key must be used together");
   }
   const tls = target.tls || target.tlsCa !== undefined || target.tlsCert !== undefined;
   const credentials = tls
@@ -94,7 +94,7 @@ function deadlineIn(seconds: number): number {
 // tells of CANCELLED; other languages look at the clock, as we do here.
 function atDeadline(error: unknown, deadline: number): unknown {
   if (error instanceof Error && "code" in error && error.code === grpc.status.CANCELLED && Date.now() >= deadline) {
-    return Object.assign(error, { code: grpc.status.DEADLINE_EXCEEDED, details: "the deadline passed" });
+    return Object.assign(error, { code: grpc.status.DEADLINE_EXCEEDED, details: "deadline exceeded" });
   }
   return error;
 }

@@ -61,7 +61,7 @@ function lines(s: Session, name: string | undefined, args: string[], o: Options)
 function int(text: string, bits: number): bigint {
   const value = /^-?[0-9]+$/.test(text) ? BigInt(text) : undefined;
   if (value === undefined || BigInt.asIntN(bits, value) !== value) {
-    throw new RangeError(`'${text}' is no whole number of ${bits} bits`);
+    throw new RangeError(`'${text}' is not a ${bits}-bit integer`);
   }
   return value;
 }

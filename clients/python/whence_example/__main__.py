@@ -35,12 +35,12 @@ def main() -> int:
 def _parser() -> argparse.ArgumentParser:
     common = argparse.ArgumentParser(add_help=False)
     common.add_argument("--server", default=os.environ.get("WHENCE_SERVER", "localhost:9000"), metavar="HOST:PORT")
-    common.add_argument("--source", default="", help="needed where the server has several")
+    common.add_argument("--source", default="", help="source name (required if the server has several)")
     common.add_argument("--timeout", type=float, default=10, metavar="SECONDS", help="the deadline of each call")
-    common.add_argument("--tls", action="store_true", help="trusts the CAs of gRPC; any --tls-* turns TLS on, too")
-    common.add_argument("--tls-ca", metavar="FILE", help="trusts this CA instead, PEM")
-    common.add_argument("--tls-cert", metavar="FILE", help="our own certificate, for mutual TLS")
-    common.add_argument("--tls-key", metavar="FILE", help="the key of our own certificate")
+    common.add_argument("--tls", action="store_true", help="use TLS with gRPC's default CAs (implied by --tls-*)")
+    common.add_argument("--tls-ca", metavar="FILE", help="trust only the CA in this PEM file")
+    common.add_argument("--tls-cert", metavar="FILE", help="client certificate for mutual TLS (PEM)")
+    common.add_argument("--tls-key", metavar="FILE", help="client private key (PEM)")
     parser = argparse.ArgumentParser(prog="whence-example")
     commands = parser.add_subparsers(required=True)
 
@@ -54,11 +54,11 @@ def _parser() -> argparse.ArgumentParser:
     command("window", _window, "topic", "start", "end").add_argument("--records", type=int, default=2, metavar="N")
     commit = command("commit", _commit, "group", "topic", "partition", "next_offset")
     commit.add_argument(
-        "--expect", type=int64_or_none, metavar="OFFSET", help="what must be committed now; 'none' for nothing"
+        "--expect", type=int64_or_none, metavar="OFFSET", help="expected committed offset, or 'none'"
     )
-    commit.add_argument("--request-id", metavar="ID", help="default: a new UUID")
+    commit.add_argument("--request-id", metavar="ID", help="idempotency key (default: a new UUID)")
     commit.add_argument("--metadata", default="")
-    commit.add_argument("--rewind", action="store_true", help="allows a step back")
+    commit.add_argument("--rewind", action="store_true", help="allow an offset below the committed offset")
     command("lag", lambda s, o: jobs.lag(s, o.source, o.group, o.timeout), "group")
     command("watch", lambda s, o: jobs.watch(s, o.source, o.topic, o.time, o.timeout), "topic", "time")
     command("health", _health)
@@ -81,7 +81,7 @@ def int64_or_none(text: str) -> int | str:
 def _whole(text: str, bits: int) -> int:
     number = int(text)
     if not -(1 << (bits - 1)) <= number < 1 << (bits - 1):
-        raise ValueError(f"{text} has more than {bits} bits")
+        raise ValueError(f"{text} is not a {bits}-bit integer")
     return number
 
 

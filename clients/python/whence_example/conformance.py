@@ -80,7 +80,7 @@ def differences(path: str, wanted, got) -> Iterator[str]:
             if key not in got:
                 yield f"{path}.{key} is missing"
             elif key not in wanted:
-                yield f"{path}.{key} should not be there: {json.dumps(got[key])}"
+                yield f"{path}.{key} is unexpected: {json.dumps(got[key])}"
             else:
                 yield from differences(f"{path}.{key}", wanted[key], got[key])
     elif isinstance(wanted, list) and isinstance(got, list) and len(wanted) == len(got):

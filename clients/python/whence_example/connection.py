@@ -61,7 +61,7 @@ class Target:
 
     def __post_init__(self):
         if (self.tls_cert is None) != (self.tls_key is None):
-            raise ValueError("--tls-cert and --tls-key need each other")
+            raise ValueError("--tls-cert and --tls-key must be used together")
 
     def open(self) -> grpc.Channel:
         options = [

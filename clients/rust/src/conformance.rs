@@ -179,7 +179,7 @@ async fn call(stubs: &Stubs, step: &Step, got: &mut Vec<Value>) -> Result<(), Pr
             all(stream, end, got).await?;
         }
         other => {
-            let text = format!("{other} is not known to this client");
+            let text = format!("{other} is not supported by this client");
             return Err(Problem::Case(text.into()));
         }
     }
@@ -207,7 +207,7 @@ fn differences(path: &str, wanted: &Value, got: &Value) -> Vec<String> {
                 .flat_map(|key| match (wanted.get(key), got.get(key)) {
                     (Some(wanted), Some(got)) => differences(&format!("{path}.{key}"), wanted, got),
                     (Some(_), None) => vec![format!("{path}.{key} is missing")],
-                    (_, got) => vec![format!("{path}.{key} should not be there: {}", json!(got))],
+                    (_, got) => vec![format!("{path}.{key} is unexpected: {}", json!(got))],
                 })
                 .collect()
         }

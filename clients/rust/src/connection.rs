@@ -28,7 +28,7 @@ impl Target {
         let own = match (&self.tls_cert, &self.tls_key) {
             (Some(cert), Some(key)) => Some(Identity::from_pem(fs::read(cert)?, fs::read(key)?)),
             (None, None) => None,
-            _ => return Err("--tls-cert and --tls-key need each other".into()),
+            _ => return Err("--tls-cert and --tls-key must be used together".into()),
         };
         if !self.tls && self.tls_ca.is_none() && own.is_none() {
             return Ok(endpoint("http", &self.server)?.connect_lazy());
@@ -89,7 +89,7 @@ pub async fn within<T>(
     match timeout_at(end, call).await {
         Ok(Err(status)) if status.code() != Code::Cancelled || Instant::now() < end => Err(status),
         Ok(Ok(answer)) => Ok(answer),
-        _ => Err(Status::deadline_exceeded("the deadline passed")),
+        _ => Err(Status::deadline_exceeded("deadline exceeded")),
     }
 }
 

@@ -353,7 +353,7 @@ fn is_done(entry: &pb::CommitEntry, result: &pb::CommitResult) -> bool {
 
 /// The only result: each request has one query.
 fn first<T>(results: Vec<T>) -> Result<T, Status> {
-    let missing = || Status::internal("the answer holds no result");
+    let missing = || Status::internal("the response has no result");
     results.into_iter().next().ok_or_else(missing)
 }
 

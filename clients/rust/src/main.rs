@@ -76,7 +76,7 @@ fn parse(args: impl Iterator<Item = String>) -> Result<Options, Box<dyn Error>> 
             "--request-id" => options.request_id = Some(value()?),
             "--metadata" => options.entry.metadata = value()?,
             "--rewind" => options.entry.allow_rewind = true,
-            _ if arg.starts_with("--") => return Err(format!("no such option: {arg}").into()),
+            _ if arg.starts_with("--") => return Err(format!("unknown option: {arg}").into()),
             _ => options.arguments.push(arg),
         }
     }

@@ -139,7 +139,7 @@ final class Conformance {
       throws IOException, InterruptedException {
     var method = (MethodDescriptor<Message, Message>) METHODS.get(rpc);
     if (method == null) {
-      throw new IOException(rpc + " is not known to this client");
+      throw new IOException(rpc + " is not supported by this client");
     }
     List<Message> requests = new ArrayList<>();
     if (step.has("requests")) {

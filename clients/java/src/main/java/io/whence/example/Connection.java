@@ -58,7 +58,7 @@ record Connection(String server, boolean tls, String tlsCa, String tlsCert, Stri
 
   Connection {
     if ((tlsCert == null) != (tlsKey == null)) {
-      throw new IllegalArgumentException("--tls-cert and --tls-key need each other");
+      throw new IllegalArgumentException("--tls-cert and --tls-key must be used together");
     }
   }
 

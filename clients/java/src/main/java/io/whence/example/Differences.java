@@ -42,7 +42,7 @@ final class Differences {
       if (!got.has(key)) {
         lines.add("%s.%s is missing".formatted(path, key));
       } else if (!wanted.has(key)) {
-        lines.add("%s.%s should not be there: %s".formatted(path, key, got.get(key)));
+        lines.add("%s.%s is unexpected: %s".formatted(path, key, got.get(key)));
       } else {
         lines.addAll(between(path + "." + key, wanted.get(key), got.get(key)));
       }

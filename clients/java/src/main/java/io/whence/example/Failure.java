@@ -43,7 +43,7 @@ record Failure(
         }
       }
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the details of the status can't be read", e);
+      throw new IllegalStateException("cannot parse the gRPC status details", e);
     }
     String message = status.getDescription() == null ? "" : status.getDescription();
     return new Failure(status.getCode().name(), message, reason, metadata, retryAfterMs);
