@@ -24,7 +24,7 @@ import org.awaitility.Awaitility;
  * The packaged server in a process of its own, on free loopback ports. Killed when closed, and with
  * this JVM at the latest.
  */
-final class ServerProcess implements AutoCloseable {
+public final class ServerProcess implements AutoCloseable {
   private static final Path JAR = Path.of("target/quarkus-app/quarkus-run.jar").toAbsolutePath();
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -74,7 +74,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** Starts a server and waits until it is ready. */
-  static ServerProcess start(Path data, String... settings) {
+  public static ServerProcess start(Path data, String... settings) {
     return startUntil(" ready: ", data, settings);
   }
 
@@ -117,7 +117,7 @@ final class ServerProcess implements AutoCloseable {
     return Client.impatient(grpcPort());
   }
 
-  int grpcPort() {
+  public int grpcPort() {
     return port("gRPC listens: address=127\\.0\\.0\\.1:(\\d+)");
   }
 
@@ -128,7 +128,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** Fetches something over HTTP. */
-  HttpResponse<String> get(String path) {
+  public HttpResponse<String> get(String path) {
     int port = port("Listening on: http://127\\.0\\.0\\.1:(\\d+)");
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
@@ -145,7 +145,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** Returns the sum of a metric over all its labels that match. */
-  double metric(String pattern) {
+  public double metric(String pattern) {
     Matcher matcher =
         Pattern.compile("(?m)^" + pattern + "(?:\\{[^}]*})? (\\S+)$")
             .matcher(get("/q/metrics").body());
@@ -160,7 +160,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** Returns all that it printed. */
-  String log() {
+  public String log() {
     try {
       return Files.readString(log);
     } catch (IOException e) {
@@ -173,12 +173,12 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** Asks it to stop (SIGTERM). */
-  void terminate() {
+  public void terminate() {
     process.destroy();
   }
 
   /** Waits for the end. */
-  int exitCode() {
+  public int exitCode() {
     try {
       assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as(log()).isTrue();
       return process.exitValue();
@@ -189,7 +189,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** Kills it (SIGKILL) and waits until it is gone. */
-  void kill() {
+  public void kill() {
     process.destroyForcibly();
     exitCode();
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Commands that run to their end. Thread safety: thread-safe. */
-final class Command {
+public final class Command {
   private Command() {}
 
   /**
@@ -18,7 +18,7 @@ final class Command {
    * @param directory where it runs
    * @throws IllegalStateException if it fails or takes longer than the limit, with its output
    */
-  static String run(List<String> command, Path directory, Duration limit) {
+  public static String run(List<String> command, Path directory, Duration limit) {
     try {
       // A file and not a pipe: a pipe that nobody empties would stop the command.
       Path output = Files.createTempFile("command", ".out");

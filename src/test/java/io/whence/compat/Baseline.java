@@ -1,0 +1,57 @@
+package io.whence.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.testkit.Command;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The files recorded from one release. The README in {@link #ROOT} describes them. */
+record Baseline(String release) {
+  static final Path ROOT = Path.of("src/test/resources/compat").toAbsolutePath();
+  static final List<String> SNAPSHOTS = List.of("stopped", "killed");
+  private static final Duration TAR_TIMEOUT = Duration.ofMinutes(1);
+
+  static List<Baseline> all() throws IOException {
+    try (Stream<Path> paths = Files.list(ROOT)) {
+      return paths
+          .filter(Files::isDirectory)
+          .sorted()
+          .map(path -> new Baseline(path.getFileName().toString()))
+          .toList();
+    }
+  }
+
+  Path file(String name) {
+    return ROOT.resolve(release).resolve(name);
+  }
+
+  List<String> read(String name) throws IOException {
+    List<String> lines = Files.readAllLines(file(name));
+    assertThat(lines).as(name).isNotEmpty();
+    return lines;
+  }
+
+  void write(String name, Collection<String> lines) throws IOException {
+    Files.write(file(name), lines);
+  }
+
+  void pack(String name, Path directory) {
+    String tarball = file(name + ".tar.gz").toString();
+    Command.run(
+        List.of("tar", "--owner=0", "--group=0", "--numeric-owner", "-czf", tarball, "."),
+        directory,
+        TAR_TIMEOUT);
+  }
+
+  Path unpack(String name, Path parent) throws IOException {
+    Path directory = Files.createDirectories(parent.resolve(name));
+    Command.run(List.of("tar", "-xzf", file(name + ".tar.gz").toString()), directory, TAR_TIMEOUT);
+    return directory;
+  }
+}

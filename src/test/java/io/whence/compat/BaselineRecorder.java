@@ -1,0 +1,106 @@
+package io.whence.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.testkit.Directories;
+import io.whence.testkit.KafkaBroker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Records the packaged build as a new baseline. Runs only on request; see the README in {@link
+ * Baseline#ROOT}.
+ */
+class BaselineRecorder {
+  @Test
+  void recordBaseline(@TempDir Path temp) throws Exception {
+    String release = System.getProperty("compat.release");
+    assertThat(release).as("-Dcompat.release").isNotBlank();
+    Baseline baseline = new Baseline(release);
+    assertThat(baseline.file("cli.txt")).as("a baseline is never overwritten").doesNotExist();
+    Files.createDirectories(Baseline.ROOT.resolve(release));
+
+    write(baseline, PublicNames.ofBuild());
+    recordData(baseline, temp.toRealPath().resolve("written"));
+    recordResults(baseline, temp.toRealPath().resolve("restored"));
+  }
+
+  private static void recordData(Baseline baseline, Path work) throws Exception {
+    Path home = Files.createDirectories(work.resolve("whence"));
+    try (KafkaBroker broker = Deployment.startBroker(work.resolve("broker"))) {
+      Workload.fillBroker(broker);
+      broker.stop();
+      Directories.copy(broker.logDir(), home.resolve("archive"));
+      broker.restart();
+      try (Deployment deployment = new Deployment(home, broker)) {
+        Workload.beforeStop(deployment);
+        catchUp(deployment);
+        deployment.server().terminate();
+        assertThat(deployment.server().exitCode()).isZero();
+      }
+      baseline.pack("stopped", home);
+      try (Deployment deployment = new Deployment(home, broker)) {
+        Workload.produce(broker, 30, 39);
+        Workload.beforeKill(deployment);
+        catchUp(deployment);
+        deployment.server().kill();
+      }
+      baseline.pack("killed", home);
+      // Neither snapshot has these records, so a restored server has to resume fetching.
+      Workload.produce(broker, 39, 42);
+      try (Deployment deployment = new Deployment(home, broker)) {
+        // Waits for the last transaction markers, which the broker writes asynchronously.
+        assertThat(
+                deployment
+                    .run(
+                        "watch orders --at 2024-04-11T00:00:00Z --read-committed --for 60s --source live")
+                    .exitCode())
+            .isZero();
+      }
+      broker.stop();
+      baseline.pack("broker", work.resolve("broker"));
+    }
+  }
+
+  private static void catchUp(Deployment deployment) {
+    assertThat(deployment.run("resolve --topic orders --latest --source live").exitCode()).isZero();
+  }
+
+  private static void recordResults(Baseline baseline, Path work) throws IOException {
+    List<String> commands =
+        Files.readAllLines(Baseline.ROOT.resolve("commands.txt")).stream()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .flatMap(
+                line ->
+                    Stream.of("embedded", "live", "old")
+                        .map(source -> line.replace("EACH", source))
+                        .distinct())
+            .toList();
+    try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("broker", work))) {
+      for (String snapshot : Baseline.SNAPSHOTS) {
+        try (Deployment deployment = Deployment.restore(baseline.unpack(snapshot, work), broker)) {
+          baseline.write(
+              snapshot + "-results.jsonl",
+              commands.stream().map(deployment::run).map(CliResult::toJson).toList());
+          baseline.write(snapshot + "-reused-files.txt", deployment.reusedFiles());
+          baseline.write(
+              snapshot + "-fetched-records.txt",
+              List.of(String.valueOf(deployment.fetchedRecords())));
+          write(baseline, PublicNames.ofServer(deployment.server()));
+        }
+      }
+    }
+  }
+
+  private static void write(Baseline baseline, Map<String, List<String>> lists) throws IOException {
+    for (Map.Entry<String, List<String>> list : lists.entrySet()) {
+      baseline.write(list.getKey(), list.getValue());
+    }
+  }
+}

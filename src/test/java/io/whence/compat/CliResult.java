@@ -1,0 +1,110 @@
+package io.whence.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonStreamParser;
+import io.whence.cli.Invocation;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The exit code and standard output of one CLI command, without values that vary between runs.
+ *
+ * @param command the arguments, separated by spaces
+ * @param output the JSON documents, or the lines of a CSV export
+ */
+record CliResult(String command, int exitCode, JsonArray output) {
+  private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
+
+  /** Clock readings, memory use and prose. These fields must exist but may have any value. */
+  private static final Set<String> VARIABLE =
+      Set.of(
+          "serverTimeMs",
+          "stalenessMs",
+          "maxStalenessMs",
+          "origin",
+          "memoryBytes",
+          "timelineBytes",
+          "message",
+          "hint",
+          "warnings");
+
+  private static final Map<String, Set<String>> VARIABLE_BY_COMMAND =
+      Map.of(
+          "reset",
+          Set.of("planId", "expiresAtMs", "reason"),
+          "create",
+          Set.of("topicId"),
+          "delete",
+          Set.of("topicId"));
+
+  /** Runs a command with JSON output, unless the command exports CSV. */
+  static CliResult run(int port, String command) {
+    boolean csv = command.contains("--csv") || command.contains("--export");
+    String[] args = (command + " --timeout 60s" + (csv ? "" : " --format json")).split(" ");
+    StringWriter out = new StringWriter();
+    int exitCode = Invocation.run("127.0.0.1:" + port, out, new StringWriter(), args);
+    JsonArray output = new JsonArray();
+    if (csv) {
+      out.toString().lines().forEach(output::add);
+    } else {
+      new JsonStreamParser(out.toString()).forEachRemaining(output::add);
+      mask(output, VARIABLE);
+      mask(output, VARIABLE_BY_COMMAND.getOrDefault(args[0], Set.of()));
+    }
+    return new CliResult(command, exitCode, output);
+  }
+
+  static CliResult fromJson(String line) {
+    return GSON.fromJson(line, CliResult.class);
+  }
+
+  String toJson() {
+    return GSON.toJson(this);
+  }
+
+  /** Asserts that this result equals the released one, apart from added JSON fields. */
+  void assertCompatibleWith(CliResult released, String context) {
+    assertThat(values()).as("%s: whence %s", context, command).containsAll(released.values());
+  }
+
+  private List<String> values() {
+    List<String> values = new ArrayList<>(List.of("exit code " + exitCode));
+    flatten("output", output, values);
+    return values;
+  }
+
+  private static void flatten(String path, JsonElement element, List<String> values) {
+    if (element instanceof JsonObject object) {
+      values.add(path + " is an object");
+      object.asMap().forEach((name, value) -> flatten(path + "." + name, value, values));
+    } else if (element instanceof JsonArray array) {
+      values.add(path + " has length " + array.size());
+      for (int i = 0; i < array.size(); i++) {
+        flatten(path + "[" + i + "]", array.get(i), values);
+      }
+    } else {
+      values.add(path + " = " + element);
+    }
+  }
+
+  private static void mask(JsonElement element, Set<String> fields) {
+    if (element instanceof JsonObject object) {
+      object
+          .asMap()
+          .replaceAll((name, value) -> fields.contains(name) ? new JsonPrimitive("*") : value);
+      object.asMap().values().forEach(value -> mask(value, fields));
+    } else if (element instanceof JsonArray array) {
+      array.forEach(value -> mask(value, fields));
+    }
+  }
+}

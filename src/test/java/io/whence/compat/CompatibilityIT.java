@@ -1,0 +1,63 @@
+package io.whence.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.testkit.KafkaBroker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks the packaged build against the baseline of every release. */
+class CompatibilityIT {
+  @ParameterizedTest
+  @MethodSource("io.whence.compat.Baseline#all")
+  void releasedNames_stillExist(Baseline baseline) throws IOException {
+    assertContainsReleased(baseline, PublicNames.ofBuild());
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.whence.compat.Baseline#all")
+  void releasedData_isReusedAndGivesTheSameResults(Baseline baseline, @TempDir Path temp)
+      throws IOException {
+    Path work = temp.toRealPath();
+    try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("broker", work))) {
+      for (String snapshot : Baseline.SNAPSHOTS) {
+        try (Deployment deployment = Deployment.restore(baseline.unpack(snapshot, work), broker)) {
+          for (String line : baseline.read(snapshot + "-results.jsonl")) {
+            CliResult released = CliResult.fromJson(line);
+            deployment.run(released.command()).assertCompatibleWith(released, snapshot);
+          }
+          assertReused(baseline, snapshot, deployment);
+          assertContainsReleased(baseline, PublicNames.ofServer(deployment.server()));
+        }
+      }
+    }
+  }
+
+  /** A server that discarded its replicas and indexes would return correct results too. */
+  private static void assertReused(Baseline baseline, String snapshot, Deployment deployment)
+      throws IOException {
+    assertThat(deployment.fetchedRecords())
+        .as("%s: records fetched from the broker", snapshot)
+        .isBetween(1L, Long.parseLong(baseline.read(snapshot + "-fetched-records.txt").get(0)));
+    assertThat(deployment.reusedFiles())
+        .as("%s: files that were not rewritten", snapshot)
+        .containsAll(baseline.read(snapshot + "-reused-files.txt"))
+        .anyMatch(file -> file.startsWith("data-cache/"))
+        .noneMatch(file -> file.startsWith("data-cache/old/*/" + ArchiveCache.STALE_PARTITION));
+  }
+
+  private static void assertContainsReleased(Baseline baseline, Map<String, List<String>> current)
+      throws IOException {
+    for (Map.Entry<String, List<String>> names : current.entrySet()) {
+      assertThat(baseline.read(names.getKey()))
+          .filteredOn(name -> !names.getValue().contains(name))
+          .as("entries of %s/%s that this build lacks", baseline.release(), names.getKey())
+          .isEmpty();
+    }
+  }
+}
