@@ -4,6 +4,7 @@
 HOME_DIR=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 readonly HOME_DIR
 readonly CLASS_PATH_GOAL=org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath
+readonly JMH_MAIN=org.openjdk.jmh.Main
 TOOL=load-tests/$(basename "$0")
 readonly TOOL
 
@@ -12,56 +13,29 @@ die() { # CODE MESSAGE
   exit "$1"
 }
 
-# Sets where the build is: the normal one, or the one with the profile bench, which has JMH and a
-# server with a method that does nothing.
-use_build() { # normal|bench
-  PROFILE=() BUILD=$HOME_DIR/target SOURCES=("$HOME_DIR"/src/{main,test}/java)
-  if [[ $1 == bench ]]; then
-    PROFILE=(-Pbench) BUILD=$HOME_DIR/target/bench
-    SOURCES+=("$HOME_DIR"/src/{bench,jmh}/java)
-  fi
-  SOURCES+=("$HOME_DIR/pom.xml" "$HOME_DIR/proto" "$HOME_DIR/src/main/resources")
-  WORK=$BUILD/load-tests
-  CLASS_PATH_FILE=$WORK/classpath
-  # Touched after a build with the time at which it began, so that an edit during it counts as newer.
-  STAMP=$WORK/built
-  RUN_JAR=$BUILD/quarkus-app/quarkus-run.jar
-}
+readonly BUILD=$HOME_DIR/target/bench
+readonly WORK=$BUILD/load-tests
+readonly CLASS_PATH_FILE=$WORK/classpath
+readonly RUN_JAR=$BUILD/quarkus-app/quarkus-run.jar
+# Carries the start time of the last build, so that an edit during that build counts as newer.
+readonly STAMP=$WORK/built
 
-is_older() { # FILE SOURCE...: missing, or older than a source
-  local file=$1
-  shift
-  [[ -f $file ]] || return 0
-  [[ ! -f $STAMP || $file -nt $STAMP ]] || file=$STAMP
-  [[ -n $(find "$@" -newer "$file" -print | head -n 1) ]]
-}
-
-needs_build() {
-  local test=$HOME_DIR/src/test/java main=() source
-  for source in "${SOURCES[@]}"; do
-    [[ $source == */src/test/java || $source == */src/jmh/java ]] || main+=("$source")
-  done
-  is_older "$RUN_JAR" "${main[@]}" || is_older "$BUILD/test-classes/io/whence/bench/Load.class" "${SOURCES[@]}"
-}
-
-maven() {
-  # Reads nothing, and prints where the table isn't.
-  (cd "$HOME_DIR" && mvn -q -B ${PROFILE[@]+"${PROFILE[@]}"} "$@" </dev/null >&2) ||
-    die 6 "the build failed: mvn ${PROFILE[*]-} $*"
-}
-
-build() {
-  type -P mvn >/dev/null || die 6 "there is no mvn on the PATH; install Maven 3.8 or newer"
+# Builds the bench profile. Maven prints to standard error, away from the results.
+package() { # MAVEN_OPTION...
+  type -P mvn >/dev/null || die 6 "mvn is not on the PATH; install Maven 3.8 or newer"
   mkdir -p "$WORK"
-  if needs_build; then
-    echo "-- building (first time takes a few minutes)" >&2
-    touch "$WORK/begun"
-    maven -DskipTests package
-    mv "$WORK/begun" "$STAMP"
-  fi
-  if [[ ! -f $CLASS_PATH_FILE || $HOME_DIR/pom.xml -nt $CLASS_PATH_FILE ]]; then
-    maven "$CLASS_PATH_GOAL" "-Dmdep.outputFile=$CLASS_PATH_FILE.new" -DincludeScope=test
-    mv "$CLASS_PATH_FILE.new" "$CLASS_PATH_FILE"
+  touch "$WORK/begun"
+  (cd "$HOME_DIR" && mvn -B -ntp -Pbench "$@" package "$CLASS_PATH_GOAL" \
+    "-Dmdep.outputFile=$CLASS_PATH_FILE" </dev/null >&2) || die 6 "the build failed: mvn -Pbench package"
+  mv "$WORK/begun" "$STAMP"
+}
+
+# Builds only if a source changed.
+build() {
+  local sources=("$HOME_DIR"/{pom.xml,proto,src/main,src/test/java,load-tests/src})
+  if [[ ! -f $STAMP || ! -f $RUN_JAR || -n $(find "${sources[@]}" -newer "$STAMP" -print -quit) ]]; then
+    echo "-- building (the first build takes a few minutes)" >&2
+    package -q -DskipTests
   fi
 }
 

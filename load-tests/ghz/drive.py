@@ -140,7 +140,7 @@ class Scenario:
         for method in ("ResolveTimestamp", "StreamResolveTimestamp", "CommitOffset"):
             had = ghz.answered[method] + singles.get(method, 0)
             counted = server.metric("whence_calls_seconds_count", rpc=method, status="OK")
-            self.expect(had == counted, f"{method}: {had} had an answer, {counted:.0f} were answered")
+            self.expect(had == counted, f"{method}: ghz received {had} responses, the server counted {counted:.0f}")
         for metric, label in (("whence_answers_total", "outcome"), ("whence_commits_total", "result")):
             failed = server.metric(metric) - sum(server.metric(metric, **{label: fine}) for fine in FINE[label])
             self.expect(failed == 0, f"{failed:.0f} of {metric} are none of {', '.join(FINE[label])}")
@@ -264,7 +264,7 @@ class Scenario:
     def judge(self):
         passes, allowed = self.shape["passes"], self.shape.get("allowed", ())
         for one in self.whence + ([] if allowed else self.noop):
-            self.expect(one.calls > 0, "no call was answered")
+            self.expect(one.calls > 0, "no call completed")
             self.expect(not one.failed(allowed), f"calls failed: {one.failed(allowed)}")
         each = self.shape.get("messages", 1)
         for quantile in ("p50", "p99"):
@@ -302,7 +302,7 @@ class Scenario:
 
 
 HEADING = (
-    "| scenario | p50 ms | no-op | p99 ms | no-op | calls/s | no-op | besides | |",
+    "| scenario | p50 ms | no-op | p99 ms | no-op | calls/s | no-op | details | result |",
     "| --- | --: | --: | --: | --: | --: | --: | --- | --- |",
 )
 
@@ -314,15 +314,15 @@ def conditions():
 
 
 def write_docs(scenarios, chosen, measured):
-    """Puts rows where README.md has marks for them; those of other scenarios stay, with their dates."""
-    readme = HERE / "README.md"
-    before, rest = readme.read_text().split("<!-- begin results -->", 1)
+    """Puts rows where results.md has marks for them; those of other scenarios stay, with their dates."""
+    page = HERE / "results.md"
+    before, rest = page.read_text().split("<!-- begin results -->", 1)
     old, after = rest.split("<!-- end results -->", 1)
     rows = {line.split(" | ")[0].strip("| "): line for line in old.splitlines() if line.startswith("| ")}
     rows |= {one.name: f"{one.row()} {measured} |" for one in chosen}
     heading = [line + last for line, last in zip(HEADING, (" measured |", " --- |"))]
     table = [*heading, *(rows[name] for name in scenarios if name in rows)]
-    readme.write_text(before + "<!-- begin results -->\n\n" + "\n".join(table) + "\n\n<!-- end results -->" + after)
+    page.write_text(before + "<!-- begin results -->\n\n" + "\n".join(table) + "\n\n<!-- end results -->" + after)
 
 
 def fill(server):
@@ -331,7 +331,7 @@ def fill(server):
         times = [BEGIN_MS + number * STEP_MS for number in range(first, first + PER_APPEND)]
         answer = wire.call(server.port, "whence.v1.LogService/Append", wire.append(TOPIC, PARTITIONS, times))
         if wire.errors(answer) != (0, PARTITIONS):
-            raise RuntimeError(f"appends failed, of how many: {wire.errors(answer)}")
+            raise RuntimeError(f"appends failed (errors, total): {wire.errors(answer)}")
 
 
 def main():
@@ -347,13 +347,13 @@ def main():
     parser.add_argument("scenarios", nargs="*")
     args = parser.parse_args()
     if args.quick and args.write_docs:
-        parser.error("--quick says nothing of speed: it has no place in documents")
+        parser.error("--write-docs needs a full run; remove --quick")
     unknown = [name for name in args.scenarios if name not in scenarios]
     if unknown:
-        parser.error(f"no such scenario: {', '.join(unknown)}; there are {', '.join(scenarios)}")
+        parser.error(f"no such scenario: {', '.join(unknown)}; choose from {', '.join(scenarios)}")
     if args.soak_minutes:
         if args.write_docs and 60 * args.soak_minutes < scenarios["soak"]["seconds"]:
-            parser.error(f"a soak of {args.soak_minutes:g} minutes is none: it has no place in documents")
+            parser.error("--write-docs needs the full soak; remove --soak-minutes")
         scenarios["soak"]["seconds"] = round(60 * args.soak_minutes)
     chosen = [Scenario(name, scenarios[name], args.quick) for name in args.scenarios or scenarios]
     measured = conditions()

@@ -11,7 +11,7 @@ import { SHAPES, isName, options as optionsOf } from "./scenarios.ts";
 const SERVER = __ENV["SERVER"] ?? "localhost:9000";
 const SCENARIO = __ENV["SCENARIO"] ?? "single";
 if (!isName(SCENARIO)) {
-  throw new Error(`no such scenario: ${SCENARIO}; there are ${Object.keys(SHAPES).join(", ")}`);
+  throw new Error(`no such scenario: ${SCENARIO}; choose from ${Object.keys(SHAPES).join(", ")}`);
 }
 const SHAPE = SHAPES[SCENARIO];
 

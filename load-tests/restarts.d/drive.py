@@ -63,7 +63,7 @@ def parse():
     options.clients = (options.clients or pathlib.Path(options.home, "clients")).resolve()
     options.settings = options.settings or pathlib.Path(options.home, "k8s/base/settings.env")
     if options.rate < 100 or options.rounds < 1:
-        parser.error("needed: 100 calls a second or more, and a round")
+        parser.error("--rate must be at least 100 and --rounds at least 1")
     return options
 
 
@@ -207,13 +207,13 @@ def judge(title, nodes, plan, outcome, programs, options):
     wrong += [f"{node.name}: {line}" for node in nodes for line in node.problems()]
     calls = sum(sum(result["calls"].values()) for result in results.values())
     there = seconds - away
-    print(f"\n### {title}\n\n{calls} calls in {seconds:.0f} s, of which a server was there for {there:.0f}: ", end="")
+    print(f"\n### {title}\n\n{calls} calls in {seconds:.0f} s, with a server available for {there:.0f} s: ", end="")
     print(f"{calls / there:.0f} a second\n")
     print("\n".join(verdict.table(results, seconds)) + "\n")
     kept = sum(len(offsets) for result in results.values() for offsets in result["committed"].values())
-    print(f"- committed offsets looked for on each server at the end: {kept}, lost: {len(lost)}")
+    print(f"- committed offsets verified on each server: {kept}, lost: {len(lost)}")
     print("".join(f"- {line}\n" for line in [*verdict.failures(results), *wrong]), end="")
-    print(f"- {'NOT PASSED' if wrong else 'passed: no call failed, no wrong answer'}", flush=True)
+    print(f"- {'NOT PASSED' if wrong else 'passed: no failed calls or wrong results'}", flush=True)
     for result in results.values():
         del result["micros"]
     return {"title": title, "seconds": seconds, "clients": results, "wrong": wrong}

@@ -69,7 +69,7 @@ class Server:
                     if answer.status == 200:
                         return time.monotonic() - began
             time.sleep(0.05)
-        raise Failed(f"{self.name} didn't get ready:\n{self.tail()}")
+        raise Failed(f"{self.name} did not become ready:\n{self.tail()}")
 
     def stop(self, kill):
         """Returns after how many seconds it ended, and its exit code."""
@@ -78,7 +78,7 @@ class Server:
         try:
             code = self.process.wait(STOP_SECONDS)
         except subprocess.TimeoutExpired:
-            raise Failed(f"{self.name} lives on after {STOP_SECONDS} s:\n{self.tail()}") from None
+            raise Failed(f"{self.name} is still running after {STOP_SECONDS} s:\n{self.tail()}") from None
         return time.monotonic() - began, code
 
     def tail(self):
@@ -168,5 +168,5 @@ def settings_of(path, wanted):
         if name in wanted:
             found[wanted[name]] = value
     if len(found) < len(wanted):
-        raise Failed(f"{path}: not all of {', '.join(wanted)}")
+        raise Failed(f"{path}: expected settings {', '.join(wanted)}")
     return found

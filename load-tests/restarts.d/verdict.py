@@ -80,4 +80,4 @@ def problems(results, asked_rates, seconds, away_seconds, may_give_up):
                 yield f"{name}: no {kind} was answered"
         rate, asked = answered(result) / (seconds - away_seconds), asked_rates[name]
         if rate < LEAST_SHARE_OF_RATE * asked:
-            yield f"{name}: {rate:.0f} calls/s had an answer, less than {LEAST_SHARE_OF_RATE} of the {asked:.0f} asked for"
+            yield f"{name}: {rate:.0f} calls/s completed, less than {LEAST_SHARE_OF_RATE} of the {asked:.0f} requested"
