@@ -21,6 +21,9 @@
     <!-- The protos live at the top level; Quarkus reads this Maven property, not application.properties. -->
     <quarkus.grpc.codegen.proto-directory>${project.basedir}/proto</quarkus.grpc.codegen.proto-directory>
     <argLine/>
+    <!-- The constants of io.whence.testkit.Tags. Tests with these tags run only with -Pextended. -->
+    <extended.tags>external-tools | root | slow</extended.tags>
+    <excludedGroups>${extended.tags}</excludedGroups>
 
     <quarkus.version>3.33.2</quarkus.version>
     <kafka.version>4.4.0</kafka.version>
@@ -374,7 +377,7 @@
               <compilerArgs combine.self="override">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.options} -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -400,7 +403,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${surefire-plugin.version}</version>
         <configuration>
-          <argLine>@{argLine} -Xmx2g -XX:+ExitOnOutOfMemoryError</argLine>
+          <argLine>@{argLine} -Xmx2g -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1 -Dtest.fork=${surefire.forkNumber}</argLine>
           <forkCount>2</forkCount>
           <reuseForks>true</reuseForks>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -429,6 +432,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>load-tests/src/*/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
@@ -459,8 +463,7 @@
           <configLocation>checkstyle.xml</configLocation>
           <sourceDirectories>
             <sourceDirectory>${project.build.sourceDirectory}</sourceDirectory>
-            <sourceDirectory>src/bench/java</sourceDirectory>
-            <sourceDirectory>src/jmh/java</sourceDirectory>
+            <sourceDirectory>load-tests/src</sourceDirectory>
           </sourceDirectories>
           <includeTestSourceDirectory>true</includeTestSourceDirectory>
           <consoleOutput>true</consoleOutput>
@@ -518,7 +521,42 @@
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
-    <!-- For load tests: a server with a method that does nothing (src/bench) and JMH (src/jmh), in an output directory of their own. -->
+    <!-- Only the tests that the default build leaves out. They need Go, Python, nginx and HAProxy; some need root. -->
+    <profile>
+      <id>extended</id>
+      <properties>
+        <groups>${extended.tags}</groups>
+        <excludedGroups/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+          <plugin>
+            <!-- Runs the tagged unit tests too, so that they overlap with tests that wait for brokers. -->
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <failIfNoTests>true</failIfNoTests>
+              <reportsDirectory>${project.build.directory}/extended-reports</reportsDirectory>
+              <summaryFile>${project.build.directory}/extended-reports/failsafe-summary.xml</summaryFile>
+              <includes combine.children="append">
+                <include>**/*Test.java</include>
+              </includes>
+              <!-- Loading a @QuarkusTest class builds the application, even if the test is filtered out. -->
+              <excludes>
+                <exclude>io/whence/server/*Test.java</exclude>
+                <exclude>**/*$*</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Builds the benchmarks in load-tests/src and a server with a no-op RPC into target/bench. -->
     <profile>
       <id>bench</id>
       <properties>
@@ -547,25 +585,26 @@
                 </goals>
                 <configuration>
                   <sources>
-                    <source>src/bench/java</source>
+                    <source>load-tests/src/noop/java</source>
                   </sources>
                 </configuration>
               </execution>
               <execution>
-                <id>jmh</id>
+                <id>benchmarks</id>
                 <goals>
                   <goal>add-test-source</goal>
                 </goals>
                 <configuration>
                   <sources>
-                    <source>src/jmh/java</source>
+                    <source>load-tests/src/bench/java</source>
+                    <source>load-tests/src/jmh/java</source>
                   </sources>
                 </configuration>
               </execution>
             </executions>
           </plugin>
           <plugin>
-            <!-- Without Error Prone, which the normal build has: this one only measures. -->
+            <!-- Skips Error Prone for the server, which the default build checks. -->
             <artifactId>maven-compiler-plugin</artifactId>
             <executions>
               <execution>
@@ -577,7 +616,13 @@
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
-                  <compilerArgs combine.self="override"/>
+                  <!-- javac finds the test fixtures that these use on the source path. -->
+                  <testIncludes>
+                    <testInclude>io/whence/bench/**/*.java</testInclude>
+                    <testInclude>io/whence/jmh/*.java</testInclude>
+                    <testInclude>**/*Benchmark.java</testInclude>
+                  </testIncludes>
+                  <implicit>class</implicit>
                   <annotationProcessorPaths combine.children="append">
                     <path>
                       <groupId>org.openjdk.jmh</groupId>

@@ -17,7 +17,9 @@ import io.whence.ops.KafkaMetrics;
 import io.whence.source.LogSource;
 import io.whence.source.SourceHealth.State;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -36,10 +38,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator sees of a real broker that is followed: metrics as scraped, and health. */
+@Tag(Tags.SLOW)
 class KafkaLifecycleIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 2;
@@ -105,7 +109,7 @@ class KafkaLifecycleIT {
     Map<String, Object> config = Map.of("bootstrap.servers", broker.bootstrapServers());
     long baseMs = System.currentTimeMillis() - TimeUnit.HOURS.toMillis(1);
     try (KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+        KafkaProducers.create(config, new ByteArraySerializer(), new ByteArraySerializer())) {
       for (int i = 0; i < RECORDS; i++) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
           producer.send(new ProducerRecord<>(TOPIC, partition, baseMs, null, new byte[10]));

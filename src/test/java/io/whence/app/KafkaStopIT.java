@@ -18,6 +18,7 @@ import io.whence.source.LogSource;
 import io.whence.source.SourceHealth.State;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -26,10 +27,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The stop of a server whose clusters don't answer any more. */
+@Tag(Tags.SLOW)
 class KafkaStopIT {
   private static final List<String> NAMES = List.of("east", "west");
 

@@ -9,6 +9,7 @@ import io.whence.commit.format.OffsetsTopic;
 import io.whence.commit.local.GroupOptions;
 import io.whence.log.LogSnapshot;
 import io.whence.model.TopicPartition;
+import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * answer is exact; that it can refuse is shown by {@code HistoryCheckerTest}. Each partition of the
  * offsets topic is checked by itself: what is linearizable in every part is so as a whole.
  */
+@Tag(Tags.SLOW)
 class CommitLinearizabilityTest {
   private static final int CALLERS = 32;
   private static final int OPS = Integer.getInteger("whence.linearizability.ops", 10_000);

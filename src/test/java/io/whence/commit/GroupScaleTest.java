@@ -2,11 +2,14 @@ package io.whence.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tags.SLOW)
 class GroupScaleTest {
   private static final int GROUPS = 2_000;
   private static final int OFFSETS_EACH = 10;

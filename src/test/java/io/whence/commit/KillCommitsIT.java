@@ -7,6 +7,7 @@ import io.whence.commit.local.EmbeddedGroupOffsets;
 import io.whence.model.Cancellation;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KillHarness;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Each group must be as it was acknowledged, or as the one call that was under way would have left
  * it: nothing in between. Requests that were acknowledged are known.
  */
+@Tag(Tags.SLOW)
 class KillCommitsIT {
   private static final int ROUNDS = Integer.getInteger("whence.kill.rounds", 20);
   private static final int ROUNDS_PER_DIRECTORY = 10;

@@ -3,16 +3,19 @@ package io.whence.resolve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares every kind of answer of followed logs with a brute-force scan of what their leaders
  * have, step by step. The seed and the log are set as for {@link RandomLogs}.
  */
+@Tag(Tags.SLOW)
 class FollowedLogOracleTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final int ONLY_LOG = Integer.getInteger("whence.oracle.log", -1);

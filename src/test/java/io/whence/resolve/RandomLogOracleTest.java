@@ -1,14 +1,26 @@
 package io.whence.resolve;
 
+import io.whence.testkit.Tags;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares every kind of answer with a brute-force scan, over logs that were made up. */
 class RandomLogOracleTest {
   @Test
   void randomLogs_everyQuestion_equalBruteForce() {
+    check(500);
+  }
+
+  @Test
+  @Tag(Tags.SLOW)
+  void manyRandomLogs_everyQuestion_equalBruteForce() {
+    check(10_000);
+  }
+
+  private static void check(int logs) {
     RandomLogs.check(
         "RandomLogOracleTest",
-        10_000,
+        logs,
         50,
         (log, snapshot, seed) -> new RandomQuestions(snapshot, log.oracle(), log, seed).askAll());
   }

@@ -12,6 +12,7 @@ import io.whence.model.Position.AtOrAfter;
 import io.whence.model.Resolution;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,10 +21,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What other projects' users reported about large, old and copied logs, as rules of ours. */
+@Tag(Tags.SLOW)
 class ReportScaleTest extends WrittenLogFixture {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
 

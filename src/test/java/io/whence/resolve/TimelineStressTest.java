@@ -16,6 +16,7 @@ import io.whence.model.OffsetRange;
 import io.whence.model.Position;
 import io.whence.model.Resolution;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
 import io.whence.source.embedded.EmbeddedOptions;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TimelineStressTest {
   private static final long SECONDS = Long.getLong("whence.stress.seconds", 5);
   private static final long SEED = Long.getLong("whence.seed", System.nanoTime());
+  private static final Duration DELETE_DELAY = Duration.ofMillis(300);
   private static final int MAX_RECORDS = 4_000_000;
   private static final TopicPartition LOG = new TopicPartition("fire", 0);
   private static final Map<String, String> SMALL =
@@ -78,7 +80,7 @@ class TimelineStressTest {
             pool,
             scheduler,
             Duration.ofMillis(50),
-            Duration.ofMillis(300),
+            DELETE_DELAY,
             LogEvents.NOOP,
             new LogMemory(new BlockIndexCache(1 << 20), preload));
     try (EmbeddedSource source = EmbeddedSource.open("local", options)) {
@@ -103,7 +105,7 @@ class TimelineStressTest {
     every(2, () -> preload.look(Long.MAX_VALUE));
     for (int reader = 0; reader < 2; reader++) {
       Random random = new Random(SEED + 2 + reader);
-      tasks.add(pool.submit(until(() -> ask(source.logs(LOG.topic()).snapshot(0), random))));
+      tasks.add(pool.submit(until(() -> query(source, random))));
     }
     scheduler.schedule(() -> done = true, SECONDS, TimeUnit.SECONDS);
     for (Future<Void> task : tasks) {
@@ -180,6 +182,20 @@ class TimelineStressTest {
     if (span > 0) {
       source.trim(LOG, log.logStartOffset() + random.nextLong(span / 8 + 1));
       trims.incrementAndGet();
+    }
+  }
+
+  private void query(EmbeddedSource source, Random random) {
+    long startNanos = System.nanoTime();
+    try {
+      ask(source.logs(LOG.topic()).snapshot(0), random);
+    } catch (WhenceException e) {
+      // Removed segments stay readable only for the delete delay, which a stalled reader can
+      // exceed.
+      boolean expired = System.nanoTime() - startNanos >= DELETE_DELAY.toNanos();
+      if (!expired || !e.getMessage().contains(".log.deleted")) {
+        throw e;
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.ByteString;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResult;
@@ -24,9 +25,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server whose disk gets full: a file system in memory of 8 MiB, which only root can mount. */
+@Tag(Tags.ROOT)
 class FullDiskProcessIT {
   private static final String TOPIC = "orders";
   private static final int FILLER_BYTES = 3 << 20;

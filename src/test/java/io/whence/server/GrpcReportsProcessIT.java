@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.ListTopicsRequest;
@@ -30,9 +31,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What went wrong in other gRPC servers, as reported in public, on ours as it ships. */
+@Tag(Tags.SLOW)
 class GrpcReportsProcessIT {
   private static final long T = 1_717_200_000_000L;
   private static final int MANY_PARTITIONS = 20_000;

@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.CreateTopicRequest;
@@ -29,11 +30,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A cluster that accepts and never answers: calls that wait for it keep no other source waiting.
  */
+@Tag(Tags.SLOW)
 class HangingClusterProcessIT {
   private static final int CALLERS = 24;
 

@@ -9,8 +9,10 @@ import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaAcls;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaSecurity;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.CommitOffsetResponse;
 import io.whence.v1.CommitOutcome;
@@ -46,9 +48,11 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The packaged server in front of a broker that wants TLS, a password, and rights. */
+@Tag(Tags.SLOW)
 class KafkaAccessProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String OPEN = "orders";
@@ -79,7 +83,7 @@ class KafkaAccessProcessIT {
               allowed(ResourceType.TRANSACTIONAL_ID, "whence-", AclOperation.DESCRIBE)));
     }
     try (KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(
+        KafkaProducers.create(
             security.clientSettings(broker, "admin"),
             new ByteArraySerializer(),
             new ByteArraySerializer())) {

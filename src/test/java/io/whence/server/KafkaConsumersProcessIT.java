@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.PythonKafka;
+import io.whence.testkit.Tags;
 import io.whence.v1.AppliedReset;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.IsolationLevel;
@@ -38,12 +40,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A group is put to the beginning of a time window, and real consumers of two kinds go on there:
  * each reads the records of the window, all of them and no others.
  */
+@Tag(Tags.EXTERNAL_TOOLS)
 class KafkaConsumersProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String TOPIC = "orders";
@@ -85,7 +89,7 @@ class KafkaConsumersProcessIT {
     Map<String, Object> config =
         Map.of("bootstrap.servers", broker.bootstrapServers(), "transactional.id", "orders");
     try (KafkaProducer<String, String> producer =
-        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+        KafkaProducers.create(config, new StringSerializer(), new StringSerializer())) {
       producer.initTransactions();
       for (int i = 0; i < TRANSACTIONS; i++) {
         boolean isAborted = i % 3 == 2;

@@ -11,6 +11,7 @@ import io.grpc.stub.StreamObserver;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import io.whence.v1.ResolverServiceGrpc;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,9 +21,11 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What gRPC's health and readiness over HTTP say of a cluster that comes and goes: the same. */
+@Tag(Tags.SLOW)
 class KafkaHealthProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String NAME = "kafka.example.test";

@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.StatusRuntimeException;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.PartitionDescription;
 import java.nio.file.Files;
@@ -18,9 +20,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server that is up before anybody knows the cluster's name, and follows it from its end on. */
+@Tag(Tags.SLOW)
 class KafkaLateProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String NAME = "kafka.example.test";
@@ -67,7 +71,7 @@ class KafkaLateProcessIT {
   private static void fill(KafkaBroker broker) throws Exception {
     try (Admin admin = broker.admin();
         KafkaProducer<String, String> producer =
-            new KafkaProducer<>(
+            KafkaProducers.create(
                 Map.of("bootstrap.servers", broker.bootstrapServers()),
                 new StringSerializer(),
                 new StringSerializer())) {

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
@@ -78,7 +79,7 @@ class KafkaProcessIT {
   private void produce(int from, int to) throws Exception {
     Map<String, Object> config = Map.of("bootstrap.servers", broker.bootstrapServers());
     try (KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+        KafkaProducers.create(config, new ByteArraySerializer(), new ByteArraySerializer())) {
       for (int i = from; i < to; i++) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
           byte[] value = ("v" + i).getBytes(StandardCharsets.UTF_8);

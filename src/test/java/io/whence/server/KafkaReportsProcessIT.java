@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import io.whence.v1.CommitEntry;
 import io.whence.v1.CommitOutcome;
 import io.whence.v1.CommitResult;
@@ -41,12 +43,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What went wrong with commits and lags elsewhere, asked of a server in front of a real cluster;
  * each test names the report.
  */
+@Tag(Tags.SLOW)
 class KafkaReportsProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int UNDER_LOAD = 300;
@@ -113,7 +117,7 @@ class KafkaReportsProcessIT {
   private static KafkaProducer<String, String> producer(Map<String, Object> more) {
     Map<String, Object> config = new HashMap<>(more);
     config.put("bootstrap.servers", broker.bootstrapServers());
-    return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+    return KafkaProducers.create(config, new StringSerializer(), new StringSerializer());
   }
 
   private static void send(KafkaProducer<String, String> producer, String topic, int count) {

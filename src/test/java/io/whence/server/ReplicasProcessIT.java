@@ -17,6 +17,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.NameResolverRegistry;
 import io.grpc.netty.NettyChannelBuilder;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolverServiceGrpc;
@@ -38,12 +39,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Several servers behind one name: clients with {@code round_robin} spread over all, hear of a new
  * one when a connection has reached its age, and leave one that goes.
  */
+@Tag(Tags.SLOW)
 class ReplicasProcessIT {
   private static final long T = 1_717_200_000_000L;
   private static final int CLIENTS = 10;

@@ -2,6 +2,7 @@ package io.whence.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.testkit.ClassArchive;
 import io.whence.testkit.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,10 +51,26 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Starts a server; returns before it is ready. */
   static ServerProcess launch(Path data, String... settings) {
+    String version = String.valueOf(JAR.toFile().lastModified());
+    return launch(
+        ClassArchive.options("server", version, ServerProcess::dumpClasses), data, settings);
+  }
+
+  private static void dumpClasses(Path archive) {
+    List<String> options = List.of("-XX:ArchiveClassesAtExit=" + archive);
+    try (ServerProcess server =
+        awaitLog(" ready: ", launch(options, archive.resolveSibling("data")))) {
+      server.terminate();
+      assertThat(server.exitCode()).as(server.log()).isZero();
+    }
+  }
+
+  private static ServerProcess launch(List<String> options, Path data, String... settings) {
     Path home = Directories.temporary("whence-process");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_OPTIONS);
+    command.addAll(options);
     // The last one of a name counts.
     command.addAll(List.of("-Dwhence.grpc.port=0", "-Dwhence.http.port=0"));
     command.add("-Dwhence.data=" + data);
@@ -75,16 +92,15 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Starts a server and waits until it is ready. */
   public static ServerProcess start(Path data, String... settings) {
-    return startUntil(" ready: ", data, settings);
+    return awaitLog(" ready: ", launch(data, settings));
   }
 
   /** Starts a server and waits until it has opened its sources, but is not ready. */
   static ServerProcess startUnready(Path data, String... settings) {
-    return startUntil(" not ready yet: ", data, settings);
+    return awaitLog(" not ready yet: ", launch(data, settings));
   }
 
-  private static ServerProcess startUntil(String line, Path data, String... settings) {
-    ServerProcess server = launch(data, settings);
+  private static ServerProcess awaitLog(String line, ServerProcess server) {
     try {
       Awaitility.await()
           .pollInterval(Duration.ofMillis(20))

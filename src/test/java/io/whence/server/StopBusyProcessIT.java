@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.whence.testkit.Directories;
 import io.whence.testkit.FreePorts;
+import io.whence.testkit.Tags;
 import io.whence.v1.CreateTopicRequest;
 import io.whence.v1.ResolverServiceGrpc;
 import java.nio.file.Path;
@@ -21,9 +22,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The orderly stop with everything open that a server may have, and with its cluster away. */
+@Tag(Tags.SLOW)
 class StopBusyProcessIT {
   private static final long T = 1_717_200_000_000L;
   private static final int STREAMS = 5;

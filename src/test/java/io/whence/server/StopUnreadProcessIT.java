@@ -3,6 +3,7 @@ package io.whence.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolverServiceGrpc;
@@ -14,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The stop while thousands of answers wait for clients that read nothing. */
+@Tag(Tags.SLOW)
 class StopUnreadProcessIT {
   private static final String RESOLVE =
       ResolverServiceGrpc.getResolveTimestampMethod().getFullMethodName();

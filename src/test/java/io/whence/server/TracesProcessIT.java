@@ -9,6 +9,7 @@ import io.grpc.stub.MetadataUtils;
 import io.opentelemetry.proto.trace.v1.Span;
 import io.opentelemetry.proto.trace.v1.Status.StatusCode;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ResolveTimestampRequest;
@@ -20,9 +21,11 @@ import java.util.HexFormat;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Spans of calls, as a receiver gets them. */
+@Tag(Tags.SLOW)
 class TracesProcessIT {
   private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
   private static final String PARENT = "b7ad6b7169203331";

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lets the oracle stand against a real broker on the fixtures where brokers are not exact. */
+@Tag(Tags.SLOW)
 class BrokerComparisonIT {
 
   @Test

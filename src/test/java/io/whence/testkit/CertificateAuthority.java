@@ -62,6 +62,11 @@ public final class CertificateAuthority {
   private void keytool(String alias, List<String> options) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    // These keys are disposable, so skip the deliberately slow password hashing.
+    command.add("-J-Dkeystore.pkcs12.keyPbeIterationCount=1");
+    command.add("-J-Dkeystore.pkcs12.certPbeIterationCount=1");
+    command.add("-J-Dkeystore.pkcs12.macIterationCount=1");
+    command.add("-J-XX:TieredStopAtLevel=1");
     command.addAll(List.of("-genkeypair", "-alias", alias, "-keyalg", "EC"));
     command.addAll(List.of("-groupname", "secp256r1", "-storetype", "PKCS12"));
     command.addAll(List.of("-storepass", PASSWORD, "-keystore", store().toString()));

@@ -4,10 +4,13 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,10 +19,21 @@ import java.util.concurrent.TimeUnit;
  */
 final class ChildJvm implements AutoCloseable {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(30);
+  private static final Path SETSID = Path.of("/usr/bin/setsid");
+  private static final Set<ProcessHandle> RUNNING = ConcurrentHashMap.newKeySet();
+
+  static {
+    // A paused child cannot notice that its standard input was closed.
+    Runtime.getRuntime()
+        .addShutdownHook(new Thread(() -> RUNNING.forEach(ProcessHandle::destroyForcibly)));
+  }
+
   private final Process process;
 
   private ChildJvm(Process process) {
     this.process = process;
+    RUNNING.removeIf(child -> !child.isAlive());
+    RUNNING.add(process.toHandle());
   }
 
   /**
@@ -37,6 +51,11 @@ final class ChildJvm implements AutoCloseable {
       ProcessBuilder.Redirect output,
       Path log) {
     List<String> command = new ArrayList<>();
+    // When the shell that started a background build exits, stopped processes in its group get
+    // SIGHUP and SIGCONT, which shuts down a paused broker. A separate session prevents that.
+    if (Files.isExecutable(SETSID)) {
+      command.add(SETSID.toString());
+    }
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(options);
     command.addAll(List.of("-cp", classPath + File.pathSeparator + ownClasses()));
@@ -94,10 +113,10 @@ final class ChildJvm implements AutoCloseable {
     }
   }
 
-  /** Sends a signal, by its name without SIG. */
+  /** Sends a signal, named without SIG. Uses the shell builtin: /bin/kill may be missing. */
   void signal(String name) {
     Command.run(
-        List.of("kill", "-" + name, String.valueOf(process.pid())), Path.of("."), KILL_LIMIT);
+        List.of("sh", "-c", "kill -" + name + " " + process.pid()), Path.of("."), KILL_LIMIT);
   }
 
   /** Kills the process if it is still there. */

@@ -13,8 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * tries to connect to it. Thread safety: thread-safe.
  */
 public final class FreePorts {
-  private static final int FIRST = 10_000;
-  private static final int COUNT = 20_000;
+  private static final int RANGES = 4;
+  private static final int COUNT = 5_000;
+
+  /** Each test fork has its own range, or it could take the port of a server that is restarting. */
+  private static final int FIRST = 10_000 + (Integer.getInteger("test.fork", 0) % RANGES) * COUNT;
+
   private static final int MAX_TRIES = 1_000;
   private static final Random RANDOM = new Random();
   private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();

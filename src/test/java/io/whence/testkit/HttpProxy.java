@@ -15,12 +15,10 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
- * An HTTP/2 proxy of Debian's packages in front of a gRPC server, in a process of its own. It is
- * installed when it is not there yet, which needs root. Its settings are those of
- * docs/transport.md. Single-writer.
+ * An HTTP/2 proxy of Debian's packages in front of a gRPC server, in a process of its own. It must
+ * already be installed. Its settings are those of docs/transport.md. Single-writer.
  */
 public final class HttpProxy implements AutoCloseable {
-  private static final Duration INSTALL_LIMIT = Duration.ofMinutes(5);
   private static final Duration START_LIMIT = Duration.ofSeconds(20);
 
   private final Process process;
@@ -152,50 +150,14 @@ public final class HttpProxy implements AutoCloseable {
   }
 
   private static Path installed(Kind kind) {
-    return found(kind)
-        .findFirst()
-        .orElseGet(
-            () -> {
-              install(kind);
-              return found(kind)
-                  .findFirst()
-                  .orElseThrow(
-                      () -> new IllegalStateException(kind.debianPackage + " has no program"));
-            });
-  }
-
-  private static Stream<Path> found(Kind kind) {
     return Stream.of("/usr/sbin", "/usr/bin", "/usr/local/sbin", "/usr/local/bin")
         .map(directory -> Path.of(directory, kind.program))
-        .filter(Files::isExecutable);
-  }
-
-  private static synchronized void install(Kind kind) {
-    try {
-      aptGet("install", "-y", "-q", "--no-install-recommends", kind.debianPackage);
-    } catch (IllegalStateException outdatedLists) {
-      try {
-        aptGet("update", "-q");
-        aptGet("install", "-y", "-q", "--no-install-recommends", kind.debianPackage);
-      } catch (IllegalStateException e) {
-        throw new IllegalStateException(
-            kind.program
-                + " is needed and can't be installed: apt-get install "
-                + kind.debianPackage
-                + " (as root, on Debian)",
-            e);
-      }
-    }
-  }
-
-  private static void aptGet(String... arguments) {
-    // In this run level the package doesn't start a service of its own.
-    List<String> environment = List.of("env", "DEBIAN_FRONTEND=noninteractive", "RUNLEVEL=1");
-    List<String> command =
-        Stream.of(environment, List.of("apt-get"), List.of(arguments))
-            .flatMap(List::stream)
-            .toList();
-    Command.run(command, Path.of("/"), INSTALL_LIMIT);
+        .filter(Files::isExecutable)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    kind.program + " not found; install the package " + kind.debianPackage));
   }
 
   @Override

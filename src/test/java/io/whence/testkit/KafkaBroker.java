@@ -28,6 +28,7 @@ import org.apache.kafka.clients.admin.Admin;
 public final class KafkaBroker implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(90);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
+  private static final Duration DUMP_LIMIT = Duration.ofMinutes(5);
   private static final Duration POLL = Duration.ofMillis(20);
   private static final String STARTED = "Kafka Server started";
   private static final List<String> JVM_OPTIONS =
@@ -61,7 +62,7 @@ public final class KafkaBroker implements AutoCloseable {
    * @param overrides settings of the broker that replace those of the kit
    */
   public static KafkaBroker start(Map<String, String> overrides) {
-    return start(overrides, JVM_OPTIONS);
+    return start(overrides, testOptions());
   }
 
   /**
@@ -88,7 +89,7 @@ public final class KafkaBroker implements AutoCloseable {
   public static KafkaBroker startOn(Path logDir, Path metadataDir, Map<String, String> overrides) {
     KafkaDirectories directories = new KafkaDirectories(logDir, metadataDir);
     return start(
-        Directories.temporary("whence-broker"), directories, settings -> overrides, JVM_OPTIONS);
+        Directories.temporary("whence-broker"), directories, settings -> overrides, testOptions());
   }
 
   /**
@@ -98,7 +99,7 @@ public final class KafkaBroker implements AutoCloseable {
    */
   static KafkaBroker start(
       KafkaDirectories directories, Function<KafkaSettings, Map<String, String>> overrides) {
-    return start(Directories.temporary("whence-broker"), directories, overrides, JVM_OPTIONS);
+    return start(Directories.temporary("whence-broker"), directories, overrides, testOptions());
   }
 
   private static KafkaBroker start(
@@ -170,6 +171,9 @@ public final class KafkaBroker implements AutoCloseable {
 
   /** Lets a broker go on that was paused. */
   public void resume() {
+    if (!process.process().isAlive()) {
+      throw failure("exited while paused");
+    }
     process.signal("CONT");
   }
 
@@ -198,6 +202,36 @@ public final class KafkaBroker implements AutoCloseable {
   public void close() {
     process.close();
     Directories.delete(home);
+  }
+
+  private static List<String> testOptions() {
+    List<String> options = new ArrayList<>(JVM_OPTIONS);
+    options.addAll(
+        ClassArchive.options("broker", KafkaLibraries.classPath(), KafkaBroker::dumpClasses));
+    return options;
+  }
+
+  /** Archives the classes that a broker loads to start, create a topic and stop. */
+  private static void dumpClasses(Path archive) {
+    Path classes = archive.resolveSibling("classes.txt");
+    List<String> options = new ArrayList<>(JVM_OPTIONS);
+    options.add("-XX:DumpLoadedClassList=" + classes);
+    try (KafkaBroker broker = start(Map.of(), options)) {
+      try (Admin admin = broker.admin()) {
+        KafkaTopics.create(admin, "warm-up", 1);
+      }
+      broker.stop();
+    }
+    Command.run(
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xshare:dump",
+            "-XX:SharedClassListFile=" + classes,
+            "-XX:SharedArchiveFile=" + archive,
+            "-cp",
+            KafkaLibraries.classPath()),
+        Build.directory(),
+        DUMP_LIMIT);
   }
 
   private static Path logFile(Path home) {

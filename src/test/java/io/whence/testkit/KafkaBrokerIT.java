@@ -14,13 +14,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tags.SLOW)
 class KafkaBrokerIT {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 
@@ -112,7 +113,7 @@ class KafkaBrokerIT {
       throws InterruptedException, ExecutionException, TimeoutException {
     Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrapServers());
     try (var producer =
-        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        KafkaProducers.create(settings, new StringSerializer(), new StringSerializer())) {
       for (long timestamp : timestamps) {
         producer.send(new ProducerRecord<>("t", 0, timestamp, "k", "v")).get(60, SECONDS);
       }

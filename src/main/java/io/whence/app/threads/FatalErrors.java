@@ -5,13 +5,11 @@ import java.lang.Thread.UncaughtExceptionHandler;
 import org.jboss.logging.Logger;
 
 /**
- * What becomes of what nobody caught in the background. After an error, such as too little memory
- * or a class that can't be loaded, nobody knows what still works: the process ends at once, as with
- * {@code -XX:+ExitOnOutOfMemoryError}, and whoever watches over it starts it again. Better an end
- * that is seen than a server in which something has silently stopped. Thread safety: immutable.
+ * Handles uncaught throwables on background threads. An {@link Error} leaves the server in an
+ * unknown state, so the process halts and its supervisor can restart it. Thread safety: immutable.
  */
 final class FatalErrors implements UncaughtExceptionHandler {
-  /** As that of the JVM where memory has run out. */
+  /** The exit code of {@code -XX:+ExitOnOutOfMemoryError}. */
   static final int EXIT_CODE = 3;
 
   static final FatalErrors HANDLER = new FatalErrors();
@@ -20,15 +18,15 @@ final class FatalErrors implements UncaughtExceptionHandler {
 
   private FatalErrors() {}
 
-  /** Ends the process after an error; in tests of Quarkus, only tells of it. */
+  /** Logs the failure and halts after an error, except in Quarkus test and dev modes. */
   @Override
   public void uncaughtException(Thread thread, Throwable failure) {
     if (!(failure instanceof Error)) {
-      LOG.errorf(failure, "a thread ended by a failure: thread=%s", thread.getName());
+      LOG.errorf(failure, "background thread failed: thread=%s", thread.getName());
       return;
     }
     try {
-      LOG.fatalf(failure, "the process ends, as this can't go on: thread=%s", thread.getName());
+      LOG.fatalf(failure, "halting after a fatal error: thread=%s", thread.getName());
     } finally {
       if (LaunchMode.current() == LaunchMode.NORMAL) {
         Runtime.getRuntime().halt(EXIT_CODE);

@@ -1,5 +1,7 @@
 package io.whence.app.threads;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -11,8 +13,10 @@ final class FailingProcess {
 
   public static void main(String[] args) throws InterruptedException {
     CountDownLatch wentOn = new CountDownLatch(2);
+    Queue<Thread> failed = new ConcurrentLinkedQueue<>();
     Runnable error =
         () -> {
+          failed.add(Thread.currentThread());
           wentOn.countDown();
           throw new LinkageError("no such class");
         };
@@ -32,7 +36,12 @@ final class FailingProcess {
       }
       default -> throw new IllegalArgumentException(args[0]);
     }
-    Runtime.getRuntime().halt(wentOn.await(LIMIT_SECONDS, TimeUnit.SECONDS) ? 0 : 1);
+    boolean survived = wentOn.await(LIMIT_SECONDS, TimeUnit.SECONDS);
+    // A thread reports its uncaught error as it dies, possibly after the next task has started.
+    for (Thread thread : failed) {
+      thread.join(TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
+    }
+    Runtime.getRuntime().halt(survived ? 0 : 1);
   }
 
   private static void again(Runnable task) {

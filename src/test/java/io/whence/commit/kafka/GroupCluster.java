@@ -10,6 +10,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -27,7 +28,6 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -72,7 +72,7 @@ final class GroupCluster implements AutoCloseable {
   void createTopic(String topic) {
     KafkaTopics.create(admin, topic, PARTITIONS);
     try (var producer =
-        new KafkaProducer<>(
+        KafkaProducers.create(
             Map.of("bootstrap.servers", broker.bootstrapServers()),
             new StringSerializer(),
             new StringSerializer())) {

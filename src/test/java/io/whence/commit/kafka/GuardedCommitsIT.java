@@ -20,6 +20,7 @@ import io.whence.commit.CommitResult;
 import io.whence.commit.Expected;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
+import io.whence.testkit.KafkaProducers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -30,7 +31,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -195,7 +195,7 @@ class GuardedCommitsIT {
         cluster.open(Duration.ofSeconds(4), KafkaGroupOptions.usualTransactionPrefix("cluster"));
     commit(offsets, request("open", write(0, 3)));
     try (var stranger =
-        new KafkaProducer<>(
+        KafkaProducers.create(
             Map.of(
                 "bootstrap.servers",
                 cluster.broker.bootstrapServers(),

@@ -16,6 +16,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.testkit.Tags;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -25,9 +26,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that is away keeps nobody for longer than the time-out, and comes back by itself. */
+@Tag(Tags.SLOW)
 class KafkaGroupOutageIT {
   private static final Duration TIME_OUT = Duration.ofSeconds(3);
   private static final Duration LIMIT = TIME_OUT.plusSeconds(10);

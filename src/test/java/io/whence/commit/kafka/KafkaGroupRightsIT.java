@@ -19,6 +19,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.testkit.KafkaAcls;
+import io.whence.testkit.Tags;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -31,9 +32,11 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that lets this server do less than all. */
+@Tag(Tags.SLOW)
 class KafkaGroupRightsIT {
   private static final String CLOSED_TOPIC = "closed";
   private static final String CLOSED_GROUP = "secret";

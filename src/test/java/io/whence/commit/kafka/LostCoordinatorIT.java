@@ -10,6 +10,7 @@ import io.whence.model.WhenceException;
 import io.whence.testkit.KafkaCluster;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -22,9 +23,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A broker that alone keeps the offsets of groups is away: they are not taken for gone. */
+@Tag(Tags.SLOW)
 class LostCoordinatorIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int GROUPS = 12;

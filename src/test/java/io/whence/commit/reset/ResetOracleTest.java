@@ -4,9 +4,12 @@ import io.whence.log.LogSnapshot;
 import io.whence.model.IsolationLevel;
 import io.whence.resolve.RandomLog;
 import io.whence.resolve.RandomLogs;
+import io.whence.testkit.Tags;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares plans with what a brute-force scan says, over logs and offsets that were made up. */
+@Tag(Tags.SLOW)
 class ResetOracleTest {
   private static final int LOGS = 1_000;
   private static final int LEAST_PLANS = 100;

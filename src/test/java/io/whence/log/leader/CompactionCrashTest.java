@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.file.SegmentNames;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens the directory as it was at each step of a compaction. */
+@Tag(Tags.SLOW)
 class CompactionCrashTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
 

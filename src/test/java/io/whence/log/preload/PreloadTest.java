@@ -8,6 +8,7 @@ import io.whence.log.SegmentView;
 import io.whence.log.TimelineSearch;
 import io.whence.log.index.StoredBlocks;
 import io.whence.log.leader.OwnedLog;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -209,6 +211,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
+  @Tag(Tags.SLOW)
   void budget_underRandomAppendsTrimsAndRetention_isNeverExceeded() throws InterruptedException {
     long seed = System.nanoTime();
     System.out.println("PreloadTest seed=" + seed);
@@ -318,6 +321,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
+  @Tag(Tags.SLOW)
   void start_1010Segments_readsNoLogButTheHeadersAndTheActiveOne() throws InterruptedException {
     OwnedLog log = closedLog("a", 1010, 1000);
 

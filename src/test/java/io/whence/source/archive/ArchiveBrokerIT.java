@@ -16,6 +16,7 @@ import io.whence.testkit.Fixture.Stamp;
 import io.whence.testkit.Fixtures;
 import io.whence.testkit.KafkaAdoption;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +28,13 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real broker that opens a copy of an archive answers as we do, but for its known limits. */
+@Tag(Tags.SLOW)
 class ArchiveBrokerIT {
   private static final Stamp NOTHING = new Stamp(-1, -1, -1);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.testkit.Fixture;
 import io.whence.testkit.Fixture.Partition;
 import io.whence.testkit.Fixtures;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -63,6 +65,7 @@ class ArchiveFixturesTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
+  @Tag(Tags.SLOW)
   void cacheOfEarlierStart_answersTheSame(String fixture) throws IOException {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
     ArchiveOptions options =

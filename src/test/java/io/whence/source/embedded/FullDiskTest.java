@@ -2,6 +2,7 @@ package io.whence.source.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.ErrorReason;
@@ -13,6 +14,7 @@ import io.whence.record.SourceRecord;
 import io.whence.source.TopicInfo;
 import io.whence.testkit.ExactAnswers;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -24,13 +26,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A disk that is really full: a small file system in memory where the test may mount one, and a
- * limit on the size of files elsewhere.
- */
+/** Real write failures, from a full tmpfs and from a file size limit. */
 class FullDiskTest {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
   private static final int LIMIT_BLOCKS = 512;
@@ -38,21 +38,26 @@ class FullDiskTest {
   @TempDir private Path given;
 
   @Test
+  @Tag(Tags.ROOT)
   void append_diskFull_isRefusedReadsGoOnAndFreeingIsEnough() throws Exception {
     Path mount = Files.createDirectories(given.resolve("mount"));
-    if (run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", mount.toString()) == 0) {
-      try {
-        fillAndFree(mount);
-      } finally {
-        run("umount", "--lazy", mount.toString());
-      }
-    } else {
-      String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-      String child = "ulimit -f " + LIMIT_BLOCKS + " && exec \"$0\" -cp \"$1\" \"$2\" \"$3\"";
-      String path = System.getProperty("java.class.path");
-      assertThat(run("sh", "-c", child, java, path, Child.class.getName(), mount.toString()))
-          .isZero();
+    assumeThat(run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", mount.toString()))
+        .as("mount needs root")
+        .isZero();
+    try {
+      fillAndFree(mount);
+    } finally {
+      run("umount", "--lazy", mount.toString());
     }
+  }
+
+  @Test
+  void append_fileSizeLimitReached_isRejectedAndReadsContinue() throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String child = "ulimit -f " + LIMIT_BLOCKS + " && exec \"$0\" -cp \"$1\" \"$2\" \"$3\"";
+    String path = System.getProperty("java.class.path");
+    assertThat(run("sh", "-c", child, java, path, Child.class.getName(), given.toString()))
+        .isZero();
   }
 
   /** Fills files up to their limit and reads back what was acknowledged. */
@@ -159,8 +164,10 @@ class FullDiskTest {
   }
 
   private static int run(String... command) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).inheritIO().start();
+    // A pipe, because the size limit would also apply to an inherited build log.
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    process.getInputStream().transferTo(System.out);
     return process.exitValue();
   }
 }

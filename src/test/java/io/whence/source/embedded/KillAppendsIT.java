@@ -9,6 +9,7 @@ import io.whence.testkit.ExactAnswers;
 import io.whence.testkit.KafkaRecords;
 import io.whence.testkit.KillHarness;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What was acknowledged must be there, and all answers must be those of a scan of the files with
  * Kafka's own classes.
  */
+@Tag(Tags.SLOW)
 class KillAppendsIT {
   private static final int ROUNDS = Integer.getInteger("whence.kill.rounds", 20);
   private static final int ROUNDS_PER_DIRECTORY = 10;

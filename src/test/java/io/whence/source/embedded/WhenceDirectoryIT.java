@@ -17,6 +17,7 @@ import io.whence.testkit.Directories;
 import io.whence.testkit.ExactAnswers;
 import io.whence.testkit.KafkaAdoption;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaRecords;
 import io.whence.testkit.KafkaTools;
 import io.whence.testkit.KafkaTopics;
@@ -33,7 +34,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
@@ -230,7 +230,7 @@ class WhenceDirectoryIT {
             "5");
     TopicPartition partition = new TopicPartition("t", codec.ordinal());
     try (var producer =
-        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        KafkaProducers.create(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
       for (int i = 0; i < 200; i++) {
         List<SourceRecord> records = records("disordered", i);
         for (SourceRecord record : records) {

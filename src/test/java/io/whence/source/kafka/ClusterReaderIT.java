@@ -13,6 +13,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.ReadRange;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaSecurity;
 import io.whence.testkit.KafkaTopics;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ class ClusterReaderIT {
 
   private static void produce(String topic, int count) {
     try (KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(
+        KafkaProducers.create(
             client("admin"), new ByteArraySerializer(), new ByteArraySerializer())) {
       for (int i = 0; i < count; i++) {
         producer.send(new ProducerRecord<>(topic, 0, 1_000L + i, new byte[0], new byte[10]));

@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import io.whence.model.TopicPartition;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -72,7 +73,7 @@ final class ClusterTraffic implements AutoCloseable {
     config.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
     config.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, CODECS.get(random.nextInt(CODECS.size())));
     config.put(ProducerConfig.LINGER_MS_CONFIG, 2);
-    return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+    return KafkaProducers.create(config, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
   /** Writes some records, and ends what it began. */

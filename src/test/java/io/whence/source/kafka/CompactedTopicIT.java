@@ -14,6 +14,7 @@ import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.OracleRecord;
 import io.whence.testkit.OracleRecord.Kind;
+import io.whence.testkit.Tags;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,10 +31,12 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real broker compacts what was followed: answers are those of what it has left. */
+@Tag(Tags.SLOW)
 class CompactedTopicIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int QUESTIONS = 60;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.whence.testkit.KafkaCluster;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,10 +19,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker takes connections and says nothing: the others are asked. */
+@Tag(Tags.SLOW)
 class HangingBrokerIT {
   private static final Duration QUESTION = Duration.ofSeconds(3);
 

@@ -7,6 +7,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
+import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Random;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is that of brute force over what the brokers have. {@code -Dwhence.campaign.answers=100000} goes
  * on until so many were judged.
  */
+@Tag(Tags.SLOW)
 class KafkaClusterIT {
   private static final int ANSWERS = Integer.getInteger("whence.campaign.answers", 5_000);
 

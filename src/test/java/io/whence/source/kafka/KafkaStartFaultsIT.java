@@ -16,8 +16,10 @@ import io.whence.source.ClusterQuestion;
 import io.whence.source.kafka.replica.StartPoint;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCluster;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaSecurity;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,10 +40,12 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions that can't be asked where to begin, or at all, fail alone. */
+@Tag(Tags.SLOW)
 class KafkaStartFaultsIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int COUNT = 10;
@@ -53,7 +57,7 @@ class KafkaStartFaultsIT {
     Map<String, Object> settings = new HashMap<>(client);
     settings.put("max.block.ms", 60_000);
     try (KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        KafkaProducers.create(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
       for (int i = 0; i < COUNT; i++) {
         producer.send(
             new ProducerRecord<>(topic, partition, firstMs + i, new byte[0], new byte[10]));

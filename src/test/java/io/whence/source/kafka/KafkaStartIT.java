@@ -21,8 +21,10 @@ import io.whence.source.kafka.replica.StartPoint;
 import io.whence.testkit.BrokerComparison;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,10 +42,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real broker is followed from elsewhere than its beginning, and asked itself. */
+@Tag(Tags.SLOW)
 class KafkaStartIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long MINUTE_MS = 60_000;
@@ -66,7 +70,7 @@ class KafkaStartIT {
     admin = broker.admin();
     create("orders", PARTITIONS);
     producer =
-        new KafkaProducer<>(
+        KafkaProducers.create(
             Map.of("bootstrap.servers", broker.bootstrapServers(), "batch.size", 300),
             new ByteArraySerializer(),
             new ByteArraySerializer());

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.whence.model.TopicPartition;
 import io.whence.testkit.KafkaCluster;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -202,7 +203,7 @@ final class TroubledCluster implements AutoCloseable {
     Map<String, Object> config =
         Map.of("bootstrap.servers", bootstrapServers(), "acks", "1", "enable.idempotence", "false");
     try (KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+        KafkaProducers.create(config, new ByteArraySerializer(), new ByteArraySerializer())) {
       for (int i = 0; i < count; i++) {
         byte[] value = new byte[20];
         producer.send(

@@ -8,6 +8,7 @@ import io.whence.model.TopicId;
 import io.whence.testkit.KafkaAcls;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaSecurity;
+import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,10 +22,12 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker that wants TLS and passwords, and does not let everybody read everything. */
+@Tag(Tags.SLOW)
 class FetchLaneAccessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -7,6 +7,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCluster;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -20,9 +21,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Brokers that go, hang, lie or come back. */
+@Tag(Tags.SLOW)
 class FetchLaneOutageIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

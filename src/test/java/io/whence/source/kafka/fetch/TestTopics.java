@@ -3,6 +3,7 @@ package io.whence.source.kafka.fetch;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.whence.model.TopicId;
+import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class TestTopics implements AutoCloseable {
   KafkaProducer<byte[], byte[]> producer(Map<String, Object> more) {
     Map<String, Object> all = new HashMap<>(settings);
     all.putAll(more);
-    return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
+    return KafkaProducers.create(all, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
   /** Writes records and waits until they are there. */
@@ -112,7 +113,8 @@ final class TestTopics implements AutoCloseable {
   }
 
   void produce(String topic, int partition, int records) {
-    produce(topic, partition, records, 100, Map.of());
+    // A new producer may contact a paused broker more than once; at 30 s each it would time out.
+    produce(topic, partition, records, 100, Map.of("request.timeout.ms", 5_000));
   }
 
   static ProducerRecord<byte[], byte[]> record(String topic, int partition, int number, int size) {

@@ -1,0 +1,15 @@
+package io.whence.testkit;
+
+/** JUnit tags that move a test from {@code mvn verify} to {@code mvn verify -Pextended}. */
+public final class Tags {
+  /** Needs Go, Python, nginx or HAProxy. */
+  public static final String EXTERNAL_TOOLS = "external-tools";
+
+  /** Mounts a file system. */
+  public static final String ROOT = "root";
+
+  /** Runs for long: multi-broker clusters, outages, crash loops and scale tests. */
+  public static final String SLOW = "slow";
+
+  private Tags() {}
+}
