@@ -68,7 +68,6 @@ public final class BlockCursor {
     return isVisible() || moveToPrevious();
   }
 
-  /** Moves one block on. */
   public boolean moveToNext() {
     stepForward();
     return isVisible();
@@ -82,7 +81,6 @@ public final class BlockCursor {
     }
   }
 
-  /** Moves one block back. */
   public boolean moveToPrevious() {
     stepBack();
     return isVisible();
@@ -234,7 +232,6 @@ public final class BlockCursor {
     return blocks().minMs(block);
   }
 
-  /** Returns the largest timestamp of its data records. */
   public long maxMs() {
     return blocks().maxMs(block);
   }
@@ -270,7 +267,6 @@ public final class BlockCursor {
     return block;
   }
 
-  /** Returns the blocks of the segment that it is in. */
   BlockIndex blocks() {
     if (blocksOf != segment) {
       blocks = index().blocks().load();

@@ -1,8 +1,8 @@
 package io.whence.log;
 
+import io.whence.log.file.StorageFailures;
 import io.whence.log.index.BlockIndex;
 import io.whence.log.index.SegmentIndex;
-import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.record.BatchFault;
 import io.whence.record.BatchValidator;
@@ -10,7 +10,6 @@ import io.whence.record.InvalidBatchException;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -18,7 +17,7 @@ import java.util.Optional;
  * record of it is given, since the file may have been damaged after it was indexed. Thread safety:
  * single-writer; each thread has its own.
  */
-public final class BlockReader {
+final class BlockReader {
 
   private static final int USUAL_BLOCK_BYTES = 64 << 10;
   private static final int LARGEST_KEPT_BYTES = 4 << 20;
@@ -82,24 +81,7 @@ public final class BlockReader {
   private static WhenceException damaged(
       BlockCursor cursor, long position, String expected, String found) {
     cursor.view().file().foundDamaged(position, expected, found);
-    Path path = cursor.view().file().path();
-    return WhenceException.of(
-        ErrorReason.DAMAGED_LOG,
-        path
-            + " at byte "
-            + position
-            + ": expected "
-            + expected
-            + ", found "
-            + found
-            + "; the file is damaged, which its opening did not find",
-        "path",
-        path,
-        "position",
-        position,
-        "expected",
-        expected,
-        "found",
-        found);
+    String path = cursor.view().file().path().toString();
+    return StorageFailures.corruption("corrupt segment", path, position, expected, found);
   }
 }

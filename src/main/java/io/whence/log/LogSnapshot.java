@@ -344,7 +344,6 @@ public final class LogSnapshot {
             CommittedTimelines.of(this, budget).orElse(null));
   }
 
-  /** Returns the fate of its transactions. */
   public AbortedTransactions transactions() {
     return transactions;
   }

@@ -47,7 +47,6 @@ public final class SegmentTable {
     return segments[segment].index().timestamps();
   }
 
-  /** Returns the segments that do not end below an offset. */
   SegmentTable from(long offset) {
     int below = 0;
     while (below < segments.length && segments[below].index().nextOffset() <= offset) {

@@ -50,7 +50,6 @@ public final class TimelineScan implements RecordVisitor {
     return of(log, isolation, startOffset, endOffset, timeline, Cancellation.NONE);
   }
 
-  /** Reads records as above, unless it is cancelled. */
   public static TimelineScan of(
       LogSnapshot log,
       IsolationLevel isolation,

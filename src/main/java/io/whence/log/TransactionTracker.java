@@ -100,7 +100,6 @@ public final class TransactionTracker {
     return found;
   }
 
-  /** Adds what a reader of committed records can't be told. */
   public void addUnknown(List<Damage> unknown) {
     if (!unknown.isEmpty()) {
       orphans.addAll(unknown);
@@ -108,7 +107,6 @@ public final class TransactionTracker {
     }
   }
 
-  /** Returns the state of the log. */
   public AbortedTransactions transactions() {
     AbortedTransactions state = current;
     if (state == null) {

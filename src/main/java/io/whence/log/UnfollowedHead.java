@@ -7,12 +7,13 @@ import io.whence.model.WhenceException;
  * The beginning of a log of which a copy has nothing: the log elsewhere has records there. Thread
  * safety: immutable.
  *
+ * @param source the source name, for error messages
  * @param startOffset where the log begins, inclusive
  * @param endOffset where the copy begins, exclusive end of this; above the start
  * @param belowMs no record of it has a timestamp at or after this, in epoch milliseconds; the
  *     largest long where that is not known
  */
-public record UnfollowedHead(long startOffset, long endOffset, long belowMs) {
+public record UnfollowedHead(String source, long startOffset, long endOffset, long belowMs) {
   /** Rejects one without offsets. */
   public UnfollowedHead {
     if (startOffset >= endOffset) {
@@ -26,7 +27,6 @@ public record UnfollowedHead(long startOffset, long endOffset, long belowMs) {
     return timestampMs < belowMs || belowMs == Long.MAX_VALUE;
   }
 
-  /** Makes the failure of a lookup whose answer could lie here. */
   WhenceException asFailure() {
     return WhenceException.of(
         ErrorReason.NOT_FOLLOWED,

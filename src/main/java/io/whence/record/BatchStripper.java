@@ -40,7 +40,6 @@ public final class BatchStripper {
     records = new RecordCursor(maxDecompressedBytes);
   }
 
-  /** Forgets what it made. */
   public void clear() {
     size = 0;
     if (bytes.length > LARGEST_KEPT_BYTES) {

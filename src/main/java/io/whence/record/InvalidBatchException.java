@@ -4,12 +4,10 @@ package io.whence.record;
 public final class InvalidBatchException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Makes a failure. */
   public InvalidBatchException(String message) {
     super(message);
   }
 
-  /** Makes a failure with a cause. */
   public InvalidBatchException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -57,7 +57,6 @@ public final class RecordBatch {
     return baseOffset() + lastOffsetDelta();
   }
 
-  /** Returns the offset after the batch. */
   public long nextOffset() {
     return lastOffset() + 1;
   }
@@ -109,19 +108,16 @@ public final class RecordBatch {
     return CompressionCodec.forId(attributes() & BatchFormat.CODEC_MASK);
   }
 
-  /** Returns who set the timestamps of the records. */
   public TimestampType timestampType() {
     return has(BatchFormat.LOG_APPEND_TIME_BIT)
         ? TimestampType.LOG_APPEND_TIME
         : TimestampType.CREATE_TIME;
   }
 
-  /** Returns whether the batch belongs to a transaction. */
   public boolean isTransactional() {
     return has(BatchFormat.TRANSACTIONAL_BIT);
   }
 
-  /** Returns whether the batch holds markers instead of data. */
   public boolean isControl() {
     return has(BatchFormat.CONTROL_BIT);
   }

@@ -175,7 +175,6 @@ public final class RecordCursor {
     offsetDelta = delta;
   }
 
-  /** Returns the offset of the record. */
   public long offset() {
     return baseOffset + offsetDelta;
   }

@@ -30,7 +30,6 @@ public record SourceRecord(
     headers = List.copyOf(headers);
   }
 
-  /** Returns the timestamp, if the record has one. */
   public OptionalLong timestamp() {
     return timestampMs < 0 ? OptionalLong.empty() : OptionalLong.of(timestampMs);
   }

@@ -62,7 +62,6 @@ public final class LookAhead {
     return seen;
   }
 
-  /** Forgets the logs. */
   public void clear() {
     for (int i = 0; i < count; i++) {
       logs[i] = null;

@@ -46,7 +46,6 @@ public final class PositionAnswer {
     hasRecord = false;
   }
 
-  /** Takes over an answer. */
   public void set(Resolution resolution) {
     outcome = resolution.outcome();
     offset = resolution.offset();
@@ -66,7 +65,6 @@ public final class PositionAnswer {
     }
   }
 
-  /** Returns the answer as a value of its own. */
   public Resolution toResolution() {
     return new Resolution(
         outcome,
@@ -103,7 +101,6 @@ public final class PositionAnswer {
     startCut = newStartCut;
   }
 
-  /** Returns what the lookup came to. */
   public Outcome outcome() {
     return outcome;
   }
@@ -133,7 +130,6 @@ public final class PositionAnswer {
     return startCut;
   }
 
-  /** Returns where the answer came from. */
   public Origin origin() {
     return origin;
   }
@@ -143,7 +139,6 @@ public final class PositionAnswer {
     return hasRecord;
   }
 
-  /** Returns the offset of the record. */
   public long recordOffset() {
     return recordOffset;
   }
@@ -153,7 +148,6 @@ public final class PositionAnswer {
     return recordMs;
   }
 
-  /** Returns who set the timestamp of the record. */
   public TimestampType timestampType() {
     return timestampType;
   }

@@ -110,7 +110,6 @@ final class RecordSearch {
     return Optional.empty();
   }
 
-  /** Finds the last record that is at or before a time. */
   Optional<RecordStamp> lastAtOrBefore(long timestampMs) {
     boolean more = blocks.moveToEnd();
     while (more && blocks.seekBackward(timestampMs)) {
@@ -142,7 +141,6 @@ final class RecordSearch {
     }
   }
 
-  /** Finds the first record of a window. */
   Optional<RecordStamp> firstIn(TimeWindow window) {
     boolean more = blocks.moveToStart();
     while (more && blocks.seekForward(window)) {
@@ -156,7 +154,6 @@ final class RecordSearch {
     return Optional.empty();
   }
 
-  /** Finds the last record of a window. */
   Optional<RecordStamp> lastIn(TimeWindow window) {
     boolean more = blocks.moveToEnd();
     while (more && blocks.seekBackward(window)) {

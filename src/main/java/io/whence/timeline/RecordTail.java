@@ -48,7 +48,6 @@ record RecordTail(long[] offsets, long[] timestampMs, int count, RecordMarks mar
     return largest;
   }
 
-  /** Returns the records from an offset on. */
   RecordTail startingAt(long offset) {
     int gone = 0;
     while (gone < count && offsets[gone] < offset) {
@@ -63,7 +62,6 @@ record RecordTail(long[] offsets, long[] timestampMs, int count, RecordMarks mar
             marks);
   }
 
-  /** Packs the records. */
   Timeline pack() {
     if (count == 0) {
       return Timeline.EMPTY;

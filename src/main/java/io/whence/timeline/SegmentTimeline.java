@@ -52,7 +52,6 @@ public final class SegmentTimeline {
     return parts.length == 1 && tail.count() == 0 ? parts[0] : null;
   }
 
-  /** Returns these parts with another tail. */
   SegmentTimeline withTail(RecordTail newTail) {
     return new SegmentTimeline(this, newTail);
   }
@@ -65,7 +64,6 @@ public final class SegmentTimeline {
     return tail;
   }
 
-  /** Returns whether it has no record. */
   public boolean isEmpty() {
     return parts.length == 0 && tail.count() == 0;
   }
@@ -228,7 +226,6 @@ public final class SegmentTimeline {
     return new SegmentTimeline(rest, tail.startingAt(startOffset));
   }
 
-  /** Returns how many bytes of memory it takes. */
   public long sizeInBytes() {
     long bytes = OVERHEAD_BYTES + tail.offsets().length * 2L * Long.BYTES;
     for (Timeline part : parts) {

@@ -32,7 +32,6 @@ public final class SegmentTimelineBuilder {
   private SegmentTimeline packed = SegmentTimeline.EMPTY;
   private boolean packedIsOld;
 
-  /** Begins with no record. */
   public SegmentTimelineBuilder() {}
 
   /** Goes on behind the records of a timeline. */
@@ -120,7 +119,6 @@ public final class SegmentTimelineBuilder {
     return all;
   }
 
-  /** Returns the timeline of the records that were added so far. */
   public SegmentTimeline build() {
     if (packedIsOld) {
       packed = new SegmentTimeline(parts, RecordTail.EMPTY);

@@ -95,7 +95,6 @@ final class Steps {
     return 2 + columnCount;
   }
 
-  /** Returns how many words a frame takes. */
   static long frameWords(long widths, int columnCount, int rows) {
     long bits = 0;
     for (int column = 0; column < columnCount; column++) {
@@ -112,7 +111,6 @@ final class Steps {
     return rowCount;
   }
 
-  /** Returns how many bytes of memory it takes. */
   int sizeInBytes() {
     return OVERHEAD_BYTES + words.length * Long.BYTES + frames.length * Long.BYTES;
   }
@@ -208,7 +206,6 @@ final class Steps {
     return low;
   }
 
-  /** Returns a number of a row. */
   long value(int row, int column) {
     int frame = row / FRAME_ROWS;
     int inFrame = row % FRAME_ROWS;
@@ -226,7 +223,6 @@ final class Steps {
         + bits(bit + (long) inFrame * width, width);
   }
 
-  /** Returns the rows from one on. */
   Steps from(int firstRow) {
     StepsWriter rest = new StepsWriter(columnCount);
     for (int row = firstRow; row < rowCount; row++) {

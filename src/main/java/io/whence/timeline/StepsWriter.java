@@ -18,7 +18,6 @@ final class StepsWriter {
     this.rows = new long[columnCount][Steps.FRAME_ROWS];
   }
 
-  /** Adds a row of two columns. */
   void add(long timestampMs, long offset) {
     rows[Steps.TIMESTAMP][pending] = timestampMs;
     rows[Steps.OFFSET][pending] = offset;
@@ -29,13 +28,11 @@ final class StepsWriter {
     }
   }
 
-  /** Adds a row of three columns. */
   void add(long timestampMs, long offset, long third) {
     rows[2][pending] = third;
     add(timestampMs, offset);
   }
 
-  /** Adds a row of four columns. */
   void add(long timestampMs, long offset, long third, long fourth) {
     rows[3][pending] = fourth;
     add(timestampMs, offset, third);
@@ -49,7 +46,6 @@ final class StepsWriter {
     add(from.value(row, Steps.TIMESTAMP), from.value(row, Steps.OFFSET));
   }
 
-  /** Returns all rows. */
   Steps toSteps() {
     if (pending > 0) {
       writeFrame();

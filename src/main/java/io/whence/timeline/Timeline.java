@@ -212,7 +212,6 @@ final class Timeline {
             + descending.value(descendingRow, Columns.NEXT_MS);
   }
 
-  /** Returns how many bytes of memory it takes. */
   int sizeInBytes() {
     return OVERHEAD_BYTES
         + ascending.sizeInBytes()

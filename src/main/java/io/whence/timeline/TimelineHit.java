@@ -30,7 +30,6 @@ public final class TimelineHit {
     return found;
   }
 
-  /** Returns the offset. */
   public long offset() {
     return offset;
   }
@@ -40,7 +39,6 @@ public final class TimelineHit {
     return timestampMs;
   }
 
-  /** Returns who set the timestamp. */
   public TimestampType timestampType() {
     return marks.timestampType(offset);
   }

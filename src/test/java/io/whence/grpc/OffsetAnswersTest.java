@@ -8,7 +8,6 @@ import io.whence.commit.Group;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
-import io.whence.log.follower.FollowedLogOptions;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.ErrorReason;
@@ -49,7 +48,8 @@ class OffsetAnswersTest {
             LogConfig.of(Map.of()),
             new LogEnvironment(
                 new ManualClock(1), Runnable::run, deletion -> {}, 16 << 20, LogEvents.NOOP),
-            FollowedLogOptions.startingAt(0));
+            "prod",
+            0);
     append(0, 100, 3);
     assertThat(status(100, 3).getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_CURRENT);
     log.truncateTo(CUT_AT);

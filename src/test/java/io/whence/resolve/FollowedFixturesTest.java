@@ -6,7 +6,6 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
-import io.whence.log.follower.FollowedLogOptions;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.IsolationLevel;
@@ -78,7 +77,8 @@ class FollowedFixturesTest {
         partition.topicPartition(),
         LogConfig.of(Map.of("segment.bytes", "4000", "index.interval.bytes", "500")),
         environment,
-        FollowedLogOptions.startingAt(partition.logStartOffset()));
+        "prod",
+        partition.logStartOffset());
   }
 
   private static void follow(

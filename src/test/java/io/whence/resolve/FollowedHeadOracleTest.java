@@ -6,7 +6,6 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
-import io.whence.log.follower.FollowedLogOptions;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.Cancellation;
@@ -107,7 +106,8 @@ class FollowedHeadOracleTest {
                 "segment.bytes", String.valueOf(1024 + random.nextInt(3000)),
                 "index.interval.bytes", String.valueOf(random.nextInt(400)))),
         environment,
-        FollowedLogOptions.startingAt(from));
+        "prod",
+        from);
   }
 
   private static void follow(

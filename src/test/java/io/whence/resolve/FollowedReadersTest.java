@@ -6,7 +6,6 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
-import io.whence.log.follower.FollowedLogOptions;
 import io.whence.log.follower.LeaderRecords;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
@@ -74,7 +73,8 @@ class FollowedReadersTest {
         new TopicPartition("t", 0),
         LogConfig.of(Map.of("segment.bytes", "8000", "index.interval.bytes", "300")),
         environment,
-        FollowedLogOptions.startingAt(0));
+        "prod",
+        0);
   }
 
   private static void follow(FollowedLog log, Random random) {

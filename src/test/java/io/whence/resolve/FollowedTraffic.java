@@ -7,7 +7,6 @@ import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowPosition;
 import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
-import io.whence.log.follower.FollowedLogOptions;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.IsolationLevel;
@@ -94,8 +93,7 @@ final class FollowedTraffic {
 
   private FollowedLog open() {
     try {
-      return FollowedLog.open(
-          directory, PARTITION, config, environment, FollowedLogOptions.startingAt(startOffset));
+      return FollowedLog.open(directory, PARTITION, config, environment, "prod", startOffset);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -5,7 +5,6 @@ import io.whence.log.SegmentInfo;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
-import io.whence.log.follower.FollowedLogOptions;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicPartition;
@@ -109,11 +108,7 @@ public final class FollowedAppends {
             CHECKPOINT_BYTES,
             LogEvents.NOOP);
     return FollowedLog.open(
-        directory,
-        new TopicPartition("t", 0),
-        LogConfig.of(Map.of()),
-        environment,
-        FollowedLogOptions.startingAt(0));
+        directory, new TopicPartition("t", 0), LogConfig.of(Map.of()), environment, "prod", 0);
   }
 
   private static long append(FollowedLog log, List<ByteBuffer> answers) throws IOException {

@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 final class BytesWriter {
   private ByteBuffer bytes;
 
-  /** Makes a writer with room for some bytes. */
   BytesWriter(int capacity) {
     bytes = ByteBuffer.allocate(capacity);
   }

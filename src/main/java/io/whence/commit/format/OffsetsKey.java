@@ -35,7 +35,6 @@ public sealed interface OffsetsKey {
   /** Something that says nothing about offsets. */
   record Other(short type) implements OffsetsKey {}
 
-  /** Reads a key. */
   static OffsetsKey parse(byte[] key) {
     BytesReader in = new BytesReader(key, "key");
     short type = in.readShort();
@@ -60,7 +59,6 @@ public sealed interface OffsetsKey {
         .toBytes();
   }
 
-  /** Returns the bytes of the key of a request. */
   static byte[] request(byte[] group, String requestId) {
     byte[] id = requestId.getBytes(StandardCharsets.UTF_8);
     return new BytesWriter(group.length + id.length + 6)

@@ -105,7 +105,6 @@ public final class StoredCommits {
         position);
   }
 
-  /** Returns the name of a partition, for messages. */
   public static String nameOf(int partition) {
     return new TopicPartition(OffsetsTopic.NAME, partition).toString();
   }

@@ -80,7 +80,6 @@ final class CommitRecords {
     return records;
   }
 
-  /** Returns the record of the answer to a request. */
   static SourceRecord answer(
       CommitRequest request, Verdicts verdicts, long fingerprint, long nowMs) {
     byte[] group = request.group().getBytes(StandardCharsets.UTF_8);
@@ -91,7 +90,6 @@ final class CommitRecords {
         List.of());
   }
 
-  /** Returns the records that remove offsets of a group. */
   static List<SourceRecord> tombstones(Group group, List<TopicPartition> partitions, long nowMs) {
     Keys keys = new Keys(group.name());
     List<SourceRecord> records = new ArrayList<>(partitions.size());

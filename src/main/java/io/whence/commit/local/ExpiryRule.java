@@ -35,7 +35,6 @@ record ExpiryRule(Duration retention) {
     return expiresAtMs < startMs ? OptionalLong.empty() : OptionalLong.of(expiresAtMs);
   }
 
-  /** Returns which offsets of a group have expired. */
   List<TopicPartition> expired(Group group, long nowMs) {
     List<TopicPartition> expired = new ArrayList<>();
     group.forEach(

@@ -383,7 +383,6 @@ final class OffsetsPartition {
     return topic.compact(number, keeper);
   }
 
-  /** Forgets requests that are too old. */
   void forgetOldRequests(long nowMs) {
     synchronized (lock) {
       requests.forgetOld(nowMs);

@@ -72,7 +72,6 @@ final class PendingCommits {
     }
   }
 
-  /** Adds a batch of so many records. */
   Batch add(int recordCount, List<Group> after, @Nullable RequestKey request) {
     Batch batch =
         new Batch(nextOffset, nextOffset + recordCount, after, request, new CompletableFuture<>());

@@ -6,11 +6,11 @@ import io.whence.model.WhenceException;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
-/** What clients are told when a commit or a deletion comes to nothing. */
+/** The errors returned for failed commits and deletions. */
 public final class CommitFailures {
   private CommitFailures() {}
 
-  /** Returns what those are told whose commit is not on disk. */
+  /** Translates a failed append into the error for the committing client. */
   public static RuntimeException reasonOf(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
@@ -34,7 +34,6 @@ public final class CommitFailures {
     return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
   }
 
-  /** Returns the failure of a group that is not there. */
   public static WhenceException unknownGroup(String group) {
     return WhenceException.of(
         ErrorReason.UNKNOWN_GROUP,

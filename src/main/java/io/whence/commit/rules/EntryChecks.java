@@ -32,7 +32,6 @@ public final class EntryChecks {
     this.metadataMaxChars = metadataMaxChars;
   }
 
-  /** Checks an entry. */
   public EntryFacts check(CommitEntry entry) {
     TopicPartition partition = entry.partition();
     try {

@@ -32,7 +32,6 @@ public final class AtomicFile {
     return path;
   }
 
-  /** Reads the whole file, if there is one. */
   public Optional<byte[]> read() throws IOException {
     try {
       RegularFiles.require(path);

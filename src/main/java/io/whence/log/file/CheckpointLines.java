@@ -54,7 +54,6 @@ public final class CheckpointLines {
     }
   }
 
-  /** Replaces a file. */
   public static void write(AtomicFile file, List<String> entries) throws IOException {
     StringBuilder text = new StringBuilder();
     text.append(VERSION).append('\n').append(entries.size()).append('\n');
@@ -84,7 +83,6 @@ public final class CheckpointLines {
       return fields.get(field);
     }
 
-    /** Reads a field as a number from 0 to a maximum. */
     public long number(int field, long max) {
       try {
         long number = Long.parseLong(text(field));

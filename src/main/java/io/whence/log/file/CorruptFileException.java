@@ -11,14 +11,7 @@ public final class CorruptFileException extends RuntimeException {
   private final String expected;
   private final String found;
 
-  /**
-   * Makes a failure.
-   *
-   * @param path the file
-   * @param position where in the file, for people: "line 3", "byte 40"
-   * @param expected what should be there
-   * @param found what is there
-   */
+  /** {@code position} is human-readable, such as "line 3" or "byte 40". */
   public CorruptFileException(Path path, String position, String expected, String found) {
     super(path + " at " + position + ": expected " + expected + ", found " + found);
     this.path = path;
@@ -27,22 +20,18 @@ public final class CorruptFileException extends RuntimeException {
     this.found = found;
   }
 
-  /** Returns the file. */
   public Path path() {
     return path;
   }
 
-  /** Returns where in the file. */
   public String position() {
     return position;
   }
 
-  /** Returns what should be there. */
   public String expected() {
     return expected;
   }
 
-  /** Returns what is there. */
   public String found() {
     return found;
   }

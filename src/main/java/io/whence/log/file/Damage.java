@@ -1,6 +1,5 @@
 package io.whence.log.file;
 
-import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.WhenceException;
 
@@ -20,29 +19,18 @@ public record Damage(OffsetRange range, String path, long position, String expec
     return new Damage(lost, path, position, expected, found);
   }
 
-  /** Makes the failure of a lookup whose answer could lie here. */
   public WhenceException asFailure() {
-    return WhenceException.of(
-        ErrorReason.DAMAGED_LOG,
-        "the answer could lie in offsets ["
-            + range.startOffset()
-            + ", "
-            + range.endOffset()
-            + "), which can't be read: "
-            + this,
-        "path",
-        path,
-        "position",
-        position,
-        "expected",
-        expected,
-        "found",
-        found);
+    String offsets = "[" + range.startOffset() + ", " + range.endOffset() + ")";
+    String summary = "the result may depend on offsets " + offsets + ", which are unreadable";
+    return StorageFailures.corruption(summary, path, position, expected, found);
   }
 
-  /** Returns path, position, expected and found in one line. */
   @Override
   public String toString() {
+    return describe(path, position, expected, found);
+  }
+
+  static String describe(String path, long position, String expected, String found) {
     return path + " at byte " + position + ": expected " + expected + ", found " + found;
   }
 }

@@ -22,7 +22,6 @@ public interface Disk {
     return file.write(bytes, position);
   }
 
-  /** Cuts a file. */
   default void truncate(FileChannel file, long size) throws IOException {
     file.truncate(size);
   }

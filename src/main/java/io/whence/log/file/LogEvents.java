@@ -11,7 +11,6 @@ public interface LogEvents {
   /** Batches were put on disk together. */
   default void flushed(TopicPartition partition, int batchCount, long nanos) {}
 
-  /** A new segment began. */
   default void rolled(TopicPartition partition, long baseOffset) {}
 
   /** The log start offset rose. */

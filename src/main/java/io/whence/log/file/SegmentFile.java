@@ -136,7 +136,6 @@ public final class SegmentFile {
     }
   }
 
-  /** Computes the CRC-32C of a range. */
   public int crc32c(long position, long length) {
     return (int) checksum(new CRC32C(), position, length);
   }
@@ -320,7 +319,6 @@ public final class SegmentFile {
     }
   }
 
-  /** Returns whether a reader has found damage. */
   public boolean isFoundDamaged() {
     return damaged;
   }
@@ -329,17 +327,8 @@ public final class SegmentFile {
     String expected = "at least " + expectedSize + " bytes";
     String found = "the end of the file";
     foundDamaged(size, expected, found);
-    return WhenceException.of(
-        ErrorReason.DAMAGED_LOG,
-        path() + " at byte " + size + ": expected " + expected + ", found " + found,
-        "path",
-        path(),
-        "position",
-        size,
-        "expected",
-        expected,
-        "found",
-        found);
+    return StorageFailures.corruption(
+        "truncated segment", path().toString(), size, expected, found);
   }
 
   private WhenceException failure(String verb, IOException cause) {

@@ -7,21 +7,16 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Turns failures of the file system into what clients are told. */
+/** Translates file system failures and corruption into client errors. */
 public final class StorageFailures {
   private StorageFailures() {}
 
-  /** Makes the failure of a write of which nothing is in the log. */
+  /** Returns the error for a write that left the log unchanged. */
   public static WhenceException ofWrite(Exception cause, Path path) {
     return of(cause, "write " + path + "; nothing was written", path);
   }
 
-  /**
-   * Makes a failure: {@code STORAGE_FULL} if there was no room, else {@code STORAGE_ERROR}.
-   *
-   * @param what what could not be done, and what that means
-   * @param path the file or directory
-   */
+  /** Returns {@code STORAGE_FULL} or {@code STORAGE_ERROR}; {@code what} names the action. */
   public static WhenceException of(Exception cause, String what, Path path) {
     return isFull(cause)
         ? WhenceException.causedBy(
@@ -34,7 +29,7 @@ public final class StorageFailures {
             cause, ErrorReason.STORAGE_ERROR, "could not " + what + ": " + cause, "path", path);
   }
 
-  /** Returns whether there was no room; Java tells only by the text of the operating system. */
+  /** Java exposes a full disk only through the operating system's error text. */
   static boolean isFull(@Nullable Throwable cause) {
     String reason = cause instanceof FileSystemException failure ? failure.getReason() : null;
     String text = String.valueOf(reason != null || cause == null ? reason : cause.getMessage());
@@ -42,5 +37,23 @@ public final class StorageFailures {
     return lower.contains("no space left")
         || lower.contains("quota exceeded")
         || lower.contains("file too large");
+  }
+
+  /**
+   * Returns {@code DAMAGED_LOG} for corruption at a byte position; {@code summary} leads the text.
+   */
+  public static WhenceException corruption(
+      String summary, String path, long position, String expected, String found) {
+    return WhenceException.of(
+        ErrorReason.DAMAGED_LOG,
+        summary + ": " + Damage.describe(path, position, expected, found),
+        "path",
+        path,
+        "position",
+        position,
+        "expected",
+        expected,
+        "found",
+        found);
   }
 }

@@ -73,7 +73,6 @@ final class CommittedFile {
     return new TimelineFile(path, new Key(log.hiddenFingerprint(view.index()), 0));
   }
 
-  /** Deletes that of a segment, if there is one. */
   static void delete(Path directory, long baseOffset) throws IOException {
     Files.deleteIfExists(SegmentNames.path(directory, baseOffset, SegmentNames.COMMITTED));
   }

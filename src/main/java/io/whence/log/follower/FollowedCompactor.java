@@ -5,101 +5,85 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
 import io.whence.log.segment.CleanedSegment;
 import io.whence.log.segment.CompactionGroup;
-import io.whence.log.segment.GroupSwap;
-import io.whence.log.segment.LogConfig;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.log.segment.RecordKeeper;
+import io.whence.log.segment.SegmentCleaner;
 import io.whence.log.segment.SegmentSurvey;
 import io.whence.model.Cancellation;
 import io.whence.model.WhenceException;
 import io.whence.record.RecordCursor;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
 
 /**
- * Removes from a followed log what the log cleaner of its leader has removed there. The leader is
- * asked and files are written outside of the lock of the log. Thread safety: thread-safe; one pass
- * at a time.
+ * Removes the records that the leader's log cleaner has removed. Queries the leader and writes
+ * files outside the log's lock. Thread safety: thread-safe; one pass at a time.
  *
- * <p>Invariant: files are written in place of others only while nobody cuts the log: who does calls
- * {@link #interrupt} and then takes {@code rewriting}.
+ * <p>Invariant: swaps and truncations never overlap. A truncating thread calls {@link #interrupt}
+ * and then takes {@code rewriting}.
  */
 final class FollowedCompactor {
-  /** Held while files are written in place of others, or cut; taken before the lock of the log. */
+  /** Held while files are swapped or truncated; taken before the log's lock. */
   private final Object rewriting;
 
   private final Object lock;
 
   @GuardedBy("rewriting")
-  private final GroupSwap files;
+  private final SegmentCleaner cleaner;
 
-  private final LogConfig config;
-  private final InstantSource clock;
+  private final LogContext context;
   private final ReadyContents contents;
-  private final Publisher publisher;
 
-  /** How often somebody was about to cut the log. */
+  /** Publishes the log and returns the new snapshot; called with the lock held. */
+  private final Supplier<LogSnapshot> publisher;
+
+  /** Counts calls of {@link #interrupt}. */
   private volatile int cuts;
 
-  /** Has the contents of the log; is asked with its lock held. */
+  /** Supplies the log's contents; called with the lock held. */
   @FunctionalInterface
   interface ReadyContents {
-    /** Returns what the log holds, ready to be changed; another object when it was read again. */
+    /** Returns the writable contents; a new instance after each reload. */
     FollowedContents get() throws IOException;
   }
 
-  /** Publishes the contents of the log; is asked with its lock held. */
-  @FunctionalInterface
-  interface Publisher {
-    /** Returns what is published now. */
-    LogSnapshot publish();
-  }
-
-  /**
-   * Makes a compactor.
-   *
-   * @param rewriting see above
-   * @param lock guards the contents
-   */
   FollowedCompactor(
       Object rewriting,
       Object lock,
-      GroupSwap files,
-      LogConfig config,
-      InstantSource clock,
+      LogContext context,
       ReadyContents contents,
-      Publisher publisher) {
+      Supplier<LogSnapshot> publisher) {
     this.rewriting = rewriting;
     this.lock = lock;
-    this.files = files;
-    this.config = config;
-    this.clock = clock;
+    this.cleaner = new SegmentCleaner(context);
+    this.context = context;
     this.contents = contents;
     this.publisher = publisher;
   }
 
-  /** Ends the pass that runs; it lets go of {@code rewriting} soon. */
+  /** Cancels the running pass, which then releases {@code rewriting}. */
   void interrupt() {
     synchronized (this) {
       cuts++;
     }
   }
 
-  /** Says that all files of the log were deleted; {@code rewriting} is held already. */
+  /** Records that all log files were deleted; the caller already holds {@code rewriting}. */
   void filesDeleted() {
     synchronized (rewriting) {
-      files.filesDeleted();
+      cleaner.filesDeleted();
     }
   }
 
-  /** One look at all segments. */
+  /** One pass over all sealed segments. */
   private record Pass(FollowedContents contents, LeaderRecords leader, Cancellation cancellation) {}
 
-  /** Removes what is gone; see {@link FollowedLog#keepOnly}. */
+  /** See {@link FollowedLog#keepOnly}. */
   OptionalLong keepOnly(LeaderRecords leader) throws IOException {
     Cancellation cancellation = unlessCut(cuts);
     try {
@@ -109,13 +93,13 @@ final class FollowedCompactor {
       synchronized (lock) {
         pass = new Pass(contents.get(), leader, cancellation);
         sealed = pass.contents().sealAll();
-        log = publisher.publish();
+        log = publisher.get();
       }
       RecordKeeper keeper = (batch, record) -> keeps(log, leader, record);
       return OptionalLong.of(
-          GroupSwap.compact(
+          SegmentCleaner.compact(
               sealed,
-              config,
+              context.config(),
               keeper,
               cancellation,
               segment -> areThere(pass, List.of(segment)),
@@ -125,7 +109,7 @@ final class FollowedCompactor {
     }
   }
 
-  /** What lies below the log start shows nobody, but tells which transactions began there. */
+  /** Records below the log start are invisible but show which transactions began there. */
   private static boolean keeps(LogSnapshot log, LeaderRecords leader, RecordCursor record) {
     long offset = record.offset();
     return offset < log.firstOffset() || leader.has(offset, record.timestampMs());
@@ -142,7 +126,7 @@ final class FollowedCompactor {
   /** Returns whether consecutive segments are still part of the log: its start may have risen. */
   private boolean areThere(Pass pass, List<LogSegment> segments) {
     synchronized (lock) {
-      return pass.contents().contains(segments);
+      return pass.contents().segments().contains(segments);
     }
   }
 
@@ -160,12 +144,12 @@ final class FollowedCompactor {
     return 0;
   }
 
-  /** Returns what of a group is still part of the log. */
+  /** Returns the part of a group that is still in the log. */
   private CompactionGroup left(Pass pass, CompactionGroup group) {
-    CompactionGroup left = new CompactionGroup(config);
+    CompactionGroup left = new CompactionGroup(context.config());
     synchronized (lock) {
       for (SegmentSurvey survey : group.surveys()) {
-        if (pass.contents().contains(List.of(survey.segment()))) {
+        if (pass.contents().segments().contains(List.of(survey.segment()))) {
           left.tryAdd(survey);
         }
       }
@@ -177,36 +161,21 @@ final class FollowedCompactor {
   private boolean isReplaced(Pass pass, CompactionGroup group) throws IOException {
     synchronized (rewriting) {
       pass.cancellation().check();
-      files.requireFinished();
+      cleaner.requireFinished();
       LogSnapshot log;
       synchronized (lock) {
         log = requireSame(pass);
       }
       CleanedSegment cleaned;
       try {
-        cleaned = files.write(group, pass.cancellation());
+        cleaned = cleaner.write(group, pass.cancellation());
       } catch (IOException | WhenceException e) {
         if (areThere(pass, group.segments())) {
           throw e;
         }
         return false; // A file of the group was closed meanwhile.
       }
-      return swap(pass, group, replacement(pass, log, cleaned));
-    }
-  }
-
-  /** What takes the place of a group, and what readers of committed records see of it. */
-  private record Replacement(
-      CleanedSegment cleaned, LogSegment segment, Optional<SegmentView> seen) {}
-
-  private Replacement replacement(Pass pass, LogSnapshot log, CleanedSegment cleaned) {
-    try {
-      LogSegment segment = cleaned.asSegment(clock.millis());
-      return new Replacement(
-          cleaned, segment, FollowedCommitted.seenOf(log, segment.view(), pass.cancellation()));
-    } catch (RuntimeException e) {
-      cleaned.discard(e);
-      throw e;
+      return swap(pass, group, log, cleaned);
     }
   }
 
@@ -215,28 +184,32 @@ final class FollowedCompactor {
     if (contents.get() != pass.contents()) {
       throw new CancellationException("the log was read again");
     }
-    return publisher.publish();
+    return publisher.get();
   }
 
-  /** Returns whether the group was still there to be replaced. */
   @GuardedBy("rewriting")
-  private boolean swap(Pass pass, CompactionGroup group, Replacement replacement)
+  private boolean swap(Pass pass, CompactionGroup group, LogSnapshot log, CleanedSegment cleaned)
       throws IOException {
-    CleanedSegment cleaned = replacement.cleaned();
-    LogSegment segment = replacement.segment();
+    LogSegment segment = cleaned.asSegment(context.nowMs());
+    Optional<SegmentView> committed;
+    try {
+      committed = FollowedCommitted.seenOf(log, segment.view(), pass.cancellation());
+    } catch (RuntimeException e) {
+      cleaned.discard(e);
+      throw e;
+    }
+    Runnable install =
+        () -> {
+          pass.contents().replace(group.segments(), segment, committed);
+          publisher.get();
+        };
+    Runnable onIndexed =
+        () -> {
+          pass.contents().settled(segment);
+          publisher.get();
+        };
     synchronized (lock) {
-      if (!pass.contents().contains(group.segments())) {
-        cleaned.discard(); // The log start was raised above it.
-        return false;
-      }
-      files.commit(cleaned);
-      pass.contents().replace(group.segments(), segment, replacement.seen());
-      publisher.publish();
-      if (files.finish(group.segments(), cleaned, segment)) {
-        pass.contents().settled(segment);
-        publisher.publish();
-      }
-      return true;
+      return cleaner.swap(pass.contents().segments(), group, cleaned, segment, install, onIndexed);
     }
   }
 }

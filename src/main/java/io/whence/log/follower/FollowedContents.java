@@ -9,15 +9,12 @@ import io.whence.log.file.CorruptFileException;
 import io.whence.log.file.Damage;
 import io.whence.log.file.SegmentNames;
 import io.whence.log.follower.FollowedState.Poison;
-import io.whence.log.segment.LogConfig;
-import io.whence.log.segment.LogEnvironment;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.model.OffsetRange;
-import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,16 +23,14 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a followed log holds while it is open: its segments, and what became of its transactions.
- * Invariant: nothing counts as decided before the leader has said that all is that was never seen.
- * Thread safety: single-writer; the lock of the log guards it.
+ * The segments and transaction state of an open followed log. Invariant: no offset is stable until
+ * the leader reports that all transactions begun before the followed range have completed. Thread
+ * safety: single-writer; guarded by the log's lock.
  */
 final class FollowedContents {
   private static final FollowedEnds NOTHING_TOLD = new FollowedEnds(0, 0, 0);
 
-  private final Path directory;
-  private final TopicPartition partition;
-  private final LogEnvironment environment;
+  private final LogContext context;
   private final FollowedSegments segments;
   private final TransactionTracker transactions;
   private final FollowedEpochs epochs;
@@ -43,35 +38,27 @@ final class FollowedContents {
   private final FollowedCommitted committed = new FollowedCommitted();
   private final LeaderHead head;
 
-  /** What lies below was never seen: a transaction may have begun there. */
+  /** Earlier offsets were never fetched and may contain the start of a transaction. */
   private final long followedFrom;
 
   private boolean decided;
   private final List<Damage> unknown;
 
-  /** Whether the file of the state is older than the state, and whether that may mislead. */
+  /** Whether the state file is stale, and whether recovering from it would be incorrect. */
   private boolean stateChanged;
 
   private boolean stateMisleads;
 
-  /** What the leader told before: the last time, and the time before that. */
+  /** The leader's offsets from the last two Fetch responses. */
   private FollowedEnds toldLast = NOTHING_TOLD;
 
   private FollowedEnds toldBefore = NOTHING_TOLD;
   private @Nullable LogSnapshot last;
 
-  private FollowedContents(
-      Path directory,
-      TopicPartition partition,
-      LogConfig config,
-      LogEnvironment environment,
-      FollowedLoader.Loaded loaded,
-      LeaderHead head)
+  private FollowedContents(LogContext context, FollowedLoader.Loaded loaded, LeaderHead head)
       throws IOException {
     this.head = head;
-    this.directory = directory;
-    this.partition = partition;
-    this.environment = environment;
+    this.context = context;
     this.segments = loaded.segments();
     this.followedFrom = loaded.state().followedFrom();
     this.decided = loaded.state().decided();
@@ -83,48 +70,33 @@ final class FollowedContents {
     }
     transactions.addUnknown(unknown);
     this.epochs = readEpochs();
-    this.intake =
-        new FollowedIntake(partition, config, segments, transactions, epochs, readLastEpoch());
+    this.intake = new FollowedIntake(context, segments, transactions, epochs, readLastEpoch());
   }
 
-  /**
-   * Opens a log; makes an empty one where nothing is left.
-   *
-   * @param startOffset where an empty one begins
-   * @param kept segments that are in use and on disk as they are
-   * @param head what is known of the leader's log before it
-   */
+  /** Opens a log as {@link FollowedLoader#load} does, rebuilding corrupt indexes. */
   static FollowedContents load(
-      Path directory,
-      TopicPartition partition,
-      LogConfig config,
-      LogEnvironment environment,
-      long startOffset,
-      List<LogSegment> kept,
-      LeaderHead head)
+      LogContext context, long startOffset, List<LogSegment> kept, LeaderHead head)
       throws IOException {
-    FollowedLoader.Loaded loaded =
-        FollowedLoader.load(directory, partition, config, environment, startOffset, kept);
+    FollowedLoader.Loaded loaded = FollowedLoader.load(context, startOffset, kept);
     try {
-      return new FollowedContents(directory, partition, config, environment, loaded, head);
+      return new FollowedContents(context, loaded, head);
     } catch (CorruptFileException | WhenceException e) {
-      environment.events().warned(partition, "reads the log again, since " + e.getMessage());
+      context.warn("reads the log again, since " + e.getMessage());
       loaded.segments().retire();
       for (LogSegment segment : loaded.segments().all()) {
-        LogSegment.deleteIndexes(directory, segment.baseOffset());
+        LogSegment.deleteIndexes(context.directory(), segment.baseOffset());
       }
-      loaded =
-          FollowedLoader.load(directory, partition, config, environment, startOffset, List.of());
-      return new FollowedContents(directory, partition, config, environment, loaded, head);
+      loaded = FollowedLoader.load(context, startOffset, List.of());
+      return new FollowedContents(context, loaded, head);
     }
   }
 
   private FollowedEpochs readEpochs() throws IOException {
     try {
-      return FollowedEpochs.read(directory, segments.endOffset());
+      return FollowedEpochs.read(context.directory(), segments.endOffset());
     } catch (CorruptFileException e) {
-      environment.events().warned(partition, "knows no leader epochs, since " + e.getMessage());
-      return FollowedEpochs.empty(directory);
+      context.warn("knows no leader epochs, since " + e.getMessage());
+      return FollowedEpochs.empty(context.directory());
     }
   }
 
@@ -135,7 +107,7 @@ final class FollowedContents {
       LogSegment segment = all.get(i);
       if (!segment.isEmpty()) {
         return segment.nextOffset() == segments.endOffset() || poison.isEmpty()
-            ? FollowedCut.lastEpoch(segment.view())
+            ? LogTruncator.lastEpoch(segment.view())
             : poison.get(poison.size() - 1).leaderEpoch();
       }
     }
@@ -146,16 +118,12 @@ final class FollowedContents {
     return new FollowPosition(segments.endOffset(), intake.lastEpoch());
   }
 
-  long logStartOffset() {
-    return segments.logStartOffset();
-  }
-
-  /** Returns where the largest leader epoch ends that is not above one. */
+  /** See {@link FollowedLog#endOffset}. */
   long endOffset(int epoch) {
     return epochs.endOffset(epoch, segments.logStartOffset(), segments.endOffset());
   }
 
-  /** Takes batches, and what the leader says of its bounds. */
+  /** Appends fetched batches and applies the leader's offsets. */
   void take(ByteBuffer batches, FollowedEnds ends) throws IOException {
     if (stateMisleads) {
       writeState();
@@ -170,7 +138,7 @@ final class FollowedContents {
     }
   }
 
-  /** Takes what the leader says of its bounds; returns whether that changes anything. */
+  /** Applies the leader's offsets; returns whether anything changed. */
   boolean note(FollowedEnds ends) {
     boolean changed = false;
     if (!decided && ends.lastStableOffset() >= followedFrom) {
@@ -186,8 +154,9 @@ final class FollowedContents {
   }
 
   /**
-   * Gives up waiting for markers that should have come. Of three answers one may be of an earlier
-   * leader, and one may be torn: the leader reads its last stable offset after its high watermark.
+   * Stops waiting for overdue transaction markers. Uses three responses: one may come from a
+   * previous leader, and one may be inconsistent because the leader reads its last stable offset
+   * after its high watermark.
    */
   private boolean endOrphans(FollowedEnds ends) {
     long highWatermark = ends.highWatermark();
@@ -201,13 +170,13 @@ final class FollowedContents {
       return false;
     }
     List<Damage> found =
-        transactions.endOrphans(stableOffset, endOffset, FollowedLoader.nameOf(partition));
+        transactions.endOrphans(
+            stableOffset, endOffset, FollowedLoader.nameOf(context.partition()));
     unknown.addAll(found);
     stateChanged |= !found.isEmpty();
     return !found.isEmpty();
   }
 
-  /** Returns the log as it is. */
   LogSnapshot snapshot() {
     UnfollowedHead unfollowed = head.before(segments.logStartOffset());
     AbortedTransactions known =
@@ -226,40 +195,32 @@ final class FollowedContents {
     return now;
   }
 
-  /** Nothing of this log counts as decided yet; of its head, what the leader says. */
+  /** No followed offset is stable yet; below them, the leader's last stable offset applies. */
   private long undecidedFrom(@Nullable UnfollowedHead unfollowed) {
     return unfollowed == null ? 0 : Math.min(toldLast.lastStableOffset(), unfollowed.endOffset());
   }
 
-  /**
-   * Raises the log start offset.
-   *
-   * @param newLogStartOffset above the old one, and not above the end
-   */
+  /** Raises the log start offset, at most to the log end. */
   void raiseStart(long newLogStartOffset) throws IOException {
     long firstBase = segments.firstBaseOffset(newLogStartOffset);
     if (firstBase == segments.firstBaseOffset(segments.logStartOffset())) {
       stateChanged = true;
     } else {
-      state(newLogStartOffset, firstBase).write(directory);
+      state(newLogStartOffset, firstBase).write(context.directory());
     }
     List<LogSegment> below = segments.raiseStart(newLogStartOffset);
     for (LogSegment segment : below) {
       try {
-        CommittedFile.delete(directory, segment.baseOffset());
-        environment.deleter().deleteLater(segment.markDeleted());
+        CommittedFile.delete(context.directory(), segment.baseOffset());
+        context.deleteLater(segment);
       } catch (IOException e) {
-        // It no longer counts, since the log starts above it; the next start deletes it.
-        environment.events().warned(partition, "could not delete a segment: " + e);
+        // The segment is below the log start; recovery deletes it.
+        context.warn("could not delete a segment: " + e);
       }
     }
   }
 
-  boolean cutHead() {
-    return segments.cutHead();
-  }
-
-  /** Begins a new segment if anything was appended to the last; returns all but the new one. */
+  /** Rolls a non-empty active segment and returns all sealed segments. */
   List<LogSegment> sealAll() throws IOException {
     if (!segments.active().isEmpty()) {
       segments.roll(segments.endOffset());
@@ -267,61 +228,51 @@ final class FollowedContents {
     return segments.sealed();
   }
 
-  /** Returns whether consecutive segments are all still part of the log, and not appended to. */
-  boolean contains(List<LogSegment> some) {
-    return segments.contains(some);
+  FollowedSegments segments() {
+    return segments;
   }
 
-  /**
-   * Puts a segment in the place of consecutive ones that it holds the rest of.
-   *
-   * @param seen what readers of committed records see of it, if they don't see all
-   */
+  /** Installs a compacted segment; {@code seen} is its read-committed view, if that differs. */
   void replace(List<LogSegment> old, LogSegment by, Optional<SegmentView> seen) {
     for (LogSegment each : old) {
       try {
-        CommittedFile.delete(directory, each.baseOffset());
+        CommittedFile.delete(context.directory(), each.baseOffset());
       } catch (IOException e) {
-        // It no longer counts, since it is of another segment.
-        environment.events().warned(partition, "could not delete a timeline: " + e);
+        // The stale file does not match the new segment and is ignored.
+        context.warn("could not delete a timeline: " + e);
       }
     }
     segments.replace(old, by);
     committed.replace(old.stream().map(LogSegment::baseOffset).toList(), by.view(), seen);
   }
 
-  /** Says that a segment that is not appended to has its index in files now. */
+  /** Records that the index of a sealed segment has moved to files. */
   void settled(LogSegment segment) {
-    segments.changed();
     LogSnapshot log = last;
     if (log != null) {
       committed.settled(log, segment.view());
     }
   }
 
-  /** Makes less to read for the next start, if it is time. */
+  /** Writes a checkpoint if due, to shorten recovery. */
   void maybeCheckpoint() {
     if (segments.maybeCheckpoint() && stateChanged) {
       try {
         writeState();
       } catch (IOException e) {
-        environment.events().warned(partition, "could not write a checkpoint: " + e);
+        context.warn("could not write a checkpoint: " + e);
       }
     }
   }
 
   private void writeState() throws IOException {
     long start = segments.logStartOffset();
-    state(start, segments.firstBaseOffset(start)).write(directory);
+    state(start, segments.firstBaseOffset(start)).write(context.directory());
     stateChanged = false;
     stateMisleads = false;
   }
 
-  /**
-   * Returns what the next start has to know.
-   *
-   * @param firstBase where the first segment begins: what began before, it doesn't see
-   */
+  /** Returns the state to store. Recovery cannot see transactions begun below {@code firstBase}. */
   private FollowedState state(long logStartOffset, long firstBase) {
     FollowedState state =
         new FollowedState(
@@ -335,11 +286,7 @@ final class FollowedContents {
     return seesAll ? state : state.undecided(firstBase);
   }
 
-  /**
-   * Returns where the log ends if it is cut at an offset, or before: not within damage.
-   *
-   * @param offset above the log start offset
-   */
+  /** Moves a truncation offset inside a corrupt range back to the start of that range. */
   private long cutOffset(long offset) {
     for (Poison each : segments.poison()) {
       OffsetRange range = each.damage().range();
@@ -350,11 +297,7 @@ final class FollowedContents {
     return offset;
   }
 
-  /**
-   * Cuts the end off the files; this is of no use afterwards.
-   *
-   * @param offset the log ends there, or at the batch or damage that it lies in
-   */
+  /** Truncates from the batch or corrupt range containing an offset. Invalidates this object. */
   void cutFiles(long offset) throws IOException {
     long end = cutOffset(offset);
     List<Poison> kept =
@@ -365,32 +308,30 @@ final class FollowedContents {
         unknown.stream().filter(each -> each.range().startOffset() < end).toList();
     long start = segments.logStartOffset();
     long firstBase = segments.firstBaseOffset(start);
-    state(start, firstBase).with(kept, stillUnknown).undecided(firstBase).write(directory);
-    new FollowedCut(directory, environment).cut(segments.all(), end);
+    state(start, firstBase)
+        .with(kept, stillUnknown)
+        .undecided(firstBase)
+        .write(context.directory());
+    new LogTruncator(context).cut(segments.all(), end);
   }
 
-  /** Returns the segments that are on disk as they are here, also after a cut that failed. */
+  /** Returns the segments whose files are unchanged, even after a failed truncation. */
   List<LogSegment> onDisk() {
     return segments.all().stream()
         .filter(segment -> segment.file().path().toString().endsWith(SegmentNames.LOG))
         .toList();
   }
 
-  /** Deletes all files; this is of no use afterwards. */
+  /** Deletes all segments. Invalidates this object. */
   void deleteFiles() throws IOException {
-    new FollowedCut(directory, environment).cut(segments.all(), 0);
+    new LogTruncator(context).cut(segments.all(), 0);
   }
 
-  /** Puts everything on disk. */
+  /** Flushes the active segment and the state file. */
   void seal() throws IOException {
     segments.active().seal();
     if (stateChanged || stateMisleads) {
       writeState();
     }
-  }
-
-  /** Closes all files for good. */
-  void retire() throws IOException {
-    segments.retire();
   }
 }

@@ -56,7 +56,6 @@ final class FollowedEpochs {
     }
   }
 
-  /** Returns them as they are now. */
   LeaderEpochs all() {
     return all;
   }

@@ -6,12 +6,11 @@ import io.whence.log.follower.FollowedState.Poison;
 import io.whence.log.index.BatchInspector;
 import io.whence.log.index.BatchStats;
 import io.whence.log.index.TransactionEvent;
-import io.whence.log.segment.LogConfig;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.log.segment.PendingBatches;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
-import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.record.BatchFault;
 import io.whence.record.BatchFormat;
@@ -39,8 +38,7 @@ final class FollowedIntake {
   /** What a header may claim before its records were read. */
   private static final int MOST_EXPECTED_RECORDS = 1 << 16;
 
-  private final TopicPartition partition;
-  private final LogConfig config;
+  private final LogContext context;
   private final FollowedSegments segments;
   private final TransactionTracker transactions;
   private final FollowedEpochs epochs;
@@ -76,14 +74,12 @@ final class FollowedIntake {
    * @param lastEpoch the leader epoch of the last batch; negative for none
    */
   FollowedIntake(
-      TopicPartition partition,
-      LogConfig config,
+      LogContext context,
       FollowedSegments segments,
       TransactionTracker transactions,
       FollowedEpochs epochs,
       int lastEpoch) {
-    this.partition = partition;
-    this.config = config;
+    this.context = context;
     this.segments = segments;
     this.transactions = transactions;
     this.epochs = epochs;
@@ -174,7 +170,7 @@ final class FollowedIntake {
       LogSegment active = segments.active();
       boolean isNew = active.isEmpty() && pending.isEmpty();
       boolean isFar = stats.lastOffset() - active.baseOffset() > Integer.MAX_VALUE;
-      if (isFar || (!isNew && active.hasNoRoomFor(stats, config, before))) {
+      if (isFar || (!isNew && active.hasNoRoomFor(stats, context.config(), before))) {
         write(tools, start);
         long end = segments.endOffset();
         boolean isBehindGap = stats.lastOffset() - end > Integer.MAX_VALUE;
@@ -263,7 +259,7 @@ final class FollowedIntake {
     Damage damage =
         new Damage(
             new OffsetRange(start, end),
-            FollowedLoader.nameOf(partition),
+            FollowedLoader.nameOf(context.partition()),
             0,
             fault.expected(),
             fault.found());
@@ -284,7 +280,7 @@ final class FollowedIntake {
     String found = "magic " + batch.magic() + " and length " + batch.sizeInBytes();
     throw WhenceException.of(
         isOlder ? ErrorReason.UNSUPPORTED_FORMAT : ErrorReason.DAMAGED_LOG,
-        partition
+        context.partition()
             + " from offset "
             + segments.endOffset()
             + " on: expected "
@@ -293,7 +289,7 @@ final class FollowedIntake {
             + found
             + "; it can't be followed there",
         "path",
-        FollowedLoader.nameOf(partition),
+        FollowedLoader.nameOf(context.partition()),
         "position",
         0,
         "expected",

@@ -8,8 +8,7 @@ import io.whence.log.file.SegmentNames;
 import io.whence.log.follower.FollowedState.Poison;
 import io.whence.log.index.KafkaIndexFiles;
 import io.whence.log.segment.LoadedSegment;
-import io.whence.log.segment.LogConfig;
-import io.whence.log.segment.LogEnvironment;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.log.segment.PartitionFiles;
 import io.whence.model.OffsetRange;
@@ -27,25 +26,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Opens the segments of a followed log, after an orderly stop or a crash. It is not the only copy:
- * from the first part on that is not as it was written it is cut, since that can be fetched again.
- * Thread safety: single-writer; one a directory.
+ * Recovers a followed log after a shutdown or crash. Truncates at the first corruption, because the
+ * data can be fetched again. Thread safety: single-writer; one per directory.
  */
 final class FollowedLoader {
-  /** What the names of files end in that count for nothing, and that nobody has open. */
+  /** Suffixes of temporary files that no reader has open. */
   private static final List<String> LEFTOVERS =
       List.of(SegmentNames.CLEANED, AtomicFile.TEMPORARY_SUFFIX);
 
-  /** Wider gaps between segments are those of offsets, not of files. */
+  /** A gap of this size or more between segments is an offset gap, not a lost file. */
   private static final long LARGEST_LOST_GAP = 1L << 30;
 
-  private final Path directory;
-  private final TopicPartition partition;
-  private final LogConfig config;
-  private final LogEnvironment environment;
+  private final LogContext context;
   private final List<LogSegment> segments = new ArrayList<>();
 
-  /** Those that snapshots have, by base offset: one file must not be opened as two. */
+  /** Segments that snapshots still use, by base offset. A file must not be opened twice. */
   private final Map<Long, LogSegment> kept;
 
   private FollowedState state;
@@ -53,36 +48,20 @@ final class FollowedLoader {
   /** Whether the last segment that was loaded can be appended to. */
   private boolean appendable;
 
-  /** Whether what follows is dropped, since something before it was cut. */
+  /** Whether a truncation requires dropping all later segments. */
   private boolean cut;
 
-  private FollowedLoader(
-      Path directory,
-      TopicPartition partition,
-      LogConfig config,
-      LogEnvironment environment,
-      FollowedState state,
-      List<LogSegment> kept) {
-    this.directory = directory;
-    this.partition = partition;
-    this.config = config;
-    this.environment = environment;
+  private FollowedLoader(LogContext context, FollowedState state, List<LogSegment> kept) {
+    this.context = context;
     this.state = state;
     this.kept =
         kept.stream().collect(Collectors.toMap(LogSegment::baseOffset, Function.identity()));
   }
 
-  /**
-   * What was loaded.
-   *
-   * @param state what holds of the log that its segments don't say
-   */
+  /** The recovered segments and the state that cannot be derived from them. */
   record Loaded(FollowedSegments segments, FollowedState state) {}
 
-  /**
-   * Deletes what an earlier process had still to delete. Not to be called while readers of it are
-   * about.
-   */
+  /** Finishes the previous process's deletions. The log must have no readers. */
   static void deleteLeftovers(Path directory) throws IOException {
     List<Path> leftovers;
     try (Stream<Path> files = Files.list(directory)) {
@@ -94,44 +73,37 @@ final class FollowedLoader {
   }
 
   /**
-   * Opens a log; makes an empty one where nothing is left.
+   * Opens a log, or creates an empty one at {@code startOffset}.
    *
-   * @param startOffset where an empty one begins
-   * @param kept segments that are in use and on disk as they are
+   * @param kept open segments whose files are unchanged
    */
-  static Loaded load(
-      Path directory,
-      TopicPartition partition,
-      LogConfig config,
-      LogEnvironment environment,
-      long startOffset,
-      List<LogSegment> kept)
+  static Loaded load(LogContext context, long startOffset, List<LogSegment> kept)
       throws IOException {
     FollowedState state = FollowedState.startingAt(startOffset);
     boolean known = false;
     try {
-      state = FollowedState.read(directory, nameOf(partition)).orElse(state);
-      known = Files.exists(directory.resolve(FollowedState.FILE_NAME));
+      state = FollowedState.read(context.directory(), nameOf(context.partition())).orElse(state);
+      known = Files.exists(context.directory().resolve(FollowedState.FILE_NAME));
     } catch (CorruptFileException | IllegalArgumentException e) {
-      environment.events().warned(partition, "follows from the beginning, since " + e.getMessage());
+      context.warn("follows from the beginning, since " + e.getMessage());
     }
-    FollowedLoader loader =
-        new FollowedLoader(directory, partition, config, environment, state, kept);
+    FollowedLoader loader = new FollowedLoader(context, state, kept);
     return loader.load(known, startOffset);
   }
 
-  /** Returns how damage of what was fetched is named. */
+  /** Returns the path reported for corruption in fetched data. */
   static String nameOf(TopicPartition partition) {
     return partition + ", as fetched";
   }
 
   private Loaded load(boolean known, long startOffset) throws IOException {
-    TreeMap<Long, Path> logs = PartitionFiles.cleanAndListLogs(directory, LEFTOVERS, this::warn);
+    TreeMap<Long, Path> logs =
+        PartitionFiles.cleanAndListLogs(context.directory(), LEFTOVERS, context::warn);
     if (!known) {
       // Damage would look like a gap, and undecided transactions like none.
       dropAll(logs);
     }
-    PartitionFiles.finishTrim(directory, logs, state.logStartOffset());
+    PartitionFiles.finishTrim(context.directory(), logs, state.logStartOffset());
     for (long baseOffset : List.copyOf(logs.keySet())) {
       Path path = Objects.requireNonNull(logs.get(baseOffset), "a listed file");
       if (cut || !follows(baseOffset)) {
@@ -144,20 +116,13 @@ final class FollowedLoader {
     long firstOffset = known ? Math.max(startOffset, state.logStartOffset()) : startOffset;
     if (segments.isEmpty()) {
       state = FollowedState.startingAt(firstOffset);
-      // Before a segment: one without it would not be taken for what it is.
-      state.write(directory);
+      // State first: recovery drops segments that have no state file.
+      state.write(context.directory());
     }
     keepConnectedPoison();
     addAppendableSegment(firstOffset);
     FollowedSegments loaded =
-        new FollowedSegments(
-            directory,
-            partition,
-            config,
-            environment,
-            segments,
-            state.poison(),
-            state.logStartOffset());
+        new FollowedSegments(context, segments, state.poison(), state.logStartOffset());
     return new Loaded(loaded, state);
   }
 
@@ -169,12 +134,12 @@ final class FollowedLoader {
   }
 
   private void drop(long baseOffset, Path path) throws IOException {
-    warn("dropped, to be fetched again: " + path);
-    PartitionFiles.deleteIndexes(directory, baseOffset);
+    context.warn("dropped, to be fetched again: " + path);
+    PartitionFiles.deleteIndexes(context.directory(), baseOffset);
     Files.delete(path);
   }
 
-  /** A file that is lost leaves a gap between those before and behind. */
+  /** Detects the gap left by a lost segment file. */
   private boolean follows(long baseOffset) {
     long lastEnd = segments.isEmpty() ? 0 : lastEnd();
     long end =
@@ -206,14 +171,14 @@ final class FollowedLoader {
       cut = true;
       loaded = read(path, baseOffset, Long.MAX_VALUE);
     }
-    loaded.warnings().forEach(this::warn);
+    loaded.warnings().forEach(context::warn);
     LogSegment segment = loaded.segment();
     appendable = cut || nextBase == null;
     if (!appendable) {
       segment.settle();
       repairIndexes(segment);
-      if (segment.releaseBlocks(environment.memory())) {
-        segment.releaseTimeline(environment.memory());
+      if (segment.releaseBlocks(context.environment().memory())) {
+        segment.releaseTimeline(context.environment().memory());
       }
     }
     segments.add(segment);
@@ -223,7 +188,7 @@ final class FollowedLoader {
     // A segment is not followed by another before all of it is on disk.
     LoadedSegment.StoredOffsets stored =
         new LoadedSegment.StoredOffsets(Long.MAX_VALUE, state.logStartOffset());
-    return LoadedSegment.load(path, baseOffset, endOffset, stored, config, environment);
+    return LoadedSegment.load(path, baseOffset, endOffset, stored, context);
   }
 
   private void cutAtFault(LoadedSegment loaded, Path path, long baseOffset) throws IOException {
@@ -231,10 +196,10 @@ final class FollowedLoader {
         loaded.damages().isEmpty()
             ? loaded.tail().orElseThrow(() -> new IllegalStateException("no fault"))
             : loaded.damages().get(0);
-    warn("cut, to be fetched again: " + fault);
-    // Before the log: what it gets next may look like what it had.
-    PartitionFiles.deleteIndexes(directory, baseOffset);
-    SegmentFile file = new SegmentFile(path, true, environment.disk(), environment.events());
+    context.warn("cut, to be fetched again: " + fault);
+    // Indexes first: stale ones could appear to match the refetched data.
+    PartitionFiles.deleteIndexes(context.directory(), baseOffset);
+    SegmentFile file = context.writableFile(path);
     file.cutTo(fault.position());
     file.close();
   }
@@ -243,16 +208,16 @@ final class FollowedLoader {
     try {
       if (segment.bytesSinceCheckpoint() > 0) {
         segment.file().force();
-        KafkaIndexFiles.repair(directory, segment.view().index());
+        KafkaIndexFiles.repair(context.directory(), segment.view().index());
         segment.writeCheckpoint();
       }
     } catch (IOException e) {
-      // A full disk, perhaps: nothing that is answered comes from these files.
-      warn("could not write indexes: " + e);
+      // The disk may be full. Lookups do not depend on these files.
+      context.warn("could not write indexes: " + e);
     }
   }
 
-  /** What a crash or damage left may lie below the log start altogether. */
+  /** After a crash or corruption, all remaining segments may be below the log start. */
   private void dropBelowStart() throws IOException {
     if (!segments.isEmpty()
         && FollowedSegments.endOf(lastEnd(), state.poison()) < state.logStartOffset()) {
@@ -264,7 +229,7 @@ final class FollowedLoader {
     }
   }
 
-  /** Damage behind a part that was lost is found again. */
+  /** Forgets corruption after a lost range; fetching finds it again. */
   private void keepConnectedPoison() {
     long end = segments.isEmpty() ? state.logStartOffset() : lastEnd();
     List<Poison> kept = new ArrayList<>();
@@ -289,14 +254,10 @@ final class FollowedLoader {
 
   private void addAppendableSegment(long firstOffset) throws IOException {
     if (segments.isEmpty()) {
-      segments.add(LogSegment.create(directory, firstOffset, config, environment));
+      segments.add(LogSegment.create(context, firstOffset));
     } else if (!appendable) {
       long end = FollowedSegments.endOf(lastEnd(), state.poison());
-      segments.add(LogSegment.create(directory, end, config, environment));
+      segments.add(LogSegment.create(context, end));
     }
-  }
-
-  private void warn(String warning) {
-    environment.events().warned(partition, warning);
   }
 }

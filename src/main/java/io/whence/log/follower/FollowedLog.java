@@ -3,8 +3,8 @@ package io.whence.log.follower;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
-import io.whence.log.segment.GroupSwap;
 import io.whence.log.segment.LogConfig;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.log.segment.LogWatchers;
 import io.whence.model.ErrorReason;
@@ -19,39 +19,35 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of one partition that follows a log elsewhere: of each record it keeps where and when it
- * is and who sees it, and no more. Never the only copy, so it waits for no disk: what was written
- * is published at once, and what a crash takes is fetched again. Readers take {@link #snapshot} and
- * never wait. Thread safety: thread-safe; one at a time changes it.
+ * A replica of a Kafka partition that stores only offsets, timestamps and transaction state. Writes
+ * are published without fsync, because data lost in a crash can be fetched again. Readers use
+ * {@link #snapshot} and never block. Thread safety: thread-safe; one writer at a time.
  *
- * <p>Invariants: a snapshot never changes, whatever is cut off later; its high watermark is the
- * position, below which all that the leader had is in it, or a {@link io.whence.log.file.Damage};
- * its last stable offset goes back only where the log is cut or begins anew.
+ * <p>Invariants: snapshots are unaffected by later truncation. The high watermark equals the fetch
+ * position, and every followed record below it is present or covered by a {@link
+ * io.whence.log.file.Damage}. The last stable offset decreases only on truncation or restart.
  */
 public final class FollowedLog {
   private final Object lock = new Object();
-  private final Path directory;
-  private final TopicPartition partition;
-  private final LogConfig config;
-  private final LogEnvironment environment;
+  private final LogContext context;
   private final LogWatchers watchers = new LogWatchers();
 
-  /** Held while files are cut, or replaced by others; taken before the lock, never after. */
+  /** Held while files are truncated or swapped; always taken before {@code lock}. */
   private final Object rewriting = new Object();
 
   private final FollowedCompactor compactor;
 
   @GuardedBy("lock")
-  private final LeaderHead head = new LeaderHead();
+  private final LeaderHead head;
 
   @GuardedBy("lock")
   private FollowedContents contents;
 
-  /** Where it begins if nothing is on disk. */
+  /** The first offset if nothing is stored. */
   @GuardedBy("lock")
   private long startOffset;
 
-  /** Files were changed, but not all of them: what they hold has to be read again. */
+  /** A change to several files is incomplete, so the contents must be reloaded. */
   @GuardedBy("lock")
   private boolean broken;
 
@@ -61,82 +57,66 @@ public final class FollowedLog {
   private volatile LogSnapshot snapshot;
 
   @SuppressWarnings("GuardedBy") // The compactor holds the lock.
-  private FollowedLog(
-      Path directory,
-      TopicPartition partition,
-      LogConfig config,
-      LogEnvironment environment,
-      long startOffset)
-      throws IOException {
-    this.directory = directory;
-    this.partition = partition;
-    this.config = config;
-    this.environment = environment;
+  private FollowedLog(LogContext context, String source, long startOffset) throws IOException {
+    this.context = context;
+    this.head = new LeaderHead(source);
     this.startOffset = startOffset;
-    this.contents =
-        FollowedContents.load(
-            directory, partition, config, environment, startOffset, List.of(), head);
+    this.contents = FollowedContents.load(context, startOffset, List.of(), head);
     this.snapshot = contents.snapshot();
     this.compactor =
-        new FollowedCompactor(
-            rewriting,
-            lock,
-            new GroupSwap(directory, partition, config, environment),
-            config,
-            environment.clock(),
-            this::makeReady,
-            this::publish);
+        new FollowedCompactor(rewriting, lock, context, this::makeReady, this::publish);
   }
 
   /**
-   * Opens what is on disk, or an empty log. Damage anywhere cuts the log before it.
+   * Opens the log in a directory, creating it if necessary. Truncates at the first corruption.
    *
-   * @param directory the directory of the partition; made if there is none
-   * @param config of it count what is about the size of segments and their indexes
-   * @throws IOException if the directory can't be read or written
+   * @param config only the segment and index size settings apply
+   * @param source the source name, for error messages
+   * @param startOffset the first offset if nothing is stored yet
    */
   public static FollowedLog open(
       Path directory,
       TopicPartition partition,
       LogConfig config,
       LogEnvironment environment,
-      FollowedLogOptions options)
+      String source,
+      long startOffset)
       throws IOException {
+    requireNotNegative(startOffset);
     Files.createDirectories(directory);
     FollowedLoader.deleteLeftovers(directory);
-    return new FollowedLog(directory, partition, config, environment, options.startOffset());
+    LogContext context = new LogContext(directory, partition, config, environment);
+    return new FollowedLog(context, source, startOffset);
   }
 
-  /** Returns the partition. */
   public TopicPartition partition() {
-    return partition;
+    return context.partition();
   }
 
-  /** Returns the directory. */
   public Path directory() {
-    return directory;
+    return context.directory();
   }
 
-  /** Returns the log as it is at this moment; waits for nothing. */
+  /** Returns the current snapshot without blocking. */
   public LogSnapshot snapshot() {
     return snapshot;
   }
 
-  /** Returns what to fetch next. */
+  /** Returns the next fetch position. */
   public FollowPosition position() {
     synchronized (lock) {
       return contents.position();
     }
   }
 
-  /** Returns the first offset that is followed, or will be; waits for nothing. */
+  /** Returns the first followed offset without blocking. */
   public long firstOffset() {
     return snapshot.firstOffset();
   }
 
   /**
-   * Takes what was found out of records that the leader has and this log has not: none below {@code
-   * endOffset} is at or after {@code belowMs}. Holds until the log is begun anew.
+   * Records that no unfollowed record below {@code endOffset} has a timestamp at or after {@code
+   * belowMs}. Valid until the log restarts.
    */
   public void proveHead(long endOffset, long belowMs) {
     synchronized (lock) {
@@ -144,14 +124,13 @@ public final class FollowedLog {
         publish();
       }
     }
-    watchers.tellAll(); // Who waits for that time may have an answer now.
+    watchers.tellAll(); // A watch for that timestamp may now have a result.
   }
 
   /**
-   * Returns where the largest leader epoch ends that the log has and that is not above one: where a
-   * log that diverged in that epoch has to be cut, unless the leader ends it before.
-   *
-   * @return the offset, exclusive; the first one if there is no such epoch
+   * Returns the exclusive end offset of the largest epoch up to {@code leaderEpoch}, or the first
+   * offset if there is none. A diverged log is truncated there, unless the leader's epoch ends
+   * earlier.
    */
   public long endOffset(int leaderEpoch) {
     synchronized (lock) {
@@ -160,10 +139,8 @@ public final class FollowedLog {
   }
 
   /**
-   * Drops everything and goes on empty. Readers of committed records see nothing before the leader
-   * has said that all is decided that began below.
-   *
-   * @param offset where it goes on, inclusive
+   * Deletes all data and continues at an offset. Read-committed clients see nothing until the
+   * leader reports that all transactions begun below it have completed.
    */
   public void restartAt(long offset) throws IOException {
     requireNotNegative(offset);
@@ -189,20 +166,20 @@ public final class FollowedLog {
     head.forgetProof();
     contents.deleteFiles();
     compactor.filesDeleted();
-    FollowedState.startingAt(offset).write(directory);
+    FollowedState.startingAt(offset).write(context.directory());
     reload();
   }
 
   /**
-   * Appends whole batches of version 2, ascending, and publishes them. A part of a batch at the end
-   * is left out; so are batches and records below the position. Gaps are gaps. A batch that can't
-   * be read becomes damage, and the log goes on behind it.
+   * Appends and publishes ascending v2 batches. Skips a partial trailing batch and records below
+   * the fetch position, and preserves offset gaps. An unreadable batch is recorded as corrupt and
+   * skipped.
    *
-   * @param batches from position to limit; neither is changed
-   * @param ends what the leader said together with them
-   * @throws IOException if not all could be written; what was before that is in the log
-   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} at bytes behind which
-   *     no next batch can be told, likewise; {@code DRAINING} or {@code STALE_TOPIC} when closed
+   * @param batches read from position to limit, which stay unchanged
+   * @param ends the leader's offsets from the same Fetch response
+   * @throws IOException if a write fails; earlier batches stay in the log
+   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if the next batch
+   *     cannot be located (earlier ones stay); {@code DRAINING} or {@code STALE_TOPIC} when closed
    */
   public void append(ByteBuffer batches, FollowedEnds ends) throws IOException {
     try {
@@ -220,7 +197,7 @@ public final class FollowedLog {
     }
   }
 
-  /** Takes what the leader said when there was nothing new. */
+  /** Applies the leader's offsets from an empty Fetch response. */
   public void confirm(FollowedEnds ends) {
     synchronized (lock) {
       requireOpen();
@@ -232,11 +209,9 @@ public final class FollowedLog {
   }
 
   /**
-   * Cuts off what a new leader doesn't have: all batches with an offset from there on. The position
-   * may be lower afterwards than what was asked for, since batches are cut whole.
-   *
-   * @param offset the end of what is left, exclusive; from the end on, nothing happens; up to the
-   *     first offset, the log goes on empty there
+   * Truncates after a leader change. Whole batches are removed, so the log may end before {@code
+   * offset}. An offset at or above the end has no effect; one at or below the first offset restarts
+   * the log there.
    */
   public void truncateTo(long offset) throws IOException {
     requireNotNegative(offset);
@@ -244,7 +219,7 @@ public final class FollowedLog {
     synchronized (rewriting) {
       synchronized (lock) {
         makeReady();
-        if (offset <= contents.logStartOffset()) {
+        if (offset <= contents.segments().logStartOffset()) {
           restart(offset);
         } else if (offset < contents.position().nextOffset()) {
           broken = true;
@@ -255,83 +230,67 @@ public final class FollowedLog {
     }
   }
 
-  /**
-   * Raises the log start offset; a lower one changes nothing. Above the position, the log goes on
-   * empty there.
-   *
-   * @param logStartOffset the earliest offset that the leader has, inclusive
-   */
+  /** Raises the log start to the leader's; restarts the log if that exceeds the fetch position. */
   public void raiseStart(long logStartOffset) throws IOException {
     synchronized (lock) {
       makeReady();
-      if (logStartOffset <= contents.logStartOffset()) {
+      if (logStartOffset <= contents.segments().logStartOffset()) {
         return;
       }
       head.setStart(logStartOffset);
       if (logStartOffset <= contents.position().nextOffset()) {
         contents.raiseStart(logStartOffset);
         publish();
-        environment.events().trimmed(partition, logStartOffset, "leader");
+        context.events().trimmed(context.partition(), logStartOffset, "leader");
         return;
       }
     }
-    restartAt(logStartOffset); // Nobody appends meanwhile: one at a time changes the log.
+    restartAt(logStartOffset); // No concurrent append: there is one writer at a time.
   }
 
-  /**
-   * Lets the timeline begin where the log does of the segment that the log begins in, if it is in
-   * memory. To be called when a timeline was loaded.
-   */
+  /** Trims the first timeline to the log start. Call after loading a timeline. */
   public void cutLoadedHead() {
     synchronized (lock) {
-      if (stopped == null && !broken && contents.cutHead()) {
+      if (stopped == null && !broken && contents.segments().cutHead()) {
         publish();
       }
     }
   }
 
   /**
-   * Removes the records that the leader no longer has of those that are here now; markers stay. The
-   * log goes on meanwhile; older snapshots keep what they have.
+   * Removes records that the leader has compacted, keeping transaction markers. Appends continue
+   * and existing snapshots are unaffected.
    *
-   * @param leader is asked about records, by offset; one pass at a time
-   * @return how many were removed; empty if not all were asked about, since the log was cut, began
-   *     anew or has another one in its place
-   * @throws IOException if files can't be written, or the leader can't tell whether it has the same
-   *     log; the log is as good as before
-   * @throws WhenceException as for {@link #append} when closed; others if it can't be read
+   * @param leader queried in offset order; one pass at a time
+   * @return the number removed; empty if truncation, restart or a replaced log cancelled the pass
+   * @throws IOException if a write fails or the leader cannot confirm the log's identity; the log
+   *     stays valid
+   * @throws WhenceException as for {@link #append} when closed, or if the log is unreadable
    */
   public OptionalLong keepOnly(LeaderRecords leader) throws IOException {
     return compactor.keepOnly(leader);
   }
 
   /**
-   * Asks to be told of new records: each time that some are published of which one may be at or
-   * after a time, and when the log is abandoned. Who asks looks at the {@link #snapshot} after
-   * this, not before, and misses nothing.
+   * Registers a listener for newly published records that may be at or after {@code targetMs}, and
+   * for {@link #abandon}. Take the {@link #snapshot} after registering to avoid missing records.
    *
-   * @param targetMs the time, in epoch milliseconds
-   * @param onRecords is run by the thread that appends, outside of the lock; must return at once
+   * @param onRecords runs on the appending thread, outside the lock; must not block
    */
   public LogWatch watch(long targetMs, Runnable onRecords) {
     return watchers.add(targetMs, onRecords);
   }
 
-  /** Tells all who watch: whoever asks about this log answers again, or never will. */
+  /** Notifies all watchers that the log is available again, or permanently unavailable. */
   public void tellWatchers() {
     watchers.tellAll();
   }
 
-  /** Returns how many watches of the log have not been closed. */
   public int watchCount() {
     return watchers.count();
   }
 
-  /**
-   * Puts everything on disk and takes no more appends. Does nothing the second time.
-   *
-   * @throws IOException if not all is known to be on disk; the next start fetches it again
-   */
+  /** Flushes and closes the log; idempotent. Data that fails to flush is refetched at startup. */
   public void close() throws IOException {
     compactor.interrupt();
     synchronized (rewriting) {
@@ -345,20 +304,20 @@ public final class FollowedLog {
             contents.seal();
           }
         } finally {
-          contents.retire();
+          contents.segments().retire();
         }
       }
     }
   }
 
-  /** Takes no more appends and lets go of the files, which are about to be deleted. */
+  /** Closes the log without flushing, before its files are deleted. */
   public void abandon() throws IOException {
     compactor.interrupt();
     try {
       synchronized (rewriting) {
         synchronized (lock) {
           stopped = ErrorReason.STALE_TOPIC;
-          contents.retire();
+          contents.segments().retire();
         }
       }
     } finally {
@@ -378,15 +337,13 @@ public final class FollowedLog {
   @GuardedBy("lock")
   private void requireOpen() {
     if (stopped != null) {
-      throw StoppedLog.notFollowed(partition, stopped);
+      throw context.closedError(stopped);
     }
   }
 
   @GuardedBy("lock")
   private void reload() throws IOException {
-    contents =
-        FollowedContents.load(
-            directory, partition, config, environment, startOffset, contents.onDisk(), head);
+    contents = FollowedContents.load(context, startOffset, contents.onDisk(), head);
     broken = false;
     publish();
     watchers.forget(snapshot.highWatermark());
@@ -398,7 +355,7 @@ public final class FollowedLog {
     LogSnapshot now = contents.snapshot();
     snapshot = now;
     if (before.lastStableOffset() < Math.min(before.highWatermark(), now.lastStableOffset())) {
-      // What was published before is only now seen by all.
+      // Earlier records have just become visible to read-committed watches.
       watchers.forget(before.lastStableOffset());
     }
     return now;

@@ -98,7 +98,6 @@ record FollowedState(
         List.of());
   }
 
-  /** Returns the same with other damage. */
   FollowedState with(List<Poison> otherPoison, List<Damage> otherUnknown) {
     return new FollowedState(
         logStartOffset, followedFrom, endOffset, decided, otherPoison, otherUnknown);

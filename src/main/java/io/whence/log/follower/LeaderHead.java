@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class LeaderHead {
   private static final long UNKNOWN = -1;
 
+  private final String source;
+
   /** Where the leader's log begins. */
   private long startOffset = UNKNOWN;
 
@@ -17,6 +19,10 @@ final class LeaderHead {
   private long provenEnd;
 
   private long provenMs = Long.MAX_VALUE;
+
+  LeaderHead(String source) {
+    this.source = source;
+  }
 
   /** Takes where the leader's log begins; returns whether that is new. */
   boolean setStart(long offset) {
@@ -53,6 +59,6 @@ final class LeaderHead {
     }
     // As long as the log is not begun anew, records below stay as they are or are removed.
     long belowMs = firstOffset <= provenEnd ? provenMs : Long.MAX_VALUE;
-    return new UnfollowedHead(startOffset, firstOffset, belowMs);
+    return new UnfollowedHead(source, startOffset, firstOffset, belowMs);
   }
 }

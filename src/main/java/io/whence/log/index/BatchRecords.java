@@ -21,7 +21,6 @@ final class BatchRecords {
     this(timestampType, leaderEpoch, INITIAL_CAPACITY);
   }
 
-  /** Makes room for so many records at once. */
   BatchRecords(TimestampType timestampType, int leaderEpoch, int capacity) {
     this.timestampType = timestampType;
     this.leaderEpoch = leaderEpoch;

@@ -44,7 +44,6 @@ public record BatchStats(
       records = new BatchRecords(timestampType, leaderEpoch);
     }
 
-    /** Makes room for so many records at once. */
     public Timestamps(TimestampType timestampType, int leaderEpoch, int capacity) {
       records = new BatchRecords(timestampType, leaderEpoch, capacity);
     }

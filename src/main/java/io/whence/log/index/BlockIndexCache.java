@@ -57,7 +57,6 @@ public final class BlockIndexCache {
     }
   }
 
-  /** Lets go of blocks that will hardly be asked for again. */
   void forget(StoredBlocks stored) {
     synchronized (lock) {
       BlockIndex gone = held.remove(stored);

@@ -13,7 +13,6 @@ public sealed interface BlockSource permits BlockIndex, StoredBlocks {
    */
   BlockIndex load();
 
-  /** Returns how many there are. Reads no file. */
   int blockCount();
 
   /** Returns whether every byte that they cover belongs to a batch that can be read. No file. */

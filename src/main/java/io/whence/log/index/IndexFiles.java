@@ -141,7 +141,6 @@ public final class IndexFiles {
     return look < pausedUntilLook;
   }
 
-  /** Reads the blocks. */
   BlockIndex readBlocks() {
     return readBlockIndexFile().orElseGet(() -> readLog().index().blocks().load());
   }
@@ -156,7 +155,6 @@ public final class IndexFiles {
         .map(c -> c.index().blocks().load());
   }
 
-  /** Reads the timeline. */
   public SegmentTimeline readTimeline() {
     SegmentTimeline timeline = readTimelineFile().orElseGet(this::timelineOfLog);
     timelineMemoryBytes = timeline.sizeInBytes();
@@ -274,7 +272,6 @@ public final class IndexFiles {
     }
   }
 
-  /** Deletes the files. */
   void delete() throws IOException {
     synchronized (lock) {
       Files.deleteIfExists(blockIndexPath);

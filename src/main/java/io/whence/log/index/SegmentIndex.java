@@ -33,7 +33,6 @@ public record SegmentIndex(
     return blocks.isWhole();
   }
 
-  /** Returns the offsets that it covers. */
   OffsetRange offsets() {
     return new OffsetRange(baseOffset, nextOffset);
   }
@@ -52,7 +51,6 @@ public record SegmentIndex(
         firstBatchMaxMs);
   }
 
-  /** Returns the same with its blocks elsewhere. */
   SegmentIndex withBlocks(BlockSource elsewhere) {
     return new SegmentIndex(
         baseOffset,
@@ -66,7 +64,6 @@ public record SegmentIndex(
         firstBatchMaxMs);
   }
 
-  /** Returns the same with other events of transactions. */
   SegmentIndex withTransactions(List<TransactionEvent> events) {
     return new SegmentIndex(
         baseOffset,
@@ -96,7 +93,6 @@ public record SegmentIndex(
         : nextOffset;
   }
 
-  /** Returns the base offset of the first batch of a block. */
   public long startOffset(BlockIndex all, int block) {
     return baseOffset + all.relativeBaseOffset(block);
   }

@@ -92,7 +92,6 @@ public final class SegmentIndexBuilder {
     return sizeBytes;
   }
 
-  /** Returns how many entries Kafka's offset index has. */
   public int offsetEntryCount() {
     return Math.max(0, blockCount - 1);
   }
@@ -136,7 +135,6 @@ public final class SegmentIndexBuilder {
     nextOffset = batch.lastOffset() + 1;
   }
 
-  /** Returns the timeline of all records, if it is known. */
   public Optional<SegmentTimeline> timeline() {
     return timeline.map(SegmentTimelineBuilder::build);
   }

@@ -43,7 +43,6 @@ public final class StoredBlocks implements BlockSource {
     return reading;
   }
 
-  /** Reads them from where they are. */
   BlockIndex read() {
     return files.readBlocks();
   }

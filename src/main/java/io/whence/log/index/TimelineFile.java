@@ -93,7 +93,6 @@ public final class TimelineFile {
   /** Whether to read the timeline too. */
   @FunctionalInterface
   public interface Choice {
-    /** Returns whether the timeline of a segment is wanted. */
     boolean isWanted(Summary summary);
   }
 

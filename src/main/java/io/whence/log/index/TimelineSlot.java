@@ -19,12 +19,10 @@ public final class TimelineSlot {
     this.timeline = timeline.orElse(null);
   }
 
-  /** Returns what is in memory. */
   public @Nullable SegmentTimeline timeline() {
     return timeline;
   }
 
-  /** Returns how much memory it takes. */
   public long sizeInBytes() {
     SegmentTimeline loaded = timeline;
     return loaded == null ? 0 : loaded.sizeInBytes();

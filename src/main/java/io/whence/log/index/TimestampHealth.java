@@ -17,17 +17,14 @@ public record TimestampHealth(
   public static final TimestampHealth NONE =
       new TimestampHealth(0, 0, Long.MAX_VALUE, Long.MIN_VALUE, 0);
 
-  /** Returns the smallest timestamp, if any record has one. */
   public OptionalLong minTimestampMs() {
     return minMs <= maxMs ? OptionalLong.of(minMs) : OptionalLong.empty();
   }
 
-  /** Returns the largest timestamp, if any record has one. */
   public OptionalLong maxTimestampMs() {
     return minMs <= maxMs ? OptionalLong.of(maxMs) : OptionalLong.empty();
   }
 
-  /** Returns both together. */
   public TimestampHealth plus(TimestampHealth other) {
     return new TimestampHealth(
         recordCount + other.recordCount,

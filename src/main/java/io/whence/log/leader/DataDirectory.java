@@ -99,12 +99,10 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     }
   }
 
-  /** Returns the directory. */
   public Path path() {
     return path;
   }
 
-  /** Returns the file of topics. */
   public TopicsFile topics() {
     return topics;
   }
@@ -114,7 +112,6 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     reserve.write(() -> topics.write(entries));
   }
 
-  /** Returns the directory of a partition. */
   public Path partitionPath(TopicPartition partition) {
     return path.resolve(partition.toString());
   }

@@ -3,64 +3,40 @@ package io.whence.log.leader;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.log.segment.CleanedSegment;
 import io.whence.log.segment.CompactionGroup;
-import io.whence.log.segment.GroupSwap;
-import io.whence.log.segment.LogConfig;
-import io.whence.log.segment.LogEnvironment;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
+import io.whence.log.segment.LogSegments;
 import io.whence.log.segment.RecordKeeper;
+import io.whence.log.segment.SegmentCleaner;
 import io.whence.model.ErrorReason;
-import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /**
- * Compacts a log: asks about the records of sealed segments, oldest first, rewrites what fits into
- * one segment outside of the lock of the log, and puts it in their place under the lock. Thread
- * safety: thread-safe; one compaction at a time.
- *
- * <p>Invariant: a record that is kept is in the log at every moment, also after a crash (I8).
+ * Compacts sealed segments, oldest first. Writes each replacement outside the log's lock and swaps
+ * it in under the lock. Thread safety: thread-safe; one compaction at a time.
  */
 final class LogCompactor {
   /** Held while a compaction runs; taken before the lock of the log, never after. */
   private final Object running = new Object();
 
   private final Object lock;
-  private final TopicPartition partition;
-  private final LogConfig config;
+  private final LogContext context;
 
-  /** One at a time uses it, who holds {@code running}. */
-  private final GroupSwap files;
-
-  private final LongSupplier nowMs;
+  /** Used only while holding {@code running}. */
+  private final SegmentCleaner cleaner;
 
   @GuardedBy("lock")
-  private final SegmentList segments;
+  private final LeaderSegments segments;
 
   private final LogWriter writer;
   private volatile boolean stopped;
 
-  /**
-   * Makes a compactor.
-   *
-   * @param lock guards the segments
-   * @param writer publishes them
-   */
-  LogCompactor(
-      Object lock,
-      Path directory,
-      TopicPartition partition,
-      LogConfig config,
-      LogEnvironment environment,
-      SegmentList segments,
-      LogWriter writer) {
+  LogCompactor(Object lock, LogContext context, LeaderSegments segments, LogWriter writer) {
     this.lock = lock;
-    this.partition = partition;
-    this.config = config;
-    this.files = new GroupSwap(directory, partition, config, environment);
-    this.nowMs = environment.clock()::millis;
+    this.context = context;
+    this.cleaner = new SegmentCleaner(context);
     this.segments = segments;
     this.writer = writer;
   }
@@ -69,13 +45,18 @@ final class LogCompactor {
   long compact(RecordKeeper keeper) throws IOException {
     synchronized (running) {
       requireNotStopped();
-      files.requireFinished();
-      return GroupSwap.compact(
-          soundSealed(), config, keeper, this::requireNotStopped, this::isThere, this::rewrite);
+      cleaner.requireFinished();
+      return SegmentCleaner.compact(
+          soundSealed(),
+          context.config(),
+          keeper,
+          this::requireNotStopped,
+          this::isThere,
+          this::rewrite);
     }
   }
 
-  /** Ends the compaction that runs, and lets none begin. Returns when it has ended. */
+  /** Cancels the running compaction, waits for it to end and rejects new ones. */
   void stop() {
     stopped = true;
     synchronized (running) {
@@ -87,9 +68,9 @@ final class LogCompactor {
     if (stopped) {
       throw WhenceException.of(
           ErrorReason.DRAINING,
-          partition + ": the log is closed; what was not compacted stays as it is",
+          context.partition() + ": the log is closed; what was not compacted stays as it is",
           "topic",
-          partition.topic());
+          context.partition().topic());
     }
   }
 
@@ -106,25 +87,17 @@ final class LogCompactor {
   }
 
   private long rewrite(CompactionGroup group) throws IOException {
-    CleanedSegment cleaned = files.write(group, this::requireNotStopped);
-    return swap(group, cleaned) ? group.droppedCount() : 0;
-  }
-
-  /** Returns whether the group was still there to be replaced. */
-  private boolean swap(CompactionGroup group, CleanedSegment cleaned) throws IOException {
+    CleanedSegment cleaned = cleaner.write(group, this::requireNotStopped);
     synchronized (lock) {
-      if (!segments.contains(group.segments())) {
-        cleaned.discard(); // A trim or retention was faster.
-        return false;
-      }
-      files.commit(cleaned);
-      LogSegment replacement = cleaned.asSegment(nowMs.getAsLong());
-      segments.replace(group.segments(), replacement);
-      writer.publish();
-      if (files.finish(group.segments(), cleaned, replacement)) {
-        writer.publishChanged();
-      }
-      return true;
+      LogSegments locked = segments;
+      LogSegment replacement = cleaned.asSegment(context.nowMs());
+      Runnable install =
+          () -> {
+            locked.replace(group.segments(), replacement);
+            writer.publish();
+          };
+      boolean swapped = cleaner.swap(locked, group, cleaned, replacement, install, writer::publish);
+      return swapped ? group.droppedCount() : 0;
     }
   }
 }

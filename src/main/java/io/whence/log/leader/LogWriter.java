@@ -4,16 +4,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.index.BatchStats;
-import io.whence.log.segment.LogConfig;
-import io.whence.log.segment.LogEnvironment;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.log.segment.LogWatchers;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
-import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -23,22 +20,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes batches to the end of a log and puts them on disk: writes under the lock of the log, waits
- * for the disk outside of it, all that wait together for one flush. Thread safety: thread-safe.
- *
- * <p>Invariants: see {@link PartitionLog}; they are kept here.
+ * Appends batches under the log's lock and fsyncs outside it, once for all pending appends.
+ * Maintains the invariants of {@link PartitionLog}. Thread safety: thread-safe.
  */
 final class LogWriter {
   private static final long STOP_LIMIT_SECONDS = 60;
 
   private final Object lock;
-  private final Path directory;
-  private final TopicPartition partition;
-  private final LogConfig config;
-  private final LogEnvironment environment;
+  private final LogContext context;
 
   @GuardedBy("lock")
-  private final SegmentList segments;
+  private final LeaderSegments segments;
 
   @GuardedBy("lock")
   private final GroupCommit commits = new GroupCommit();
@@ -49,23 +41,9 @@ final class LogWriter {
   private final LogWatchers watchers = new LogWatchers();
   private volatile LogSnapshot snapshot;
 
-  /**
-   * Makes a writer.
-   *
-   * @param lock guards the segments
-   */
-  LogWriter(
-      Object lock,
-      Path directory,
-      TopicPartition partition,
-      LogConfig config,
-      LogEnvironment environment,
-      SegmentList segments) {
+  LogWriter(Object lock, LogContext context, LeaderSegments segments) {
     this.lock = lock;
-    this.directory = directory;
-    this.partition = partition;
-    this.config = config;
-    this.environment = environment;
+    this.context = context;
     this.segments = segments;
     this.snapshot = segments.snapshot();
   }
@@ -74,21 +52,16 @@ final class LogWriter {
     return snapshot;
   }
 
-  /** Returns who wants to be told of new records. */
   LogWatchers watchers() {
     return watchers;
   }
 
-  /**
-   * Appends a batch; completes when it is on disk, or fails when it is not in the log.
-   *
-   * @param expectedBaseOffset the only offset that its first record may get, if there is such
-   */
+  /** Completes {@code done} after fsync; see {@link PartitionLog#append(AppendBatch, long)}. */
   void append(
       AppendBatch batch, OptionalLong expectedBaseOffset, CompletableFuture<OffsetRange> done) {
     try {
-      long nowMs = environment.clock().millis();
-      EncodedBatch encoded = EncodedBatch.of(batch, config, nowMs);
+      long nowMs = context.nowMs();
+      EncodedBatch encoded = EncodedBatch.of(batch, context.config(), nowMs);
       if (write(encoded, expectedBaseOffset, nowMs, done)) {
         startFlushing();
       }
@@ -99,7 +72,7 @@ final class LogWriter {
     }
   }
 
-  /** Writes a batch; returns whether somebody has to flush. */
+  /** Writes a batch; returns whether the caller must start a flush. */
   private boolean write(
       EncodedBatch encoded,
       OptionalLong expectedBaseOffset,
@@ -112,7 +85,7 @@ final class LogWriter {
         segments.cutIfBroken();
         requireNext(expectedBaseOffset);
         BatchStats stats = encoded.stats(segments.active().nextOffset());
-        if (segments.active().isFullFor(stats, config, nowMs)) {
+        if (segments.active().isFullFor(stats, context.config(), nowMs)) {
           roll();
         }
         segments
@@ -131,7 +104,7 @@ final class LogWriter {
     if (expectedBaseOffset.isPresent() && expectedBaseOffset.getAsLong() != nextOffset) {
       throw WhenceException.of(
           ErrorReason.CONFLICT,
-          partition
+          context.partition()
               + ": the next offset is "
               + nextOffset
               + ", not "
@@ -146,16 +119,13 @@ final class LogWriter {
 
   private void startFlushing() {
     try {
-      environment.flusher().execute(this::flushOnce);
+      context.environment().flusher().execute(this::flushOnce);
     } catch (RejectedExecutionException e) {
-      flushOnce(); // The server is stopping; what is written must get its answer all the same.
+      flushOnce(); // Written batches must complete even during shutdown.
     }
   }
 
-  /**
-   * Flushes for all that wait now, and queues again for those that came meanwhile: a busy log must
-   * not keep a thread from the others.
-   */
+  /** Flushes once and requeues if needed, so that a busy log cannot monopolize a thread. */
   private void flushOnce() {
     nextFlush().ifPresent(this::flush);
     tellSettled();
@@ -197,18 +167,18 @@ final class LogWriter {
   private void complete(GroupCommit.Flush flush, long nanos) {
     synchronized (lock) {
       if (!commits.isValid(flush)) {
-        return; // Those that waited were told of the failure that voids this success.
+        return; // A concurrent flush failure has already failed these appends.
       }
       segments.setDurable(flush.view());
       publish();
-      environment.events().flushed(partition, commits.succeed(), nanos);
-      if (segments.active().isCheckpointDue(environment.checkpointBytes())) {
+      context.events().flushed(context.partition(), commits.succeed(), nanos);
+      if (segments.active().isCheckpointDue(context.environment().checkpointBytes())) {
         checkpointActive();
       }
     }
   }
 
-  /** Fails what waits: it can't be known to be on disk. Cuts it off, now or before any append. */
+  /** Fails the pending appends and truncates them, now or before the next append. */
   @GuardedBy("lock")
   private void giveUp(Exception cause) {
     WhenceException failure = StorageFailures.ofWrite(cause, segments.active().file().path());
@@ -217,11 +187,11 @@ final class LogWriter {
     try {
       segments.cutIfBroken();
     } catch (IOException e) {
-      environment.events().warned(partition, "could not cut off what was not acknowledged: " + e);
+      context.warn("could not cut off what was not acknowledged: " + e);
     }
   }
 
-  /** Puts everything on disk that is written. */
+  /** Fsyncs and publishes all written data. */
   @GuardedBy("lock")
   private void forceActive() throws IOException {
     try {
@@ -240,26 +210,21 @@ final class LogWriter {
       forceActive();
       segments.active().writeCheckpoint();
     } catch (IOException e) {
-      // Only a copy of what the log says: without it, the next start reads more.
-      environment.events().warned(partition, "could not write an index checkpoint: " + e);
+      // A missing checkpoint only makes recovery slower.
+      context.warn("could not write an index checkpoint: " + e);
     }
   }
 
-  /** Begins a new segment; everything before it is on disk then. */
+  /** Fsyncs the active segment and starts a new one. */
   void roll() throws IOException {
     synchronized (lock) {
       LogSegment full = segments.active();
       forceActive();
-      LogSegment next = LogSegment.create(directory, full.nextOffset(), config, environment);
-      try {
-        full.settle();
-        full.seal();
-        full.releaseBlocks(environment.memory());
-      } catch (IOException e) {
-        environment.events().warned(partition, "could not write indexes: " + e);
-      }
+      LogSegment next = LogSegment.create(context, full.nextOffset());
+      full.settle();
+      context.seal(full);
       segments.add(next);
-      environment.events().rolled(partition, next.baseOffset());
+      context.events().rolled(context.partition(), next.baseOffset());
     }
   }
 
@@ -269,11 +234,7 @@ final class LogWriter {
     }
   }
 
-  /**
-   * Takes no more appends, and waits until those that wait have their answer.
-   *
-   * @param reason what those that come get to know
-   */
+  /** Rejects new appends with {@code reason} and waits for the pending ones. */
   void stop(ErrorReason reason) throws IOException {
     synchronized (lock) {
       stopped = reason;
@@ -288,7 +249,7 @@ final class LogWriter {
     while (commits.isRunning()) {
       if (System.nanoTime() > endNanos) {
         throw new IOException(
-            partition + ": the disk took longer than " + STOP_LIMIT_SECONDS + " s");
+            context.partition() + ": the disk took longer than " + STOP_LIMIT_SECONDS + " s");
       }
       try {
         lock.wait(100);
@@ -301,41 +262,22 @@ final class LogWriter {
     }
   }
 
-  /** Fails if the log is closed. */
   void requireOpen() {
     synchronized (lock) {
       if (stopped != null) {
-        throw WhenceException.of(
-            stopped,
-            partition
-                + ": the log is closed, since "
-                + (stopped == ErrorReason.DRAINING ? "the server stops" : "its topic was deleted")
-                + "; nothing was written",
-            "topic",
-            partition.topic());
+        throw context.closedError(stopped);
       }
     }
   }
 
-  /** Lets readers see the segments as they are. */
+  /** Publishes a new snapshot. */
   void publish() {
     synchronized (lock) {
       snapshot = segments.snapshot();
     }
   }
 
-  /** Lets readers see that segments that are not appended to have changed what they show. */
-  void publishChanged() {
-    synchronized (lock) {
-      segments.changed();
-      publish();
-    }
-  }
-
-  /**
-   * Tells appends what became of them, and watchers of a new end, outside of the lock: they may run
-   * anything.
-   */
+  /** Completes appends and notifies watchers outside the lock, since they run arbitrary code. */
   void tellSettled() {
     List<Runnable> settled;
     synchronized (lock) {

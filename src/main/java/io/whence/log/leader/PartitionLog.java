@@ -7,9 +7,8 @@ import io.whence.log.LogWatch;
 import io.whence.log.SegmentView;
 import io.whence.log.file.EpochEntry;
 import io.whence.log.file.LeaderEpochCheckpoint;
-import io.whence.log.segment.LoadedSegments;
 import io.whence.log.segment.LogConfig;
-import io.whence.log.segment.LogEnvironment;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.log.segment.RecordKeeper;
 import io.whence.model.ErrorReason;
@@ -26,68 +25,45 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The log of one partition that this server owns. Appends go to the end under one lock and wait for
- * the disk outside of it, all that wait together for one flush; the high watermark is what is on
- * disk, and only that is ever published. Readers take {@link #snapshot} and never wait. Thread
- * safety: thread-safe.
+ * A partition log that this server leads. Concurrent appends share one fsync. Readers use {@link
+ * #snapshot} and never block. Thread safety: thread-safe.
  *
- * <p>Invariants: everything below the published high watermark is on disk (I1); a batch that was
- * not acknowledged is cut off before anything else is appended (I2).
+ * <p>Invariants: everything below the published high watermark is durable (I1); a failed batch is
+ * truncated before the next append (I2).
  */
 public final class PartitionLog {
   static final int LEADER_EPOCH = 0;
 
   private final Object lock = new Object();
-  private final Path directory;
-  private final TopicPartition partition;
-  private final LogConfig config;
-  private final LogEnvironment environment;
+  private final LogContext context;
 
   @GuardedBy("lock")
-  private final SegmentList segments;
+  private final LeaderSegments segments;
 
   private final LogWriter writer;
   private final LogCompactor compactor;
 
-  /**
-   * Takes over segments that are on disk.
-   *
-   * @param loaded what was found in the directory; its last segment is appended to
-   */
-  PartitionLog(
-      Path directory,
-      TopicPartition partition,
-      LogConfig config,
-      LogEnvironment environment,
-      LoadedSegments loaded) {
-    this.directory = directory;
-    this.partition = partition;
-    this.config = config;
-    this.environment = environment;
-    this.segments = new SegmentList(loaded);
-    this.writer = new LogWriter(lock, directory, partition, config, environment, segments);
-    this.compactor =
-        new LogCompactor(lock, directory, partition, config, environment, segments, writer);
+  PartitionLog(LogContext context, LeaderSegments segments) {
+    this.context = context;
+    this.segments = segments;
+    this.writer = new LogWriter(lock, context, segments);
+    this.compactor = new LogCompactor(lock, context, segments, writer);
   }
 
-  /** Returns the log as it is at this moment. */
   public LogSnapshot snapshot() {
     return writer.snapshot();
   }
 
-  /** Returns the partition. */
   public TopicPartition partition() {
-    return partition;
+    return context.partition();
   }
 
-  /** Returns the settings. */
   public LogConfig config() {
-    return config;
+    return context.config();
   }
 
-  /** Returns the directory. */
   public Path directory() {
-    return directory;
+    return context.directory();
   }
 
   /**
@@ -118,18 +94,15 @@ public final class PartitionLog {
   }
 
   /**
-   * Asks to be told of new records: each time that some are published of which one may be at or
-   * after a time, and when the log is abandoned. Who asks looks at the {@link #snapshot} after
-   * this, not before, and misses nothing.
+   * Registers a listener for newly published records that may be at or after {@code targetMs}, and
+   * for {@link #abandon}. Take the {@link #snapshot} after registering to avoid missing records.
    *
-   * @param targetMs the time, in epoch milliseconds
-   * @param onRecords is run by a thread of the log, outside of its lock; must return at once
+   * @param onRecords runs on a log thread, outside the lock; must not block
    */
   public LogWatch watch(long targetMs, Runnable onRecords) {
     return writer.watchers().add(targetMs, onRecords);
   }
 
-  /** Returns how many watches of the log have not been closed. */
   public int watchCount() {
     return writer.watchers().count();
   }
@@ -168,11 +141,7 @@ public final class PartitionLog {
         segments.highWatermark());
   }
 
-  /**
-   * Deletes segments that are too old or too much, oldest first, as Kafka does.
-   *
-   * @param store is called, before anything changes, with the new log start offset
-   */
+  /** Applies time and size retention; passes the new log start to {@code store} first. */
   public void retain(LogStartStore store) throws IOException {
     try {
       synchronized (lock) {
@@ -180,9 +149,8 @@ public final class PartitionLog {
           return;
         }
         segments.cutIfBroken();
-        Retention retention =
-            new Retention(partition, config, environment.clock().millis(), environment.events());
-        // With what waits for the disk, which a roll puts there: it may be too young to go.
+        Retention retention = new Retention(context);
+        // Include unflushed data: a roll makes it durable, and it may be too new to delete.
         List<SegmentView> views = segments.writtenViews();
         int count = retention.deletableSegments(views);
         if (count == 0) {
@@ -199,13 +167,13 @@ public final class PartitionLog {
     }
   }
 
-  /** Without it, some of what was deleted may come back after a crash, and is deleted again. */
+  /** If this fails, deleted segments may reappear after a crash and are deleted again. */
   private void storeIfPossible(long offset, LogStartStore store) {
     try {
-      store.store(partition, offset);
+      store.store(context.partition(), offset);
     } catch (IOException e) {
-      // A full disk, perhaps: all the more must it be freed.
-      environment.events().warned(partition, "could not store the log start offset: " + e);
+      // The disk may be full, so retention must still free space.
+      context.warn("could not store the log start offset: " + e);
     }
   }
 
@@ -215,31 +183,30 @@ public final class PartitionLog {
     if (newLogStartOffset <= segments.logStartOffset()) {
       return;
     }
-    store.store(partition, newLogStartOffset);
+    store.store(context.partition(), newLogStartOffset);
     List<LogSegment> below = segments.raiseStart(newLogStartOffset);
     writer.publish();
-    environment.events().trimmed(partition, newLogStartOffset, reason);
+    context.events().trimmed(context.partition(), newLogStartOffset, reason);
     for (LogSegment segment : below) {
       try {
-        environment.deleter().deleteLater(segment.markDeleted());
+        context.deleteLater(segment);
       } catch (IOException e) {
-        // It no longer counts, since the log starts above it; the next start deletes it.
-        environment.events().warned(partition, "could not delete a segment: " + e);
+        // The segment is below the log start; recovery deletes it.
+        context.warn("could not delete a segment: " + e);
       }
     }
   }
 
   /**
-   * Rewrites the segments that are no longer appended to, up to the first with damage, without the
-   * records that need not be kept, and merges small ones. Kept records keep their offsets. Appends
-   * and reads go on meanwhile; a second compaction waits for the first.
+   * Compacts and merges the sealed segments before the first corrupt one, preserving offsets.
+   * Appends and reads continue; a second compaction waits for the first.
    *
-   * @param keeper decides; asked about each record of those segments once, in order of offsets. It
-   *     may drop a record only for the sake of others that are on disk.
-   * @return how many records were removed
-   * @throws IOException if it could not go on; what was not replaced by then is as it was
-   * @throws WhenceException {@code DAMAGED_LOG} likewise, at damage that was not known; {@code
-   *     DRAINING} when the log is closed
+   * @param keeper called once per record in offset order; may only drop a record superseded by a
+   *     durable one
+   * @return the number of removed records
+   * @throws IOException if compaction fails; segments not yet replaced are unchanged
+   * @throws WhenceException {@code DAMAGED_LOG} for newly found corruption, with the same
+   *     guarantee; {@code DRAINING} when the log is closed
    */
   public long compact(RecordKeeper keeper) throws IOException {
     long removed = compactor.compact(keeper);
@@ -248,8 +215,8 @@ public final class PartitionLog {
   }
 
   /**
-   * Lets the timeline begin where the log does of the segment that the log begins in, if it is in
-   * memory. Reads the log, outside of its lock; what changed meanwhile is left as it is.
+   * Trims the first timeline to the log start if it is loaded. Reads outside the lock and does
+   * nothing if the log start changes concurrently.
    */
   public void cutLoadedHead() {
     LogSnapshot seen = snapshot();
@@ -288,11 +255,7 @@ public final class PartitionLog {
     }
   }
 
-  /**
-   * Waits for what is being written, puts everything on disk and takes no more appends.
-   *
-   * @throws IOException if not everything is known to be on disk as it should be
-   */
+  /** Waits for pending appends, then flushes and closes the log. */
   public void close() throws IOException {
     compactor.stop();
     try {
@@ -317,13 +280,13 @@ public final class PartitionLog {
   @GuardedBy("lock")
   private void writeEpoch() throws IOException {
     LeaderEpochCheckpoint epochs =
-        new LeaderEpochCheckpoint(directory.resolve(LeaderEpochCheckpoint.FILE_NAME));
+        new LeaderEpochCheckpoint(context.directory().resolve(LeaderEpochCheckpoint.FILE_NAME));
     if (segments.highWatermark() > segments.startAfter(0) && epochs.read().isEmpty()) {
       epochs.write(List.of(new EpochEntry(LEADER_EPOCH, segments.startAfter(0))));
     }
   }
 
-  /** Takes no more appends and lets go of the files, which are about to be deleted. */
+  /** Closes the log before its files are deleted. */
   public void abandon() throws IOException {
     compactor.stop();
     try {

@@ -8,8 +8,8 @@ import io.whence.log.file.LeaderEpochCheckpoint;
 import io.whence.log.file.SegmentNames;
 import io.whence.log.index.KafkaIndexFiles;
 import io.whence.log.segment.LoadedSegment;
-import io.whence.log.segment.LoadedSegments;
 import io.whence.log.segment.LogConfig;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.log.segment.LogSegment;
 import io.whence.log.segment.PartitionFiles;
@@ -28,44 +28,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the log of a partition that this server owns, after an orderly stop or a crash. Reads again
- * only what a crash can have damaged: bytes behind the last checkpoint of an index. What was never
- * acknowledged is cut off; damage to what was is kept, reported, and passed over. Thread safety:
- * single-writer; one a partition.
+ * Recovers a log that this server leads, scanning only bytes after the last index checkpoint.
+ * Truncates an unacknowledged torn tail. Corruption in acknowledged data is preserved, reported and
+ * skipped. Thread safety: single-writer; one per partition.
  */
 public final class PartitionLogLoader {
-  /** What the names of files end in that count for nothing. */
+  /** Suffixes of files that recovery deletes. */
   private static final List<String> LEFTOVERS =
       List.of(SegmentNames.DELETED, SegmentNames.CLEANED, AtomicFile.TEMPORARY_SUFFIX);
 
-  private final Path directory;
-  private final TopicPartition partition;
-  private final LogConfig config;
-  private final LogEnvironment environment;
+  private final LogContext context;
   private final long recoveryPoint;
   private final List<LogSegment> segments = new ArrayList<>();
   private final List<Damage> damages = new ArrayList<>();
 
-  /** The last segment so far: whether it is the one to append to, only those behind it tell. */
+  /** The most recently loaded segment, which is active unless another follows. */
   private Optional<Unfinished> unfinished = Optional.empty();
 
-  /**
-   * A segment that was read.
-   *
-   * @param acknowledgedEnd up to where it must go if others follow, exclusive
-   */
+  /** A loaded segment and the exclusive offset it must reach if another segment follows. */
   private record Unfinished(LoadedSegment loaded, long acknowledgedEnd) {}
 
-  private PartitionLogLoader(
-      Path directory,
-      TopicPartition partition,
-      LogConfig config,
-      LogEnvironment environment,
-      long recoveryPoint) {
-    this.directory = directory;
-    this.partition = partition;
-    this.config = config;
-    this.environment = environment;
+  private PartitionLogLoader(LogContext context, long recoveryPoint) {
+    this.context = context;
     this.recoveryPoint = recoveryPoint;
   }
 
@@ -83,14 +67,15 @@ public final class PartitionLogLoader {
       long recoveryPoint,
       long logStartOffset)
       throws IOException {
-    PartitionLogLoader loader =
-        new PartitionLogLoader(directory, partition, config, environment, recoveryPoint);
-    return new PartitionLog(directory, partition, config, environment, loader.load(logStartOffset));
+    LogContext context = new LogContext(directory, partition, config, environment);
+    PartitionLogLoader loader = new PartitionLogLoader(context, recoveryPoint);
+    return new PartitionLog(context, loader.load(logStartOffset));
   }
 
-  private LoadedSegments load(long storedStartOffset) throws IOException {
-    TreeMap<Long, Path> logs = PartitionFiles.cleanAndListLogs(directory, LEFTOVERS, this::warn);
-    PartitionFiles.finishTrim(directory, logs, storedStartOffset);
+  private LeaderSegments load(long storedStartOffset) throws IOException {
+    TreeMap<Long, Path> logs =
+        PartitionFiles.cleanAndListLogs(context.directory(), LEFTOVERS, context::warn);
+    PartitionFiles.finishTrim(context.directory(), logs, storedStartOffset);
     for (long baseOffset : List.copyOf(logs.keySet())) {
       loadSegment(baseOffset, logs, storedStartOffset);
     }
@@ -102,10 +87,10 @@ public final class PartitionLogLoader {
     addAppendableSegment(logStartOffset);
     damages.removeIf(damage -> damage.range().endOffset() <= logStartOffset);
     for (Damage damage : damages) {
-      warn("damaged: " + damage);
+      context.warn("damaged: " + damage);
     }
     writeEpochs();
-    return new LoadedSegments(segments, damages, logStartOffset);
+    return new LeaderSegments(segments, damages, logStartOffset);
   }
 
   private void loadSegment(long baseOffset, NavigableMap<Long, Path> logs, long logStartOffset)
@@ -123,24 +108,22 @@ public final class PartitionLogLoader {
             baseOffset,
             nextBase == null ? Long.MAX_VALUE : nextBase,
             new LoadedSegment.StoredOffsets(recoveryPoint, logStartOffset),
-            config,
-            environment);
+            context);
     if (unfinished.isPresent()) {
       finishSealed(unfinished.get(), logStartOffset);
     }
     unfinished = Optional.of(new Unfinished(loaded, nextBase == null ? recoveryPoint : nextBase));
     segments.add(loaded.segment());
-    loaded.warnings().forEach(this::warn);
+    loaded.warnings().forEach(context::warn);
   }
 
-  /** Finishes a segment that is no longer appended to. */
   private void finishSealed(Unfinished sealed, long logStartOffset) throws IOException {
     finish(sealed.loaded(), sealed.acknowledgedEnd(), logStartOffset);
     LogSegment segment = sealed.loaded().segment();
     segment.settle();
     repairIndexes(segment);
-    if (segment.releaseBlocks(environment.memory())) {
-      segment.releaseTimeline(environment.memory());
+    if (segment.releaseBlocks(context.environment().memory())) {
+      segment.releaseTimeline(context.environment().memory());
     }
   }
 
@@ -156,7 +139,7 @@ public final class PartitionLogLoader {
     return next;
   }
 
-  /** An empty segment that overlaps is what a roll left behind that failed. */
+  /** An empty overlapping segment is left by a failed roll. */
   private void removeOverlap(Path path, long baseOffset, long end) throws IOException {
     if (Files.size(path) > 0) {
       throw new CorruptFileException(
@@ -166,15 +149,12 @@ public final class PartitionLogLoader {
           "base offset " + baseOffset);
     }
     Files.delete(path);
-    LogSegment.deleteIndexes(directory, baseOffset);
-    warn("deleted, since it is empty and the segment before goes beyond its beginning: " + path);
+    LogSegment.deleteIndexes(context.directory(), baseOffset);
+    context.warn(
+        "deleted, since it is empty and the segment before goes beyond its beginning: " + path);
   }
 
-  /**
-   * Cuts off or reports what lies behind the last whole batch.
-   *
-   * @param acknowledgedEnd up to where the segment must go, since that was acknowledged; exclusive
-   */
+  /** Truncates a torn tail, or reports corruption if it is below {@code acknowledgedEnd}. */
   private void finish(LoadedSegment loaded, long acknowledgedEnd, long logStartOffset)
       throws IOException {
     LogSegment segment = loaded.segment();
@@ -182,7 +162,7 @@ public final class PartitionLogLoader {
     if (acknowledgedEnd > Math.max(segment.nextOffset(), logStartOffset)) {
       damages.add(missing(loaded, acknowledgedEnd));
     } else if (loaded.tail().isPresent()) {
-      warn("cut off what a crash left behind the last whole batch: " + loaded.tail().get());
+      context.warn("cut off what a crash left behind the last whole batch: " + loaded.tail().get());
       segment.file().cutTo(segment.sizeBytes());
     }
     if (segment.bytesSinceCheckpoint() > 0) {
@@ -210,48 +190,49 @@ public final class PartitionLogLoader {
   private void repairIndexes(LogSegment segment) {
     try {
       if (segment.nextOffset() > recoveryPoint || segment.bytesSinceCheckpoint() > 0) {
-        // What ended below was sealed before the last stop, or long before: no crash can harm it.
-        for (Path wrong : KafkaIndexFiles.repair(directory, segment.view().index())) {
-          warn("rebuilt from the log, it was not as written: " + wrong);
+        // Segments below the recovery point were sealed before any crash.
+        for (Path wrong : KafkaIndexFiles.repair(context.directory(), segment.view().index())) {
+          context.warn("rebuilt from the log, it was not as written: " + wrong);
         }
       }
       if (segment.bytesSinceCheckpoint() > 0) {
         segment.writeCheckpoint();
       }
     } catch (IOException e) {
-      // A full disk, perhaps: nothing that is answered comes from these files.
-      warn("could not write indexes: " + e);
+      // The disk may be full. Lookups do not depend on these files.
+      context.warn("could not write indexes: " + e);
     }
   }
 
-  /** Makes sure that there is a segment to append to, behind everything that was acknowledged. */
+  /** Ensures that the active segment continues after all acknowledged offsets. */
   private void addAppendableSegment(long logStartOffset) throws IOException {
     long end = segments.isEmpty() ? 0 : segments.get(segments.size() - 1).nextOffset();
     TreeSet<Long> ends = new TreeSet<>(List.of(end, logStartOffset));
     damages.forEach(damage -> ends.add(damage.range().endOffset()));
     if (end < logStartOffset && !segments.isEmpty()) {
-      warn("the log ends at " + end + ", below its start " + logStartOffset + "; goes on there");
+      context.warn(
+          "the log ends at " + end + ", below its start " + logStartOffset + "; goes on there");
     }
     if (segments.isEmpty() || ends.last() > end) {
-      segments.add(LogSegment.create(directory, ends.last(), config, environment));
+      segments.add(LogSegment.create(context, ends.last()));
     }
   }
 
-  /** Kafka has no epoch of a log without a batch, either. */
+  /** As in Kafka, an empty log has no leader epoch. */
   private void writeEpochs() {
     if (segments.stream().allMatch(LogSegment::isEmpty)) {
       return;
     }
     LeaderEpochCheckpoint epochs =
-        new LeaderEpochCheckpoint(directory.resolve(LeaderEpochCheckpoint.FILE_NAME));
+        new LeaderEpochCheckpoint(context.directory().resolve(LeaderEpochCheckpoint.FILE_NAME));
     try {
       if (readEpochs(epochs).isEmpty()) {
         epochs.write(
             List.of(new EpochEntry(PartitionLog.LEADER_EPOCH, segments.get(0).baseOffset())));
       }
     } catch (IOException e) {
-      // A full disk, perhaps: nothing that is answered comes from it, and the close tries again.
-      warn("could not write the leader epoch: " + e);
+      // The disk may be full. Lookups do not need the epoch, and close retries.
+      context.warn("could not write the leader epoch: " + e);
     }
   }
 
@@ -259,12 +240,8 @@ public final class PartitionLogLoader {
     try {
       return epochs.read().stream().findFirst();
     } catch (CorruptFileException e) {
-      warn("rebuilt: " + e.getMessage());
+      context.warn("rebuilt: " + e.getMessage());
       return Optional.empty();
     }
-  }
-
-  private void warn(String warning) {
-    environment.events().warned(partition, warning);
   }
 }

@@ -4,31 +4,25 @@ import io.whence.log.AbortedTransactions;
 import io.whence.log.BlockCursor;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
-import io.whence.log.file.LogEvents;
 import io.whence.log.index.TimestampHealth;
-import io.whence.log.segment.LogConfig;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSetting;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
-import io.whence.model.TopicPartition;
 import java.util.List;
 
 /**
- * Which segments are too old or too much, by Kafka's rules: oldest first, up to the first that has
- * to stay; an empty last one always stays. The largest record timestamp decides, never a file time.
- * Thread safety: immutable.
+ * Applies Kafka's time and size retention: oldest first, up to the first retained segment, and
+ * never an empty last segment. Age is the largest record timestamp, never the file time. Thread
+ * safety: immutable.
  */
 final class Retention {
-  private final TopicPartition partition;
-  private final LogConfig config;
+  private final LogContext context;
   private final long nowMs;
-  private final LogEvents events;
 
-  Retention(TopicPartition partition, LogConfig config, long nowMs, LogEvents events) {
-    this.partition = partition;
-    this.config = config;
-    this.nowMs = nowMs;
-    this.events = events;
+  Retention(LogContext context) {
+    this.context = context;
+    this.nowMs = context.nowMs();
   }
 
   /** Returns how many segments, from the oldest on, are to be deleted. */
@@ -37,7 +31,7 @@ final class Retention {
   }
 
   private int tooMuch(List<SegmentView> segments) {
-    long limit = config.number(LogSetting.RETENTION_BYTES);
+    long limit = context.config().number(LogSetting.RETENTION_BYTES);
     if (limit < 0) {
       return 0;
     }
@@ -54,7 +48,7 @@ final class Retention {
   }
 
   private int tooOld(List<SegmentView> segments) {
-    long limit = config.number(LogSetting.RETENTION_MS);
+    long limit = context.config().number(LogSetting.RETENTION_MS);
     int count = 0;
     while (limit >= 0 && count < segments.size() && isTooOld(segments.get(count), limit)) {
       count++;
@@ -69,8 +63,10 @@ final class Retention {
     }
     long newestMs = times.maxMs();
     if (newestMs > nowMs) {
-      if (!config.ignoresFutureTimestamps()) {
-        events.retentionBlocked(partition, segment.index().baseOffset(), newestMs);
+      if (!context.config().ignoresFutureTimestamps()) {
+        context
+            .events()
+            .retentionBlocked(context.partition(), segment.index().baseOffset(), newestMs);
         return false;
       }
       newestMs = newestUpToNow(segment);

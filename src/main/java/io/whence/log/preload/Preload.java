@@ -57,7 +57,6 @@ public final class Preload implements TimelineBudget {
   private volatile boolean stopped;
   private volatile PreloadStatus status;
 
-  /** Makes a preload without sources. */
   public Preload(PreloadOptions options, PreloadEvents events) {
     this.options = options;
     this.events = events;

@@ -10,8 +10,6 @@ package io.whence.log.preload;
  *     of a segment may lie, in milliseconds, for a start to wait for it
  */
 public record PreloadOptions(long memoryBytes, Mode mode, long recentMs) {
-  /** Options without a bound, for logs of tests and tools. */
-  public static final PreloadOptions UNBOUNDED = new PreloadOptions(Long.MAX_VALUE, Mode.ALL, 0);
 
   /** Which timelines are loaded. */
   public enum Mode {

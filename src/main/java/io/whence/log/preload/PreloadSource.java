@@ -6,10 +6,8 @@ import java.util.List;
 
 /** A source whose timelines are preloaded. Implementations are thread-safe. */
 public interface PreloadSource {
-  /** Returns the name. */
   String name();
 
-  /** Returns its logs as they are at this moment. */
   List<Log> preloadedLogs();
 
   /**

@@ -38,16 +38,16 @@ public final class CleanedSegment {
   }
 
   /** Makes an empty one, over what an earlier try left. */
-  static CleanedSegment create(
-      Path directory, long baseOffset, LogConfig config, LogEnvironment environment)
-      throws IOException {
+  static CleanedSegment create(LogContext context, long baseOffset) throws IOException {
+    Path directory = context.directory();
     Path path = SegmentNames.path(directory, baseOffset, SegmentNames.LOG + SegmentNames.CLEANED);
     Files.deleteIfExists(path);
     Files.createFile(path);
     return new CleanedSegment(
         directory,
-        new SegmentFile(path, true, environment.disk(), environment.events()),
-        new SegmentIndexBuilder(baseOffset, config.size(LogSetting.INDEX_INTERVAL_BYTES)));
+        context.writableFile(path),
+        new SegmentIndexBuilder(
+            baseOffset, context.config().size(LogSetting.INDEX_INTERVAL_BYTES)));
   }
 
   /**
@@ -123,12 +123,10 @@ public final class CleanedSegment {
     file.renameTo(path(SegmentNames.LOG));
   }
 
-  /** Returns it as a segment of the log. */
   public LogSegment asSegment(long nowMs) {
     return new LogSegment(directory, file, builder, nowMs, LogSegment.Checkpoint.NONE);
   }
 
-  /** Deletes it. */
   public void discard(Exception cause) {
     try {
       discard();
@@ -137,7 +135,7 @@ public final class CleanedSegment {
     }
   }
 
-  public void discard() throws IOException {
+  void discard() throws IOException {
     file.retire();
     Files.deleteIfExists(file.path());
   }

@@ -39,14 +39,9 @@ public record LoadedSegment(
    * @param stored what was stored of the log
    */
   public static LoadedSegment load(
-      Path path,
-      long baseOffset,
-      long endOffset,
-      StoredOffsets stored,
-      LogConfig config,
-      LogEnvironment environment)
+      Path path, long baseOffset, long endOffset, StoredOffsets stored, LogContext context)
       throws IOException {
-    SegmentFile file = new SegmentFile(path, true, environment.disk(), environment.events());
+    SegmentFile file = context.writableFile(path);
     long size = Files.size(path);
     if (size > Integer.MAX_VALUE) {
       throw new CorruptFileException(
@@ -58,22 +53,22 @@ public record LoadedSegment(
             baseOffset,
             size,
             stored.logStartOffset(),
-            config.size(LogSetting.INDEX_INTERVAL_BYTES));
+            context.config().size(LogSetting.INDEX_INTERVAL_BYTES));
     Optional<LogSegment> sealed =
         endOffset == Long.MAX_VALUE
             ? Optional.empty()
             : checkpoint.sealed(
-                endOffset, endOffset > stored.recoveryPoint(), environment.memory());
+                endOffset, endOffset > stored.recoveryPoint(), context.environment().memory());
     LoadedSegment loaded =
         sealed
             .map(segment -> new LoadedSegment(segment, List.of(), Optional.empty(), List.of()))
-            .orElseGet(() -> scanned(file, endOffset, checkpoint, environment));
+            .orElseGet(() -> scanned(file, endOffset, checkpoint, context));
     file.close();
     return loaded;
   }
 
   private static LoadedSegment scanned(
-      SegmentFile file, long endOffset, SegmentCheckpoint checkpoint, LogEnvironment environment) {
+      SegmentFile file, long endOffset, SegmentCheckpoint checkpoint, LogContext context) {
     List<String> warnings = new ArrayList<>();
     SegmentCheckpoint.Resumed resumed = checkpoint.resume(warnings);
     SegmentScanner.Result result =
@@ -85,11 +80,7 @@ public record LoadedSegment(
     }
     LogSegment segment =
         new LogSegment(
-            checkpoint.directory(),
-            file,
-            resumed.builder(),
-            environment.clock().millis(),
-            resumed.checkpoint());
+            checkpoint.directory(), file, resumed.builder(), context.nowMs(), resumed.checkpoint());
     return new LoadedSegment(segment, result.damages(), result.tail(), warnings);
   }
 

@@ -79,14 +79,12 @@ public final class LogConfig {
     return given;
   }
 
-  /** Returns all settings, by name. */
   public Map<String, String> all() {
     Map<String, String> byName = new TreeMap<>();
     values.forEach((setting, value) -> byName.put(setting.key(), value));
     return byName;
   }
 
-  /** Returns who sets the timestamps of records. */
   public TimestampType timestampType() {
     return "LogAppendTime".equals(values.get(LogSetting.MESSAGE_TIMESTAMP_TYPE))
         ? TimestampType.LOG_APPEND_TIME

@@ -52,14 +52,12 @@ public record LogEnvironment(
   /** Deletes files some time later, when readers of older snapshots are done. */
   @FunctionalInterface
   public interface FileDeleter {
-    /** Takes a deletion to run. */
     void deleteLater(Deletion deletion);
   }
 
   /** Closes and deletes the files of a segment. */
   @FunctionalInterface
   public interface Deletion {
-    /** Deletes. */
     void run() throws IOException;
   }
 }

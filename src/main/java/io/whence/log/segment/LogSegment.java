@@ -113,13 +113,12 @@ public final class LogSegment {
   }
 
   /** Makes an empty segment, on disk when this returns; leaves nothing behind when it fails. */
-  public static LogSegment create(
-      Path directory, long baseOffset, LogConfig config, LogEnvironment environment)
-      throws IOException {
+  public static LogSegment create(LogContext context, long baseOffset) throws IOException {
+    Path directory = context.directory();
     Path path = SegmentNames.path(directory, baseOffset, SegmentNames.LOG);
     deleteIndexes(directory, baseOffset);
     Files.deleteIfExists(path);
-    SegmentFile file = new SegmentFile(path, true, environment.disk(), environment.events());
+    SegmentFile file = context.writableFile(path);
     try {
       Files.createFile(path);
       file.force();
@@ -128,9 +127,9 @@ public final class LogSegment {
       discard(file, e);
       throw e;
     }
-    int interval = config.size(LogSetting.INDEX_INTERVAL_BYTES);
+    int interval = context.config().size(LogSetting.INDEX_INTERVAL_BYTES);
     SegmentIndexBuilder builder = new SegmentIndexBuilder(baseOffset, interval);
-    return new LogSegment(directory, file, builder, environment.clock().millis(), Checkpoint.NONE);
+    return new LogSegment(directory, file, builder, context.nowMs(), Checkpoint.NONE);
   }
 
   private static void discard(SegmentFile file, IOException cause) {

@@ -8,72 +8,61 @@ import java.util.Optional;
  * that of the documentation.
  */
 public enum LogSetting {
-  /** Largest size of a segment. */
   SEGMENT_BYTES(
       "segment.bytes", 1L << 30, 1024, Integer.MAX_VALUE, "Largest size of a segment, in bytes."),
-  /** Longest time that a segment spans. */
   SEGMENT_MS(
       "segment.ms",
       604_800_000,
       1,
       Long.MAX_VALUE,
       "Longest time that the timestamps of a segment span before a new one begins, in milliseconds."),
-  /** Distance of index entries. */
   INDEX_INTERVAL_BYTES(
       "index.interval.bytes",
       4096,
       0,
       Integer.MAX_VALUE,
       "Bytes of log between two index entries. Smaller: less to read for a lookup, more memory."),
-  /** Largest size of an index file. */
   SEGMENT_INDEX_BYTES(
       "segment.index.bytes",
       10 << 20,
       36,
       Integer.MAX_VALUE,
       "Largest size of an index file, in bytes; a full one begins a new segment."),
-  /** How long records are kept. */
   RETENTION_MS(
       "retention.ms",
       604_800_000,
       -1,
       Long.MAX_VALUE,
       "How long a segment is kept after its largest timestamp, in milliseconds; -1: for ever."),
-  /** How many bytes are kept. */
   RETENTION_BYTES(
       "retention.bytes",
       -1,
       -1,
       Long.MAX_VALUE,
       "How many bytes of a partition are kept; -1: without limit."),
-  /** What a far-future record does to retention. */
   RETENTION_FUTURE_TIMESTAMPS(
       "retention.future.timestamps",
       "block",
       List.of("block", "ignore"),
       "What a record with a timestamp after the clock does to the deletion of its segment: block, as"
           + " in Kafka, or ignore: the largest timestamp that is not after the clock counts."),
-  /** Who sets timestamps. */
   MESSAGE_TIMESTAMP_TYPE(
       "message.timestamp.type",
       "CreateTime",
       List.of("CreateTime", "LogAppendTime"),
       "Whether records keep the time that their producer gave them, or get that of their append."),
-  /** Oldest timestamp that is taken. */
   MESSAGE_TIMESTAMP_BEFORE_MAX_MS(
       "message.timestamp.before.max.ms",
       Long.MAX_VALUE,
       0,
       Long.MAX_VALUE,
       "How far before the clock a record's timestamp may lie, in milliseconds."),
-  /** Newest timestamp that is taken. */
   MESSAGE_TIMESTAMP_AFTER_MAX_MS(
       "message.timestamp.after.max.ms",
       3_600_000,
       0,
       Long.MAX_VALUE,
       "How far after the clock a record's timestamp may lie, in milliseconds."),
-  /** Largest batch. */
   MAX_MESSAGE_BYTES(
       "max.message.bytes", 1_048_588, 0, Integer.MAX_VALUE, "Largest size of a batch, in bytes.");
 
@@ -105,12 +94,10 @@ public enum LogSetting {
     this.description = description;
   }
 
-  /** Returns the name. */
   public String key() {
     return key;
   }
 
-  /** Returns the value that holds when none is given. */
   public String defaultValue() {
     return defaultValue;
   }
@@ -125,7 +112,6 @@ public enum LogSetting {
     return choices.isEmpty() ? "a whole number from " + min + " to " + max : "one of " + choices;
   }
 
-  /** Returns whether a value is one of this setting. */
   boolean allows(String value) {
     if (!choices.isEmpty()) {
       return choices.contains(value);

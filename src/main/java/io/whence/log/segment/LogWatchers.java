@@ -92,7 +92,6 @@ public final class LogWatchers {
     }
   }
 
-  /** Returns how many want to be told. */
   public int count() {
     synchronized (lock) {
       return byTarget.size();

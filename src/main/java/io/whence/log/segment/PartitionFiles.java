@@ -12,10 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * The files of a partition, as a stop or a crash left them. Thread safety: single-writer; one a
- * directory.
- */
+/** Cleans up a partition directory during recovery. Thread safety: single-writer. */
 public final class PartitionFiles {
   private final Path directory;
   private final List<String> leftoverSuffixes;
@@ -33,11 +30,9 @@ public final class PartitionFiles {
   }
 
   /**
-   * Deletes what a crash left of removals and of writes, and finishes compactions.
+   * Deletes leftover files and finishes interrupted compactions.
    *
-   * @param leftoverSuffixes what the names of files end in that count for nothing
-   * @param onWarning is told what the operator should know
-   * @return the segments that are there then, by base offset; may be changed
+   * @return a mutable map of the remaining segment files by base offset
    */
   public static TreeMap<Long, Path> cleanAndListLogs(
       Path directory, List<String> leftoverSuffixes, Consumer<String> onWarning)

@@ -57,12 +57,10 @@ final class SealedBatches {
     return window.batch();
   }
 
-  /** Returns whether no batch follows. */
   boolean isLast() {
     return end == window.size();
   }
 
-  /** Makes the failure of a batch that is not as it should be. */
   WhenceException damaged(String expected, String found) {
     view.file().foundDamaged(position, expected, found);
     OffsetRange range = new OffsetRange(view.index().baseOffset(), view.index().nextOffset());

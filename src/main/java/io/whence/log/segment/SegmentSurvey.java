@@ -70,13 +70,11 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
     return BatchFormat.RECORDS + keptBytes;
   }
 
-  /** Returns whether all of a run of records are kept. */
   boolean keepsAll(int first, int count) {
     int next = dropped.nextSetBit(first);
     return next < 0 || next >= first + count;
   }
 
-  /** Returns whether none of a run of records is kept. */
   boolean keepsNone(int first, int count) {
     return dropped.nextClearBit(first) >= first + count;
   }

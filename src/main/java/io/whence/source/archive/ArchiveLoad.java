@@ -3,11 +3,13 @@ package io.whence.source.archive;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -66,10 +68,7 @@ final class ArchiveLoad {
 
   private ArchivedPartition loadFrom(LogDirectory directory, TopicPartition partition) {
     @Nullable Path cache =
-        options
-            .cache()
-            .map(root -> IndexCacheDirectory.of(root, directory.path(), partition))
-            .orElse(null);
+        options.cache().map(root -> cacheFor(root, directory.path(), partition)).orElse(null);
     return ArchivedPartition.load(
         partition,
         directory.path().resolve(partition.toString()),
@@ -91,5 +90,14 @@ final class ArchiveLoad {
         "one directory",
         "found",
         paths);
+  }
+
+  /** Returns an index cache directory that is unique across partitions and log directories. */
+  private static Path cacheFor(Path cacheDirectory, Path logDirectory, TopicPartition partition) {
+    byte[] path =
+        logDirectory.toAbsolutePath().normalize().toString().getBytes(StandardCharsets.UTF_8);
+    return cacheDirectory
+        .resolve(UUID.nameUUIDFromBytes(path).toString())
+        .resolve(partition.toString());
   }
 }

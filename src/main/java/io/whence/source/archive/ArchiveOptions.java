@@ -56,12 +56,10 @@ public record ArchiveOptions(
         logDirectories, false, ALL_TOPICS, null, LogMemory.usual(), LogEvents.NOOP);
   }
 
-  /** Returns these options with another cache directory. */
   public ArchiveOptions withCache(Path directory) {
     return new ArchiveOptions(logDirectories, salvage, topics, directory, memory, events);
   }
 
-  /** Returns these options with salvage or without. */
   public ArchiveOptions withSalvage(boolean wanted) {
     return new ArchiveOptions(logDirectories, wanted, topics, cacheDirectory, memory, events);
   }

@@ -11,7 +11,6 @@ public interface ArchiveProgress {
   /** Hears nothing. */
   ArchiveProgress NOOP = new ArchiveProgress() {};
 
-  /** Loading begins. */
   default void started(String source, int partitionCount) {}
 
   /**

@@ -53,7 +53,6 @@ record ArchivedPartition(
     }
   }
 
-  /** Makes a partition that can't be served. */
   static ArchivedPartition failed(TopicPartition partition, WhenceException failure) {
     return failed(partition, null, failure, new ArrayList<>());
   }

@@ -47,7 +47,6 @@ final class ArchivedTopics {
     return topics.values().stream().flatMap(topic -> topic.logs().stream()).toList();
   }
 
-  /** Returns a topic, or fails with {@code UNKNOWN_TOPIC}. */
   ArchivedTopic topic(String name) {
     ArchivedTopic topic = topics.get(name);
     if (topic == null) {

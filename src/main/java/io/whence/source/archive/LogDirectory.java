@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,12 @@ final class LogDirectory {
           CleanShutdownMarker.FILE_NAME,
           OffsetCheckpoint.RECOVERY_POINT,
           OffsetCheckpoint.HIGH_WATERMARK);
+
+  /** Suffixes of the directories that a broker does not serve. */
+  private static final List<String> NOT_SERVED = List.of("-delete", "-future", "-stray");
+
+  private static final Pattern PARTITION_NAME =
+      Pattern.compile("([a-zA-Z0-9._-]{1,249})-(0|[1-9][0-9]{0,9})");
 
   private final Path path;
   private final Map<TopicPartition, Path> partitions = new TreeMap<>(ORDER);
@@ -103,12 +110,12 @@ final class LogDirectory {
     if (name.equals(REMOTE_INDEX_CACHE)) {
       return true;
     }
-    Optional<String> notServed = PartitionName.notServedSuffix(name);
+    Optional<String> notServed = NOT_SERVED.stream().filter(name::endsWith).findFirst();
     if (notServed.isPresent()) {
       warnings.add(directory + ": ignored, as the suffix " + notServed.get() + " demands");
       return true;
     }
-    Optional<TopicPartition> partition = PartitionName.parse(name);
+    Optional<TopicPartition> partition = parsePartition(name);
     if (partition.isEmpty()) {
       warnings.add(directory + ": ignored, it is not named <topic>-<partition>");
       return false;
@@ -169,5 +176,18 @@ final class LogDirectory {
         cacheDirectory,
         options.memory(),
         options.events());
+  }
+
+  /** Parses {@code topic-partition}; empty for any other name. */
+  private static Optional<TopicPartition> parsePartition(String name) {
+    Matcher matcher = PARTITION_NAME.matcher(name);
+    if (!matcher.matches()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(new TopicPartition(matcher.group(1), Integer.parseInt(matcher.group(2))));
+    } catch (NumberFormatException e) {
+      return Optional.empty(); // Above 2^31-1.
+    }
   }
 }

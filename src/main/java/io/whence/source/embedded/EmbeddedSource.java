@@ -13,6 +13,7 @@ import io.whence.log.segment.LogEnvironment;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicId;
+import io.whence.model.TopicName;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.InternalTopic;
@@ -166,7 +167,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
 
   @Override
   public TopicInfo createTopic(String topic, int partitionCount, Map<String, String> config) {
-    InternalNames.refuse(topic);
+    rejectInternal(topic);
     try {
       return topics.create(topic, partitionCount, config).info();
     } catch (IOException e) {
@@ -176,7 +177,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
 
   @Override
   public TopicInfo deleteTopic(String topic, Optional<TopicId> expected) {
-    InternalNames.refuse(topic);
+    rejectInternal(topic);
     try {
       return topics.delete(() -> existing(topic), expected).info();
     } catch (IOException e) {
@@ -186,13 +187,13 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
 
   @Override
   public CompletionStage<OffsetRange> append(TopicPartition partition, AppendBatch batch) {
-    InternalNames.refuse(partition.topic());
+    rejectInternal(partition.topic());
     return log(partition).append(batch);
   }
 
   @Override
   public long trim(TopicPartition partition, long beforeOffset) {
-    InternalNames.refuse(partition.topic());
+    rejectInternal(partition.topic());
     try {
       return log(partition).trim(beforeOffset, data);
     } catch (IOException e) {
@@ -202,14 +203,14 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
 
   @Override
   public Optional<InternalTopic> internalTopic(String internal) {
-    InternalNames.require(internal);
+    requireInternal(internal);
     return topics.find(internal).map(OwnInternalTopic::new);
   }
 
   @Override
   public InternalTopic createInternalTopic(
       String internal, int partitionCount, Map<String, String> config) {
-    InternalNames.require(internal);
+    requireInternal(internal);
     try {
       return new OwnInternalTopic(topics.findOrCreate(internal, partitionCount, config));
     } catch (IOException e) {
@@ -266,5 +267,27 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
 
   private WhenceException failure(String what, IOException cause) {
     return StorageFailures.of(cause, what, data.path());
+  }
+
+  private static void rejectInternal(String topic) {
+    if (TopicName.isInternal(topic)) {
+      throw WhenceException.of(
+          ErrorReason.INTERNAL_TOPIC,
+          "topic: '" + topic + "' is written by the server alone; " + insteadOf(topic),
+          "topic",
+          topic);
+    }
+  }
+
+  private static String insteadOf(String topic) {
+    return topic.equals(TopicName.GROUP_OFFSETS)
+        ? "use CommitOffset, DeleteOffset and the other calls of GroupOffsetsService"
+        : "choose another name";
+  }
+
+  private static void requireInternal(String topic) {
+    if (!TopicName.isInternal(topic)) {
+      throw new IllegalArgumentException("'" + topic + "' is not the name of an internal topic");
+    }
   }
 }

@@ -2,7 +2,6 @@ package io.whence.source.kafka;
 
 import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.FollowedLog;
-import io.whence.log.follower.FollowedLogOptions;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.ErrorReason;
@@ -44,6 +43,7 @@ final class ClusterTopics {
   private static final int CLOSING_THREADS = 8;
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
+  private final String source;
   private final Path directory;
   private final LogEnvironment environment;
   private final PartitionMaker maker;
@@ -62,7 +62,12 @@ final class ClusterTopics {
   }
 
   ClusterTopics(
-      Path directory, LogEnvironment environment, PartitionMaker maker, Follower follower) {
+      String source,
+      Path directory,
+      LogEnvironment environment,
+      PartitionMaker maker,
+      Follower follower) {
+    this.source = source;
     this.directory = directory;
     this.environment = environment;
     this.maker = maker;
@@ -208,8 +213,7 @@ final class ClusterTopics {
         directory.resolve(id.toString()).resolve(partition.topic() + "-" + partition.partition());
     Files.createDirectories(path);
     FollowedLog log =
-        FollowedLog.open(
-            path, partition, LogConfig.of(Map.of()), environment, FollowedLogOptions.startingAt(0));
+        FollowedLog.open(path, partition, LogConfig.of(Map.of()), environment, source, 0);
     return maker.make(id, log);
   }
 

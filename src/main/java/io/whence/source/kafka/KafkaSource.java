@@ -111,7 +111,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.configured = starting(options.start());
     this.earliest = starting(new StartPoint.Earliest());
     this.starts = new Starts(admin, configured, lanes, tasks);
-    this.topics = new ClusterTopics(options.directory(), environment(), this::partition, starts);
+    this.topics =
+        new ClusterTopics(name, options.directory(), environment(), this::partition, starts);
     this.refresh =
         new TopicRefresh(
             name,

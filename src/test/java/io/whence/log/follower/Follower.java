@@ -62,8 +62,7 @@ public final class Follower implements AutoCloseable {
         new LogEnvironment(
             new ManualClock(1_000_000), Runnable::run, this::deleteLater, 16 << 20, events, disk);
     try {
-      return FollowedLog.open(
-          directory, PARTITION, config, environment, FollowedLogOptions.startingAt(startOffset));
+      return FollowedLog.open(directory, PARTITION, config, environment, "prod", startOffset);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

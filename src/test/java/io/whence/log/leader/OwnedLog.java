@@ -9,9 +9,7 @@ import io.whence.log.file.LogEvents;
 import io.whence.log.file.SegmentNames;
 import io.whence.log.index.BlockIndexCache;
 import io.whence.log.index.LogMemory;
-import io.whence.log.index.PreloadEvents;
-import io.whence.log.preload.Preload;
-import io.whence.log.preload.PreloadOptions;
+import io.whence.log.index.TimelineBudget;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.Cancellation;
@@ -92,7 +90,7 @@ public final class OwnedLog implements AutoCloseable {
 
   /** Returns memory in which there is room for all timelines. */
   public static LogMemory memoryOf(BlockIndexCache cache) {
-    return new LogMemory(cache, new Preload(PreloadOptions.UNBOUNDED, PreloadEvents.NOOP));
+    return new LogMemory(cache, TimelineBudget.UNLIMITED);
   }
 
   public PartitionLog log() {

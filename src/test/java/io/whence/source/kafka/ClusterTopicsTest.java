@@ -35,6 +35,7 @@ class ClusterTopicsTest {
         new LogEnvironment(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
     return new ClusterTopics(
+        "prod",
         directory,
         environment,
         (id, log) -> {

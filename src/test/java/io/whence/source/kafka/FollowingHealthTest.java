@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedLog;
-import io.whence.log.follower.FollowedLogOptions;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.ErrorReason;
@@ -55,7 +54,8 @@ class FollowingHealthTest {
               new TopicPartition("orders", i),
               LogConfig.of(Map.of()),
               environment,
-              FollowedLogOptions.startingAt(0));
+              "prod",
+              0);
       partitions.add(
           new FollowedPartition(
               "prod", new TopicId(new UUID(1, 2)), log, new BoundsQuestion(null, null), MAX));

@@ -76,7 +76,7 @@ class TopicRefreshTest {
     LogEnvironment environment =
         new LogEnvironment(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
-    topics = new ClusterTopics(directory, environment, this::slowlyOpened, idle);
+    topics = new ClusterTopics("prod", directory, environment, this::slowlyOpened, idle);
     StartOffsets rule =
         new StartOffsets(leaders, new StartPoint.Earliest(), InstantSource.system(), LIMIT);
     refresh =

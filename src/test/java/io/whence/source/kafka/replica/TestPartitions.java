@@ -2,7 +2,6 @@ package io.whence.source.kafka.replica;
 
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedLog;
-import io.whence.log.follower.FollowedLogOptions;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicId;
@@ -53,7 +52,8 @@ public final class TestPartitions {
               name,
               LogConfig.of(Map.of()),
               environment,
-              FollowedLogOptions.startingAt(0));
+              "prod",
+              0);
       return new FollowedPartition(
           "cluster",
           id(name.topic()),

@@ -7,7 +7,7 @@ import io.whence.log.file.SegmentFile;
 import io.whence.log.file.SegmentNames;
 import io.whence.log.index.BlockIndex;
 import io.whence.log.index.SegmentIndex;
-import io.whence.log.segment.LogEnvironment;
+import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.record.BatchFormat;
 import io.whence.record.RecordBatch;
@@ -21,28 +21,23 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * Cuts the end off the files of a followed log. What readers of older snapshots have stays as it
- * was: the segment that is cut gets a new file. Invariant: after a crash the files hold the log up
- * to where it is cut, or to some offset between there and its old end, or less. Thread safety:
- * single-writer; the lock of the log guards it.
+ * Truncates a followed log. The shortened segment gets a new file, so existing snapshots are
+ * unaffected. Invariant: after a crash the files hold a prefix of the old log. Thread safety:
+ * single-writer; guarded by the log's lock.
  */
-final class FollowedCut {
+final class LogTruncator {
   private static final int COPY_BYTES = 1 << 20;
 
-  private final Path directory;
-  private final LogEnvironment environment;
+  private final LogContext context;
 
-  FollowedCut(Path directory, LogEnvironment environment) {
-    this.directory = directory;
-    this.environment = environment;
+  LogTruncator(LogContext context) {
+    this.context = context;
   }
 
   /**
-   * Cuts off whole batches, up to the first that has an offset from there on.
+   * Removes every batch with an offset at or above {@code endOffset}.
    *
-   * @param segments by base offset; none of them must be used any more but for {@link
-   *     LogSegment#file}
-   * @param endOffset where the log is to end, exclusive
+   * @param segments by base offset; afterwards only {@link LogSegment#file} may be used
    */
   void cut(List<LogSegment> segments, long endOffset) throws IOException {
     for (int i = segments.size() - 1; i >= 0; i--) {
@@ -50,17 +45,17 @@ final class FollowedCut {
       if (segment.nextOffset() <= endOffset && segment.baseOffset() < endOffset) {
         return;
       }
-      CommittedFile.delete(directory, segment.baseOffset());
+      CommittedFile.delete(context.directory(), segment.baseOffset());
       int position = segment.baseOffset() < endOffset ? positionOf(segment, endOffset) : 0;
       if (position > 0) {
         shorten(segment, position);
         return;
       }
-      environment.deleter().deleteLater(segment.markDeleted());
+      context.deleteLater(segment);
     }
   }
 
-  /** Returns where the first batch begins that has an offset at or above another. */
+  /** Returns the position of the first batch that reaches {@code offset}. */
   private static int positionOf(LogSegment segment, long offset) {
     SegmentIndex index = segment.view().index();
     BlockIndex blocks = index.blocks().load();
@@ -81,11 +76,7 @@ final class FollowedCut {
     return position;
   }
 
-  /**
-   * Returns the leader epoch of the last batch of a segment.
-   *
-   * @return negative for none
-   */
+  /** Returns the leader epoch of the last batch; negative if there is none. */
   static int lastEpoch(SegmentView segment) {
     SegmentIndex index = segment.index();
     BlockIndex blocks = index.blocks().load();
@@ -102,7 +93,6 @@ final class FollowedCut {
     return epoch;
   }
 
-  /** Reads the headers of batches. */
   private record BatchHeaders(SegmentFile file, ByteBuffer header, RecordBatch batch) {
     BatchHeaders(SegmentFile file) {
       this(file, ByteBuffer.allocate(BatchFormat.RECORDS), new RecordBatch());
@@ -123,9 +113,9 @@ final class FollowedCut {
     Path log = segment.file().path();
     Path copy = log.resolveSibling(log.getFileName() + SegmentNames.CLEANED);
     copyHead(segment.file(), sizeBytes, copy);
-    environment.deleter().deleteLater(segment.markDeleted());
+    context.deleteLater(segment);
     Files.move(copy, log, StandardCopyOption.ATOMIC_MOVE);
-    AtomicFile.forceDirectory(directory);
+    AtomicFile.forceDirectory(context.directory());
   }
 
   private static void copyHead(SegmentFile from, int sizeBytes, Path to) throws IOException {

@@ -1,0 +1,58 @@
+package io.whence.log.segment;
+
+import io.whence.log.file.LogEvents;
+import io.whence.log.file.SegmentFile;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The location, settings and environment of one writable log. Thread safety: immutable. */
+public record LogContext(
+    Path directory, TopicPartition partition, LogConfig config, LogEnvironment environment) {
+  public long nowMs() {
+    return environment.clock().millis();
+  }
+
+  public LogEvents events() {
+    return environment.events();
+  }
+
+  public void warn(String warning) {
+    events().warned(partition, warning);
+  }
+
+  public SegmentFile writableFile(Path path) {
+    return new SegmentFile(path, true, environment.disk(), events());
+  }
+
+  /** Renames a segment now and deletes it once readers of older snapshots have finished. */
+  public void deleteLater(LogSegment segment) throws IOException {
+    environment.deleter().deleteLater(segment.markDeleted());
+  }
+
+  /**
+   * Seals a segment and releases its block index from memory. Failure only causes a warning,
+   * because indexes can be rebuilt from the log.
+   *
+   * @return whether the block index was released
+   */
+  public boolean seal(LogSegment segment) {
+    try {
+      segment.seal();
+      return segment.releaseBlocks(environment.memory());
+    } catch (IOException e) {
+      warn("could not write indexes: " + e);
+      return false;
+    }
+  }
+
+  /** The error for a write after shutdown ({@code DRAINING}) or deletion ({@code STALE_TOPIC}). */
+  public WhenceException closedError(ErrorReason reason) {
+    String cause =
+        reason == ErrorReason.DRAINING ? "the server is shutting down" : "the topic was deleted";
+    String message = partition + ": the log is closed because " + cause + "; nothing was written";
+    return WhenceException.of(reason, message, "topic", partition.topic());
+  }
+}

@@ -1,0 +1,100 @@
+package io.whence.log.segment;
+
+import io.whence.log.SegmentTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The segments and start offset of a writable log. The last segment is active and all others are
+ * sealed. Thread safety: single-writer; guarded by the log's lock.
+ */
+public abstract class LogSegments {
+  /** Ordered by base offset and never empty. */
+  protected final List<LogSegment> segments;
+
+  protected long logStartOffset;
+
+  /** Shared between snapshots; null after the sealed segments have changed. */
+  private @Nullable SegmentTable sealedTable;
+
+  protected LogSegments(List<LogSegment> segments, long logStartOffset) {
+    this.segments = new ArrayList<>(segments);
+    this.logStartOffset = logStartOffset;
+  }
+
+  public final LogSegment active() {
+    return segments.get(segments.size() - 1);
+  }
+
+  public final List<LogSegment> sealed() {
+    return List.copyOf(segments.subList(0, segments.size() - 1));
+  }
+
+  public final long logStartOffset() {
+    return logStartOffset;
+  }
+
+  protected final SegmentTable sealedTable() {
+    if (sealedTable == null) {
+      sealedTable = new SegmentTable(sealed().stream().map(LogSegment::view).toList());
+    }
+    return sealedTable;
+  }
+
+  /** Must be called when a sealed segment is added, removed or gets a new view. */
+  public final void invalidateTable() {
+    sealedTable = null;
+  }
+
+  /** Returns whether a non-empty run of consecutive segments is still in the log and sealed. */
+  public final boolean contains(List<LogSegment> run) {
+    int from = segments.indexOf(run.get(0));
+    int to = from + run.size();
+    return from >= 0 && to < segments.size() && segments.subList(from, to).equals(run);
+  }
+
+  /** Replaces a run of consecutive segments with the result of compacting them. */
+  public void replace(List<LogSegment> run, LogSegment replacement) {
+    int from = segments.indexOf(run.get(0));
+    segments.subList(from, from + run.size()).clear();
+    replacement.settle();
+    segments.add(from, replacement);
+    invalidateTable();
+  }
+
+  /** Raises the log start offset, at most to the log end, and returns the removed segments. */
+  public List<LogSegment> raiseStart(long newLogStartOffset) {
+    logStartOffset = newLogStartOffset;
+    List<LogSegment> below = segments.subList(0, countBelow(newLogStartOffset));
+    List<LogSegment> removed = List.copyOf(below);
+    below.clear();
+    invalidateTable();
+    return removed;
+  }
+
+  /** Counts the segments that raising the log start to {@code offset} would remove. */
+  protected final int countBelow(long offset) {
+    int count = 0;
+    while (count + 1 < segments.size() && segments.get(count + 1).baseOffset() <= offset) {
+      count++;
+    }
+    return count;
+  }
+
+  /** Closes all files permanently, even if closing one of them fails. */
+  public final void retire() throws IOException {
+    IOException failure = null;
+    for (LogSegment segment : segments) {
+      try {
+        segment.retire();
+      } catch (IOException e) {
+        failure = failure == null ? e : failure;
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+}

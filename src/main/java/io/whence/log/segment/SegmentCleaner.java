@@ -1,0 +1,167 @@
+package io.whence.log.segment;
+
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Rewrites groups of segments during compaction. Invariant: a retained record is always present in
+ * the directory, even after a crash (I8). Thread safety: single-writer; one compaction at a time.
+ */
+public final class SegmentCleaner {
+  private final LogContext context;
+
+  /** A failed swap left files that only recovery can resolve; another swap could conflict. */
+  private boolean unfinished;
+
+  /** Replaces a group with its retained records. */
+  @FunctionalInterface
+  public interface Rewriter {
+    /** Returns the number of removed records. */
+    long rewrite(CompactionGroup group) throws IOException;
+  }
+
+  public SegmentCleaner(LogContext context) {
+    this.context = context;
+  }
+
+  /**
+   * Rewrites segments that have removable records or can be merged. Skips segments that are trimmed
+   * concurrently.
+   *
+   * @param sealed consecutive segments, oldest first
+   * @param config limits the size of the replacements
+   * @param isThere whether a segment is still in the log
+   * @return the number of removed records
+   */
+  public static long compact(
+      List<LogSegment> sealed,
+      LogConfig config,
+      RecordKeeper keeper,
+      Cancellation cancellation,
+      Predicate<LogSegment> isThere,
+      Rewriter rewriter)
+      throws IOException {
+    long removed = 0;
+    CompactionGroup group = new CompactionGroup(config);
+    for (LogSegment segment : sealed) {
+      Optional<SegmentSurvey> survey = survey(segment, keeper, cancellation, isThere);
+      if (survey.isEmpty()) {
+        group = new CompactionGroup(config); // Earlier segments were trimmed too.
+      } else if (!group.tryAdd(survey.get())) {
+        removed += rewrite(group, rewriter);
+        group = new CompactionGroup(config);
+        group.tryAdd(survey.get());
+      }
+    }
+    return removed + rewrite(group, rewriter);
+  }
+
+  /** Finds the removable records of a segment; empty if it is no longer in the log. */
+  private static Optional<SegmentSurvey> survey(
+      LogSegment segment,
+      RecordKeeper keeper,
+      Cancellation cancellation,
+      Predicate<LogSegment> isThere) {
+    if (!isThere.test(segment)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(SegmentSurvey.of(segment, keeper, cancellation));
+    } catch (WhenceException e) {
+      if (e.reason() != ErrorReason.STORAGE_ERROR || isThere.test(segment)) {
+        throw e;
+      }
+      return Optional.empty(); // Its file was closed meanwhile.
+    }
+  }
+
+  private static long rewrite(CompactionGroup group, Rewriter rewriter) throws IOException {
+    return group.isDue() ? rewriter.rewrite(group) : 0;
+  }
+
+  /** Fails if an earlier swap is waiting for recovery. */
+  public void requireFinished() throws IOException {
+    if (unfinished) {
+      throw new IOException(
+          context.partition()
+              + ": an earlier compaction is finished by the next start, and must be first");
+    }
+  }
+
+  /** Records that all log files were deleted, including those of an unfinished swap. */
+  public void filesDeleted() {
+    unfinished = false;
+  }
+
+  /** Writes the retained records to a {@code .cleaned} file, which recovery discards. */
+  public CleanedSegment write(CompactionGroup group, Cancellation cancellation) throws IOException {
+    CleanedSegment cleaned = CleanedSegment.create(context, group.baseOffset());
+    try {
+      int last = group.surveys().size() - 1;
+      for (int i = 0; i <= last; i++) {
+        cleaned.addKept(group.surveys().get(i), i == last, cancellation);
+      }
+      cleaned.finish();
+    } catch (IOException | RuntimeException e) {
+      cleaned.discard(e);
+      throw e;
+    }
+    return cleaned;
+  }
+
+  /**
+   * Swaps a cleaned segment in for its group. The caller must hold the log's lock.
+   *
+   * @param install replaces the group in {@code segments} and publishes; runs once the swap is
+   *     durable and before the old files are deleted
+   * @param onIndexed publishes again after the replacement's index has moved to files
+   * @return false if the log start has moved past part of the group; {@code cleaned} is discarded
+   */
+  public boolean swap(
+      LogSegments segments,
+      CompactionGroup group,
+      CleanedSegment cleaned,
+      LogSegment replacement,
+      Runnable install,
+      Runnable onIndexed)
+      throws IOException {
+    if (!segments.contains(group.segments())) {
+      cleaned.discard();
+      return false;
+    }
+    try {
+      cleaned.commit();
+    } catch (IOException e) {
+      cleaned.discard(e);
+      unfinished = cleaned.isThere();
+      throw e;
+    }
+    install.run();
+    if (finish(group.segments(), cleaned) && context.seal(replacement)) {
+      segments.invalidateTable();
+      onIndexed.run();
+    }
+    return true;
+  }
+
+  /** Deletes the replaced segments. The log stays correct if this fails and returns false. */
+  private boolean finish(List<LogSegment> replaced, CleanedSegment cleaned) {
+    try {
+      // Oldest first: while it exists, recovery knows that the whole group does.
+      for (LogSegment old : replaced) {
+        context.deleteLater(old);
+      }
+      cleaned.finishSwap();
+    } catch (IOException e) {
+      unfinished = true;
+      context.warn("the next start finishes a compaction that could not be finished: " + e);
+      return false;
+    }
+    return true;
+  }
+}
