@@ -66,7 +66,8 @@ final class BlockReader {
       }
       return true;
     } catch (InvalidBatchException e) {
-      throw damaged(cursor, position, "records as the header says", String.valueOf(e.getMessage()));
+      throw damaged(
+          cursor, position, "records matching the header", String.valueOf(e.getMessage()));
     } finally {
       records.release();
     }

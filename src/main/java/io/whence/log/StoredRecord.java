@@ -37,10 +37,9 @@ public record StoredRecord(
             + offset
             + " has "
             + sizeInBytes
-            + " bytes, and this server reads none of more than "
+            + " bytes and the read limit is "
             + largestBytes
-            + ", a thirty-second of its memory: read from the next offset on, or start it with more"
-            + " (-Xmx)",
+            + " (1/32 of the heap); read from the next offset, or increase the heap (-Xmx)",
         "offset",
         offset,
         "limit_bytes",

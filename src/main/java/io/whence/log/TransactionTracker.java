@@ -92,7 +92,7 @@ public final class TransactionTracker {
         break;
       }
       OffsetRange range = new OffsetRange(first.getValue(), endOffset);
-      String expected = "the end of the transaction of producer " + first.getKey();
+      String expected = "a transaction marker for producer " + first.getKey();
       found.add(new Damage(range, log, 0, expected, "none up to offset " + (endOffset - 1)));
       open.remove(first.getKey());
     }

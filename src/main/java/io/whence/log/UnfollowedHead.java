@@ -17,8 +17,7 @@ public record UnfollowedHead(String source, long startOffset, long endOffset, lo
   /** Rejects one without offsets. */
   public UnfollowedHead {
     if (startOffset >= endOffset) {
-      throw new IllegalArgumentException(
-          "offsets [" + startOffset + ", " + endOffset + ") are none");
+      throw new IllegalArgumentException("empty range [" + startOffset + ", " + endOffset + ")");
     }
   }
 
@@ -30,13 +29,14 @@ public record UnfollowedHead(String source, long startOffset, long endOffset, lo
   WhenceException asFailure() {
     return WhenceException.of(
         ErrorReason.NOT_FOLLOWED,
-        "the answer could lie in offsets ["
+        "the result may be in offsets ["
             + startOffset
             + ", "
             + endOffset
-            + "), which this server does not follow. To follow it from earlier on, set"
-            + " whence.kafka.NAME.start and wipe the directory of the source; lookups of at_or_after"
-            + " and max_timestamp are answered by brokers there, unless local_only is set",
+            + "), which this server does not follow. Set whence.kafka."
+            + source
+            + ".start earlier and restart with an empty directory for this source. Brokers can "
+            + "serve at_or_after and max_timestamp lookups in this range unless local_only is set",
         "first_offset",
         endOffset);
   }

@@ -66,7 +66,7 @@ public final class BatchValidator {
     }
     if (batch.sizeInBytes() > remainingBytes) {
       return fault(
-          "a batch of " + batch.sizeInBytes() + " bytes, as its length says",
+          "a batch of " + batch.sizeInBytes() + " bytes (declared length)",
           remainingBytes + " bytes");
     }
     if (batch.magic() != BatchFormat.MAGIC_V2) {

@@ -63,13 +63,13 @@ public enum CompressionCodec {
     String directory = System.getProperty("java.io.tmpdir");
     return WhenceException.of(
         ErrorReason.UNSUPPORTED,
-        "the library of codec "
+        "could not load the native library for codec "
             + this
-            + " can't be loaded: "
+            + ": "
             + cause
-            + "; it is unpacked to java.io.tmpdir, "
+            + "; java.io.tmpdir ("
             + directory
-            + ", which must be writable and not mounted noexec; restart with another one",
+            + ") must be writable and not mounted noexec; restart with another directory",
         "path",
         directory);
   }

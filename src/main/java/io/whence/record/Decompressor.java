@@ -78,7 +78,7 @@ final class Decompressor {
       codec.requireLoaded(e);
       // The codecs answer garbage with whatever they run into.
       throw new InvalidBatchException(
-          "expected records compressed with " + codec + ", found bytes that are not: " + e, e);
+          "expected records compressed with " + codec + ", found invalid data: " + e, e);
     }
     return view;
   }
@@ -110,7 +110,7 @@ final class Decompressor {
         return;
       }
       if (count == 0) {
-        throw new IOException("the codec neither goes on nor ends");
+        throw new IOException("decompression made no progress");
       }
       size += count;
     }
@@ -137,12 +137,11 @@ final class Decompressor {
   private WhenceException noRoom() {
     return WhenceException.of(
         ErrorReason.UNSUPPORTED,
-        "the records of a batch take more than "
+        "a batch decompresses to more than "
             + heapBytes
-            + " bytes when they are decompressed, for which the heap of this server is too small;"
-            + " start it with a larger one (-Xmx), at least "
+            + " bytes, which is too large for this heap; increase -Xmx to at least "
             + SHARE_OF_HEAP
-            + " times what such a batch takes, or leave the topic out",
+            + " times the decompressed size, or exclude the topic",
         "limit_bytes",
         heapBytes);
   }

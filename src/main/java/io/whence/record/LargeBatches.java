@@ -42,13 +42,13 @@ final class LargeBatches {
       if (!room.tryAcquire(cancellation.remainingNanos(), TimeUnit.NANOSECONDS)) {
         throw WhenceException.of(
             ErrorReason.DEADLINE_EXCEEDED,
-            "the deadline passed while other batches of more than "
+            "deadline exceeded while waiting to decompress: batches over "
                 + usualBytes
-                + " bytes were decompressed, which is done one at a time");
+                + " bytes are decompressed one at a time; retry with a longer deadline");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw WhenceException.of(ErrorReason.DRAINING, "the server stops");
+      throw WhenceException.of(ErrorReason.DRAINING, "the server is shutting down");
     }
     try {
       cancellation.check();

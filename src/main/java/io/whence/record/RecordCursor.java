@@ -245,7 +245,7 @@ public final class RecordCursor {
 
   private void requireRecord() {
     if (fieldsPosition == NO_RECORD) {
-      throw new IllegalStateException("the cursor is at no record");
+      throw new IllegalStateException("the cursor is not on a record");
     }
   }
 

@@ -37,7 +37,7 @@ final class RecordInput {
 
   byte readByte() {
     if (position >= end) {
-      throw new InvalidBatchException("expected another byte of a record, found the end of it");
+      throw new InvalidBatchException("expected another byte, found the end of the record");
     }
     return data.get(position++);
   }

@@ -115,7 +115,7 @@ class FailedCommitsTest {
     assertThat(second).isNotDone();
     flushAll();
     assertThat(first).isCompletedWithValue(1);
-    assertThatThrownBy(second::join).hasMessageContaining("has not committed anything");
+    assertThatThrownBy(second::join).hasMessageContaining("has no committed offsets");
   }
 
   @Test

@@ -54,7 +54,7 @@ class RecordCollectorTest {
             WhenceException.class,
             e -> {
               assertThat(e.reason()).isEqualTo(ErrorReason.UNSUPPORTED);
-              assertThat(e.getMessage()).contains("offset 11", "read from the next offset on");
+              assertThat(e.getMessage()).contains("offset 11", "read from the next offset");
               assertThat(e.metadata()).containsEntry("limit_bytes", "1000");
             });
   }

@@ -42,7 +42,7 @@ class BatchValidatorTest {
     assertBothFault(
         size - 1,
         START_OF_LOG,
-        "a batch of " + size + " bytes, as its length says",
+        "a batch of " + size + " bytes (declared length)",
         (size - 1) + " bytes");
   }
 
@@ -50,7 +50,7 @@ class BatchValidatorTest {
   void largestLength_runsPastTheEnd() {
     buffer.putInt(BatchFormat.LENGTH, Integer.MAX_VALUE);
     assertBothFault(
-        size, START_OF_LOG, "a batch of 2147483659 bytes, as its length says", size + " bytes");
+        size, START_OF_LOG, "a batch of 2147483659 bytes (declared length)", size + " bytes");
   }
 
   @Test

@@ -32,7 +32,7 @@ class CodecLibraryTest {
     assertThat(failure)
         .as("the second time, too, when it is not tried any more")
         .matches("(?s)UNSUPPORTED .*, UNSUPPORTED .*, UNSUPPORTED .*")
-        .contains(codec.name(), "java.io.tmpdir, " + missing, "noexec");
+        .contains(codec.name(), "java.io.tmpdir (" + missing, "noexec");
   }
 
   private String read(String temporary, Path file) throws IOException, InterruptedException {

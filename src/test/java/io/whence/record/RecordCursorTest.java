@@ -166,7 +166,8 @@ class RecordCursorTest {
   @Test
   void headerCountWithoutHeaders_rejected() {
     assertInvalid(
-        withRecordBytes(20, 0, 0, 0, 1, 1, 0xFE, 0xFF, 0xFF, 0xFF, 0x0F), "found the end of it");
+        withRecordBytes(20, 0, 0, 0, 1, 1, 0xFE, 0xFF, 0xFF, 0xFF, 0x0F),
+        "found the end of the record");
     assertInvalid(withRecordBytes(12, 0, 0, 0, 1, 1, 1), "expected a header count, found -1");
   }
 
@@ -230,7 +231,7 @@ class RecordCursorTest {
     ByteBuffer cut = ByteBuffer.wrap(bytes).limit(bytes.length - 1);
     assertThatThrownBy(() -> cursor.reset(new RecordBatch().wrap(cut, 0)))
         .isInstanceOf(InvalidBatchException.class)
-        .hasMessageContaining("as its length says");
+        .hasMessageContaining("(declared length)");
   }
 
   private void reset(byte[] bytes) {

@@ -325,6 +325,7 @@ class FollowedHeadOracleTest {
         return Optional.of(found);
       } catch (WhenceException e) {
         assertThat(e.reason()).as(e.getMessage()).isEqualTo(ErrorReason.NOT_FOLLOWED);
+        assertThat(e).hasMessageContaining("whence.kafka.prod.start");
         refused++;
         return Optional.empty();
       }

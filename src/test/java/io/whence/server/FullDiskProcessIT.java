@@ -75,7 +75,7 @@ class FullDiskProcessIT {
 
       assertThat(refused.getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_STORAGE_FULL);
       assertThat(refused.getError().getMessage())
-          .contains("no space left to write " + data, "nothing was written; free some");
+          .contains("no space left to write " + data, "nothing was written; free disk space");
       assertThat(refused.getError().getMetadataMap().get("path")).startsWith(data.toString());
       assertThat(acknowledged).isNotEmpty();
       assertThat(append(client).getError().getReason())

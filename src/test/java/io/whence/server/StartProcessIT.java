@@ -37,8 +37,8 @@ class StartProcessIT {
     assertRefused(
         "whence.data: "
             + data
-            + ": is the log directory of a Kafka broker, as its meta.properties says; open it"
-            + " read-only with --archive NAME="
+            + ": is the log directory of a Kafka broker (it contains meta.properties); open it"
+            + " read-only with --archive broker="
             + data);
   }
 
@@ -46,7 +46,7 @@ class StartProcessIT {
   void archiveMissing_refused() {
     assertRefused(
         "whence.archive.old.dirs: archive directory /no/such/dir: does not exist; expected a log"
-            + " directory (log.dirs) of a broker that is not running, or a copy",
+            + " directory (log.dirs) of a stopped broker, or a copy",
         "whence.archive.old.dirs=/no/such/dir");
   }
 
@@ -56,8 +56,8 @@ class StartProcessIT {
     assertRefused(
         "whence.archive.old.dirs: archive directory "
             + other
-            + ": holds neither meta.properties nor partitions (<topic>-<number>); expected a log"
-            + " directory (log.dirs) of a broker that is not running, or a copy",
+            + ": contains neither meta.properties nor partitions (<topic>-<number>); expected a log"
+            + " directory (log.dirs) of a stopped broker, or a copy",
         "whence.archive.old.dirs=" + other);
   }
 

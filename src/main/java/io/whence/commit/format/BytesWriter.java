@@ -40,7 +40,7 @@ final class BytesWriter {
   BytesWriter writeString(byte[] utf8) {
     if (utf8.length > Short.MAX_VALUE) {
       throw new IllegalArgumentException(
-          "text has " + utf8.length + " bytes of UTF-8; " + Short.MAX_VALUE + " are allowed");
+          "string has " + utf8.length + " UTF-8 bytes; the limit is " + Short.MAX_VALUE);
     }
     return writeShort(utf8.length).writeBytes(utf8);
   }

@@ -23,7 +23,10 @@ public final class StoredCommits {
     byte[] value = recordAt(log, position, Cancellation.NONE).map(StoredRecord::value).orElse(null);
     if (value == null) {
       throw WhenceException.of(
-          ErrorReason.INTERNAL, "the answer at " + position + " is gone before its time");
+          ErrorReason.INTERNAL,
+          "the stored response at offset "
+              + position
+              + " is missing; fetch the group's offsets before retrying");
     }
     return parse(position, () -> AnsweredRequest.parse(value));
   }

@@ -237,7 +237,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
   private WhenceException readOnly() {
     return WhenceException.of(
         ErrorReason.READ_ONLY_SOURCE,
-        "source: '" + source.name() + "' is read-only; commit to an embedded source",
+        "source: '" + source.name() + "' is read-only; commit to an embedded or Kafka source",
         "source",
         source.name());
   }

@@ -46,11 +46,11 @@ final class CommitRecords {
     if (bytes > OffsetsTopic.LARGEST_BATCH_BYTES) {
       throw WhenceException.of(
           ErrorReason.RECORD_TOO_LARGE,
-          "entries: they may take "
+          "entries: the commit needs up to "
               + bytes
-              + " bytes in the log, more than the "
+              + " bytes and the batch limit is "
               + OffsetsTopic.LARGEST_BATCH_BYTES
-              + " of one batch; send fewer in a call, or use shorter names and metadata",
+              + "; send fewer entries, or use shorter names and metadata",
           "size_bytes",
           bytes,
           "limit_bytes",

@@ -105,7 +105,9 @@ final class OffsetsPartition {
     return Optional.ofNullable(damage)
         .map(
             why ->
-                StoredCommits.nameOf(number) + ": its groups can't be told: " + why.getMessage());
+                StoredCommits.nameOf(number)
+                    + ": could not load group offsets: "
+                    + why.getMessage());
   }
 
   private void requireReadable() {
@@ -222,8 +224,7 @@ final class OffsetsPartition {
     CompletionStage<OffsetRange> written =
         CompletableFuture.failedFuture(
             WhenceException.of(
-                ErrorReason.INTERNAL,
-                "the commit could not be written; the server's log says more"));
+                ErrorReason.INTERNAL, "could not write the commit; check the server log"));
     try {
       written =
           topic.append(number, new AppendBatch(records, CompressionCodec.NONE), batch.baseOffset());

@@ -68,7 +68,7 @@ final class PendingCommits {
     if (first != null && nextOffset - first.baseOffset() > MAX_RECORDS) {
       throw WhenceException.of(
           ErrorReason.OVERLOADED,
-          "more than " + MAX_RECORDS + " commits wait for the disk; retry after a pause");
+          "more than " + MAX_RECORDS + " commits are waiting for fsync; retry later");
     }
   }
 

@@ -19,14 +19,14 @@ public final class CommitFailures {
     if (cause instanceof WhenceException known && known.reason() == ErrorReason.CONFLICT) {
       return WhenceException.of(
           ErrorReason.STORAGE_ERROR,
-          "an earlier commit, which this one follows, could not be put on disk; try again",
+          "an earlier commit that this one depends on could not be written; retry",
           "path",
           OffsetsTopic.NAME);
     }
     if (cause instanceof WhenceException known && known.reason() == ErrorReason.RECORD_TOO_LARGE) {
       return WhenceException.of(
           ErrorReason.RECORD_TOO_LARGE,
-          "entries: what they take in the log is larger than one batch may be; send fewer in a call",
+          "entries: the commit exceeds the batch size limit; send fewer entries",
           known.metadata().entrySet().stream()
               .flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()))
               .toArray());
@@ -37,7 +37,7 @@ public final class CommitFailures {
   public static WhenceException unknownGroup(String group) {
     return WhenceException.of(
         ErrorReason.UNKNOWN_GROUP,
-        "group: '" + group + "' has not committed anything; list the groups to see which have",
+        "group: '" + group + "' has no committed offsets; list the groups to check the name",
         "group",
         group);
   }
@@ -45,7 +45,7 @@ public final class CommitFailures {
   public static WhenceException reused(String group, String requestId) {
     return WhenceException.of(
         ErrorReason.REQUEST_ID_REUSED,
-        "request_id: '" + requestId + "' was used for another request; take a new one",
+        "request_id: '" + requestId + "' was used for another request; use a new ID",
         "group",
         group,
         "request_id",
@@ -55,9 +55,9 @@ public final class CommitFailures {
   public static WhenceException tooManyRequests(int limit) {
     return WhenceException.of(
         ErrorReason.OVERLOADED,
-        "request_id: "
+        "request_id: the limit of "
             + limit
-            + " requests are remembered (whence.groups.max-requests), and none is old enough to"
-            + " be forgotten; retry later, or commit without a request_id");
+            + " stored requests is reached (whence.groups.max-requests); retry later, or commit "
+            + "without a request_id");
   }
 }

@@ -26,7 +26,7 @@ final class CommitGuards {
     boolean stale = stored.isPresent() && stored.get().isStaleFor(Optional.ofNullable(facts.id()));
     if (stale && entry.topicId() == null) {
       return EntryChecks.stale(
-          entry.partition(), facts.id(), "is not the one that the stored offset is of");
+          entry.partition(), facts.id(), "has a different ID than the stored offset");
     }
     // An offset of a topic that is gone says nothing about the one that has its name now.
     Optional<CommittedOffset> current = stale ? Optional.empty() : stored;
@@ -49,14 +49,14 @@ final class CommitGuards {
     if (entry.writerEpoch() >= fence) {
       return null;
     }
-    String given = entry.writerEpoch() < 0 ? "not given" : Long.toString(entry.writerEpoch());
+    String given = entry.writerEpoch() < 0 ? "not set" : Long.toString(entry.writerEpoch());
     return WhenceException.of(
         ErrorReason.FENCED,
         "writer_epoch: "
             + given
             + ", but a writer with epoch "
             + fence
-            + " has committed; only that one or a later one may go on",
+            + " has committed; commits require that epoch or a higher one",
         "topic",
         entry.partition().topic(),
         "partition",
@@ -123,7 +123,7 @@ final class CommitGuards {
             + (offset < bounds.logStartOffset()
                 ? " is below the log start " + bounds.logStartOffset()
                 : " is above the end " + bounds.endOffset())
-            + "; set allow_out_of_range to commit it all the same",
+            + "; set allow_out_of_range to commit it anyway",
         "offset",
         offset,
         "log_start_offset",
@@ -143,9 +143,9 @@ final class CommitGuards {
         ErrorReason.REGRESSION,
         "next_offset: "
             + entry.nextOffset()
-            + " is lower than "
+            + " is lower than the committed offset "
             + current.get().nextOffset()
-            + ", which is committed; set allow_rewind to go back",
+            + "; set allow_rewind to rewind",
         "topic",
         entry.partition().topic(),
         "partition",

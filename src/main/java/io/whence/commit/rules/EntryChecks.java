@@ -59,7 +59,7 @@ public final class EntryChecks {
   static void requireTopicId(CommitEntry entry, @Nullable TopicId id) {
     TopicId wanted = entry.topicId();
     if (wanted != null && !wanted.equals(id)) {
-      throw stale(entry.partition(), id, "has the id " + id + ", not " + wanted);
+      throw stale(entry.partition(), id, "has ID " + id + ", not " + wanted);
     }
   }
 
@@ -69,7 +69,8 @@ public final class EntryChecks {
             + partition.topic()
             + "' "
             + problem
-            + ": it was deleted and created again; look up offsets anew and commit with its topic_id";
+            + ": it was deleted and recreated; resolve the offsets again and commit with the new "
+            + "topic_id";
     return id == null
         ? WhenceException.of(ErrorReason.STALE_TOPIC, message, "topic", partition.topic())
         : WhenceException.of(
@@ -84,9 +85,9 @@ public final class EntryChecks {
           ErrorReason.METADATA_TOO_LARGE,
           "metadata: has "
               + length
-              + " UTF-16 characters; "
+              + " UTF-16 characters; the limit is "
               + metadataMaxChars
-              + " are allowed (whence.groups.metadata-max-chars)",
+              + " (whence.groups.metadata-max-chars)",
           "topic",
           entry.partition().topic(),
           "partition",

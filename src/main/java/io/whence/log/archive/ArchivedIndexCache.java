@@ -123,7 +123,7 @@ final class ArchivedIndexCache {
     } catch (IOException e) {
       broken = true;
       warnings.add(
-          file.path() + ": could not be written, the next start reads the log again: " + e);
+          file.path() + ": could not be written, so the next startup rescans the log: " + e);
       return withinBudget(view);
     }
   }

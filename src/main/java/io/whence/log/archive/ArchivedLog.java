@@ -79,7 +79,7 @@ public final class ArchivedLog {
     long recoverFrom = files.isEmpty() ? 0 : recoverFrom(files);
     for (Map.Entry<Long, Path> file : files.entrySet()) {
       if (ended) {
-        warnings.add(file.getValue() + ": dropped, as a broker would: the log ends before it");
+        warnings.add(file.getValue() + ": ignored because it is after the recovered log end");
       } else {
         Long nextBase = files.higherKey(file.getKey());
         loadSegment(
@@ -171,7 +171,7 @@ public final class ArchivedLog {
                     new OffsetRange(gap.startOffset(), gap.endOffset()),
                     path.toString(),
                     last.sizeBytes(),
-                    "records up to offset " + offset + ", which its index names",
+                    "records up to indexed offset " + offset,
                     "the end of the file")));
     return named.isPresent();
   }
@@ -181,7 +181,7 @@ public final class ArchivedLog {
     if (recovers) {
       ended = true;
       cut.add(tail);
-      warnings.add(tail + "; the log ends there, as a broker's recovery would leave it");
+      warnings.add(tail + "; the log ends there, as it would after broker recovery");
       return;
     }
     if (tail.position() == 0) {
@@ -193,10 +193,10 @@ public final class ArchivedLog {
     if (lostUpTo > nextOffset) {
       damages.add(tail.over(new OffsetRange(nextOffset, lostUpTo)));
     } else if (nextBase.isPresent()) {
-      warnings.add(tail + "; no offset is missing behind it");
+      warnings.add(tail + "; no offsets are missing");
     } else {
       cut.add(tail);
-      warnings.add(tail + "; nothing behind it can be read, so the log ends there");
+      warnings.add(tail + "; the remaining data is unreadable, so the log ends there");
     }
   }
 
@@ -207,16 +207,16 @@ public final class ArchivedLog {
     long logEndOffset = segments.isEmpty() ? 0 : lastIndex().nextOffset();
     for (Damage damage : damages) {
       logEndOffset = Math.max(logEndOffset, damage.range().endOffset());
-      warnings.add("damaged: " + damage);
+      warnings.add("corrupt data: " + damage);
     }
     if (logEndOffset < logStartOffset) {
       warnings.add(
           directory
-              + ": the log ends at "
+              + ": log end offset "
               + logEndOffset
-              + ", below its start "
+              + " is below log start offset "
               + logStartOffset
-              + "; empty, as a broker would start it");
+              + "; serving an empty log, as a broker would");
       return new LogSnapshot(
           List.of(), logStartOffset, logStartOffset, AbortedTransactions.NONE, List.of());
     }

@@ -177,7 +177,7 @@ public final class SegmentFile {
   public void force() throws IOException {
     synchronized (forceLock) {
       if (forceFailed) {
-        throw new IOException("an earlier flush failed, and nothing was cut off since");
+        throw new IOException("an earlier flush failed and the segment has not been truncated yet");
       }
       forceFailed = true;
       forceChannel();

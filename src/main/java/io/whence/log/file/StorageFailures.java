@@ -22,7 +22,7 @@ public final class StorageFailures {
         ? WhenceException.causedBy(
             cause,
             ErrorReason.STORAGE_FULL,
-            "no space left to " + what + "; free some and try again",
+            "no space left to " + what + "; free disk space and retry",
             "path",
             path)
         : WhenceException.causedBy(

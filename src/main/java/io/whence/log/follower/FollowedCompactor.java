@@ -118,7 +118,7 @@ final class FollowedCompactor {
   private Cancellation unlessCut(int cutsBefore) {
     return () -> {
       if (cuts != cutsBefore) {
-        throw new CancellationException("the log was cut");
+        throw new CancellationException("the log was truncated");
       }
     };
   }
@@ -132,7 +132,7 @@ final class FollowedCompactor {
 
   private long rewrite(Pass pass, CompactionGroup group) throws IOException {
     if (!pass.leader().isOfSameLog()) {
-      throw new CancellationException("another log is in its place");
+      throw new CancellationException("the leader's log was replaced");
     }
     CompactionGroup left = left(pass, group);
     while (left.isDue()) {
@@ -182,7 +182,7 @@ final class FollowedCompactor {
   @GuardedBy("lock")
   private LogSnapshot requireSame(Pass pass) throws IOException {
     if (contents.get() != pass.contents()) {
-      throw new CancellationException("the log was read again");
+      throw new CancellationException("the log was reloaded");
     }
     return publisher.get();
   }

@@ -81,7 +81,7 @@ final class FollowedContents {
     try {
       return new FollowedContents(context, loaded, head);
     } catch (CorruptFileException | WhenceException e) {
-      context.warn("reads the log again, since " + e.getMessage());
+      context.warn("rebuilding indexes from the log: " + e.getMessage());
       loaded.segments().retire();
       for (LogSegment segment : loaded.segments().all()) {
         LogSegment.deleteIndexes(context.directory(), segment.baseOffset());
@@ -95,7 +95,7 @@ final class FollowedContents {
     try {
       return FollowedEpochs.read(context.directory(), segments.endOffset());
     } catch (CorruptFileException e) {
-      context.warn("knows no leader epochs, since " + e.getMessage());
+      context.warn("ignoring the corrupt leader epoch checkpoint: " + e.getMessage());
       return FollowedEpochs.empty(context.directory());
     }
   }

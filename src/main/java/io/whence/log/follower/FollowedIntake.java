@@ -145,7 +145,7 @@ final class FollowedIntake {
         add(batch, tools);
       } catch (InvalidBatchException e) {
         return Optional.of(
-            new BatchFault("records as the header says", String.valueOf(e.getMessage())));
+            new BatchFault("records matching the header", String.valueOf(e.getMessage())));
       }
     }
     return fault;
@@ -281,13 +281,13 @@ final class FollowedIntake {
     throw WhenceException.of(
         isOlder ? ErrorReason.UNSUPPORTED_FORMAT : ErrorReason.DAMAGED_LOG,
         context.partition()
-            + " from offset "
+            + " at offset "
             + segments.endOffset()
-            + " on: expected "
+            + ": expected "
             + expected
             + ", found "
             + found
-            + "; it can't be followed there",
+            + "; replication cannot continue past this batch",
         "path",
         FollowedLoader.nameOf(context.partition()),
         "position",

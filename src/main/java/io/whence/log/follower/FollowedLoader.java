@@ -85,7 +85,7 @@ final class FollowedLoader {
       state = FollowedState.read(context.directory(), nameOf(context.partition())).orElse(state);
       known = Files.exists(context.directory().resolve(FollowedState.FILE_NAME));
     } catch (CorruptFileException | IllegalArgumentException e) {
-      context.warn("follows from the beginning, since " + e.getMessage());
+      context.warn("refetching the partition because its checkpoint is corrupt: " + e.getMessage());
     }
     FollowedLoader loader = new FollowedLoader(context, state, kept);
     return loader.load(known, startOffset);
@@ -134,7 +134,7 @@ final class FollowedLoader {
   }
 
   private void drop(long baseOffset, Path path) throws IOException {
-    context.warn("dropped, to be fetched again: " + path);
+    context.warn("deleting a segment to refetch it: " + path);
     PartitionFiles.deleteIndexes(context.directory(), baseOffset);
     Files.delete(path);
   }
@@ -196,7 +196,7 @@ final class FollowedLoader {
         loaded.damages().isEmpty()
             ? loaded.tail().orElseThrow(() -> new IllegalStateException("no fault"))
             : loaded.damages().get(0);
-    context.warn("cut, to be fetched again: " + fault);
+    context.warn("truncating corrupt data to refetch it: " + fault);
     // Indexes first: stale ones could appear to match the refetched data.
     PartitionFiles.deleteIndexes(context.directory(), baseOffset);
     SegmentFile file = context.writableFile(path);

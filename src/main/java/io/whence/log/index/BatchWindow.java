@@ -67,7 +67,8 @@ public final class BatchWindow {
     long bytes = batch.sizeInBytes();
     if (bytes > WINDOW_BYTES && !isCrcValidInFile(position, bytes)) {
       return Optional.of(
-          new BatchFault("a batch of " + bytes + " bytes with a right CRC-32C", "a wrong one"));
+          new BatchFault(
+              "a batch of " + bytes + " bytes with a valid CRC-32C", "a checksum mismatch"));
     }
     show(position, bytes);
     batch.wrap(buffer, (int) (position - start));

@@ -210,8 +210,8 @@ public final class IndexFiles {
             summary.offsets(),
             log.path().toString(),
             0,
-            "batches as they were when the segment was indexed",
-            "others; the file was changed after it was opened"));
+            "batches matching the segment index",
+            "different batches; the file was changed after it was opened"));
   }
 
   private WhenceException damaged(Damage damage) {

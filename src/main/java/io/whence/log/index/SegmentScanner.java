@@ -105,7 +105,7 @@ public final class SegmentScanner {
     if (following.isPresent() && following.getAsLong() <= lastOffset) {
       return Optional.of(
           new BatchFault(
-              "offsets below " + following.getAsLong() + ", where what follows begins",
+              "offsets below the next base offset " + following.getAsLong(),
               "offsets from " + baseOffset + " to " + lastOffset));
     }
     return window.moveTo(position, previousLastOffset);
@@ -122,7 +122,7 @@ public final class SegmentScanner {
               + position
               + ": expected magic 2, found magic "
               + magic.getAsInt()
-              + "; messages of formats before Kafka 0.11 are not read here",
+              + "; message formats before Kafka 0.11 are not supported",
           "path",
           file.path(),
           "position",
@@ -145,7 +145,7 @@ public final class SegmentScanner {
       // The checksum is right, so the bytes are those that were written; Kafka keeps such a batch
       // too.
       BatchFault fault =
-          new BatchFault("records as the header says", String.valueOf(e.getMessage()));
+          new BatchFault("records matching the header", String.valueOf(e.getMessage()));
       damages.add(damage(fault, batch.nextOffset()));
       builder.skip((int) batch.sizeInBytes(), batch.nextOffset());
     }

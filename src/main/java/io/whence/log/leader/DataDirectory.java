@@ -70,9 +70,9 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     if (Files.exists(path.resolve(KAFKA_META))) {
       throw new IOException(
           path
-              + ": is the log directory of a Kafka broker, as its "
+              + ": is the log directory of a Kafka broker (it contains "
               + KAFKA_META
-              + " says; open it read-only with --archive NAME="
+              + "); open it read-only with --archive broker="
               + path);
     }
     DirectoryLock processLock = DirectoryLock.take(path);
@@ -95,7 +95,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
         AtomicFile.forceDirectory(parent);
       }
     } catch (IOException e) {
-      throw new IOException(path + ": can't be made a data directory: " + e, e);
+      throw new IOException(path + ": could not create the data directory: " + e, e);
     }
   }
 
@@ -189,7 +189,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   @GuardedBy("lock")
   private void requireNotEnded() throws IOException {
     if (ended) {
-      throw new IOException(path + ": is closed; nothing was written");
+      throw new IOException(path + ": the data directory is closed; nothing was written");
     }
   }
 

@@ -92,13 +92,12 @@ final class EncodedBatch {
             + index
             + "].timestamp_ms: "
             + timestampMs
-            + " lies more than "
+            + " is more than "
             + limitMs
             + " ms "
             + side
-            + " the clock; raise "
-            + setting.key()
-            + " of the topic if it is right",
+            + " the server time; correct the timestamp or raise the topic's "
+            + setting.key(),
         "record_index",
         index,
         "timestamp_ms",
@@ -113,11 +112,11 @@ final class EncodedBatch {
           ErrorReason.RECORD_TOO_LARGE,
           "records: the batch has "
               + size
-              + " bytes, more than the "
-              + limit
-              + " of "
+              + " bytes, which exceeds "
               + setting.key()
-              + "; split it, compress it, or raise the setting of the topic",
+              + "="
+              + limit
+              + "; split it, compress it, or raise that topic setting",
           "size_bytes",
           size,
           "limit_bytes",

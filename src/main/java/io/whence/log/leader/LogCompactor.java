@@ -68,7 +68,7 @@ final class LogCompactor {
     if (stopped) {
       throw WhenceException.of(
           ErrorReason.DRAINING,
-          context.partition() + ": the log is closed; what was not compacted stays as it is",
+          context.partition() + ": compaction stopped because the log is closed",
           "topic",
           context.partition().topic());
     }

@@ -187,7 +187,7 @@ final class LogWriter {
     try {
       segments.cutIfBroken();
     } catch (IOException e) {
-      context.warn("could not cut off what was not acknowledged: " + e);
+      context.warn("could not truncate unacknowledged batches: " + e);
     }
   }
 
@@ -249,7 +249,10 @@ final class LogWriter {
     while (commits.isRunning()) {
       if (System.nanoTime() > endNanos) {
         throw new IOException(
-            context.partition() + ": the disk took longer than " + STOP_LIMIT_SECONDS + " s");
+            context.partition()
+                + ": fsync timed out after "
+                + STOP_LIMIT_SECONDS
+                + "s; check the disk");
       }
       try {
         lock.wait(100);

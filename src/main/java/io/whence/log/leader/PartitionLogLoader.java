@@ -87,7 +87,7 @@ public final class PartitionLogLoader {
     addAppendableSegment(logStartOffset);
     damages.removeIf(damage -> damage.range().endOffset() <= logStartOffset);
     for (Damage damage : damages) {
-      context.warn("damaged: " + damage);
+      context.warn("corrupt data: " + damage);
     }
     writeEpochs();
     return new LeaderSegments(segments, damages, logStartOffset);
@@ -145,13 +145,12 @@ public final class PartitionLogLoader {
       throw new CorruptFileException(
           path,
           "its name",
-          "a base offset of at least " + end + ", where the segment before ends",
+          "a base offset of at least " + end + ", where the previous segment ends",
           "base offset " + baseOffset);
     }
     Files.delete(path);
     LogSegment.deleteIndexes(context.directory(), baseOffset);
-    context.warn(
-        "deleted, since it is empty and the segment before goes beyond its beginning: " + path);
+    context.warn("deleted an empty segment that overlaps the previous one: " + path);
   }
 
   /** Truncates a torn tail, or reports corruption if it is below {@code acknowledgedEnd}. */
@@ -162,7 +161,7 @@ public final class PartitionLogLoader {
     if (acknowledgedEnd > Math.max(segment.nextOffset(), logStartOffset)) {
       damages.add(missing(loaded, acknowledgedEnd));
     } else if (loaded.tail().isPresent()) {
-      context.warn("cut off what a crash left behind the last whole batch: " + loaded.tail().get());
+      context.warn("truncating an incomplete write left by a crash: " + loaded.tail().get());
       segment.file().cutTo(segment.sizeBytes());
     }
     if (segment.bytesSinceCheckpoint() > 0) {
@@ -192,7 +191,7 @@ public final class PartitionLogLoader {
       if (segment.nextOffset() > recoveryPoint || segment.bytesSinceCheckpoint() > 0) {
         // Segments below the recovery point were sealed before any crash.
         for (Path wrong : KafkaIndexFiles.repair(context.directory(), segment.view().index())) {
-          context.warn("rebuilt from the log, it was not as written: " + wrong);
+          context.warn("rebuilt an invalid index from the log: " + wrong);
         }
       }
       if (segment.bytesSinceCheckpoint() > 0) {
@@ -211,7 +210,11 @@ public final class PartitionLogLoader {
     damages.forEach(damage -> ends.add(damage.range().endOffset()));
     if (end < logStartOffset && !segments.isEmpty()) {
       context.warn(
-          "the log ends at " + end + ", below its start " + logStartOffset + "; goes on there");
+          "log end offset "
+              + end
+              + " is below log start offset "
+              + logStartOffset
+              + "; resuming at the log start");
     }
     if (segments.isEmpty() || ends.last() > end) {
       segments.add(LogSegment.create(context, ends.last()));
@@ -240,7 +243,7 @@ public final class PartitionLogLoader {
     try {
       return epochs.read().stream().findFirst();
     } catch (CorruptFileException e) {
-      context.warn("rebuilt: " + e.getMessage());
+      context.warn("rebuilding the leader epoch checkpoint: " + e.getMessage());
       return Optional.empty();
     }
   }

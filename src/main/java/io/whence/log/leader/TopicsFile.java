@@ -71,7 +71,7 @@ public final class TopicsFile {
       Entry entry =
           new Entry(nameOf(line), idOf(line), (int) line.number(2, MAX_PARTITIONS), configOf(line));
       if (!entry.isDeleting() && !names.add(entry.name())) {
-        throw line.corrupt("each topic once", "'" + entry.name() + "' again");
+        throw line.corrupt("unique topic names", "'" + entry.name() + "' again");
       }
       entries.add(entry);
     }
@@ -101,7 +101,7 @@ public final class TopicsFile {
       TopicName.requireValid(line.text(0));
       return line.text(0);
     } catch (IllegalArgumentException e) {
-      throw line.corrupt("the name of a topic", "'" + line.text(0) + "'");
+      throw line.corrupt("a topic name", "'" + line.text(0) + "'");
     }
   }
 
@@ -128,7 +128,7 @@ public final class TopicsFile {
     try {
       return LogConfig.of(config).given();
     } catch (WhenceException e) {
-      throw line.corrupt("settings of a topic", "'" + line.text(3) + "': " + e.getMessage());
+      throw line.corrupt("valid topic settings", "'" + line.text(3) + "': " + e.getMessage());
     }
   }
 }

@@ -83,11 +83,12 @@ public final class Preload implements TimelineBudget {
         now.unloadedCount()
             + " of "
             + (now.loadedCount() + now.unloadedCount())
-            + " segments of all sources are not in memory, and lookups in them read the log; "
+            + " segments across all sources are not in memory, so lookups in them read from disk;"
+            + " "
             + now.loadedBytes()
             + " bytes of whence.preload.memory="
             + now.budgetBytes()
-            + " are used");
+            + " are used. Raise the limit if it is exhausted");
   }
 
   /** Admits segments in opening order; the next pass restores the newest-first order. */

@@ -77,7 +77,7 @@ public final class CleanedSegment {
 
   private void add(ByteBuffer batch) throws IOException {
     if (batch.remaining() > Integer.MAX_VALUE - builder.sizeBytes()) {
-      throw new IOException(file.path() + ": compressed again, the records no longer fit");
+      throw new IOException(file.path() + ": recompressed records exceed the segment size limit");
     }
     builder.add(inspector.statsOf(added.wrap(batch, 0)));
     if (batch.remaining() > pending.remaining()) {

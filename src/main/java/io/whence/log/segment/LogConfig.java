@@ -42,10 +42,10 @@ public final class LogConfig {
                     invalid(
                         key,
                         value,
-                        "is not a setting; there are "
+                        "is not a setting; valid settings are "
                             + Arrays.stream(LogSetting.values()).map(LogSetting::key).toList()));
     if (!setting.allows(value)) {
-      throw invalid(key, value, "has the value '" + value + "'; it takes " + setting.rule());
+      throw invalid(key, value, "has the value '" + value + "'; expected " + setting.rule());
     }
   }
 

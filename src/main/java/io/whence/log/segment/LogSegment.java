@@ -195,7 +195,7 @@ public final class LogSegment {
 
   private SegmentIndexBuilder builder() {
     if (builder == null) {
-      throw new IllegalStateException(file.path() + ": is no longer appended to");
+      throw new IllegalStateException(file.path() + ": the segment is sealed");
     }
     return builder;
   }

@@ -9,62 +9,60 @@ import java.util.Optional;
  */
 public enum LogSetting {
   SEGMENT_BYTES(
-      "segment.bytes", 1L << 30, 1024, Integer.MAX_VALUE, "Largest size of a segment, in bytes."),
+      "segment.bytes", 1L << 30, 1024, Integer.MAX_VALUE, "Maximum segment size, in bytes."),
   SEGMENT_MS(
       "segment.ms",
       604_800_000,
       1,
       Long.MAX_VALUE,
-      "Longest time that the timestamps of a segment span before a new one begins, in milliseconds."),
+      "Maximum timestamp span of a segment before it rolls, in milliseconds."),
   INDEX_INTERVAL_BYTES(
       "index.interval.bytes",
       4096,
       0,
       Integer.MAX_VALUE,
-      "Bytes of log between two index entries. Smaller: less to read for a lookup, more memory."),
+      "Log bytes between index entries. Smaller values read less per lookup but use more "
+          + "memory."),
   SEGMENT_INDEX_BYTES(
       "segment.index.bytes",
       10 << 20,
       36,
       Integer.MAX_VALUE,
-      "Largest size of an index file, in bytes; a full one begins a new segment."),
+      "Maximum index file size, in bytes. A full index rolls the segment."),
   RETENTION_MS(
       "retention.ms",
       604_800_000,
       -1,
       Long.MAX_VALUE,
-      "How long a segment is kept after its largest timestamp, in milliseconds; -1: for ever."),
+      "How long a segment is retained after its largest timestamp, in milliseconds; -1 "
+          + "for no limit."),
   RETENTION_BYTES(
-      "retention.bytes",
-      -1,
-      -1,
-      Long.MAX_VALUE,
-      "How many bytes of a partition are kept; -1: without limit."),
+      "retention.bytes", -1, -1, Long.MAX_VALUE, "Bytes retained per partition; -1 for no limit."),
   RETENTION_FUTURE_TIMESTAMPS(
       "retention.future.timestamps",
       "block",
       List.of("block", "ignore"),
-      "What a record with a timestamp after the clock does to the deletion of its segment: block, as"
-          + " in Kafka, or ignore: the largest timestamp that is not after the clock counts."),
+      "Whether a future timestamp blocks deletion of its segment, as in Kafka, or is "
+          + "ignored in favor of the largest timestamp up to the server time."),
   MESSAGE_TIMESTAMP_TYPE(
       "message.timestamp.type",
       "CreateTime",
       List.of("CreateTime", "LogAppendTime"),
-      "Whether records keep the time that their producer gave them, or get that of their append."),
+      "Whether records keep the producer's timestamp or get the log append time."),
   MESSAGE_TIMESTAMP_BEFORE_MAX_MS(
       "message.timestamp.before.max.ms",
       Long.MAX_VALUE,
       0,
       Long.MAX_VALUE,
-      "How far before the clock a record's timestamp may lie, in milliseconds."),
+      "How far a record's timestamp may be before the server time, in milliseconds."),
   MESSAGE_TIMESTAMP_AFTER_MAX_MS(
       "message.timestamp.after.max.ms",
       3_600_000,
       0,
       Long.MAX_VALUE,
-      "How far after the clock a record's timestamp may lie, in milliseconds."),
+      "How far a record's timestamp may be after the server time, in milliseconds."),
   MAX_MESSAGE_BYTES(
-      "max.message.bytes", 1_048_588, 0, Integer.MAX_VALUE, "Largest size of a batch, in bytes.");
+      "max.message.bytes", 1_048_588, 0, Integer.MAX_VALUE, "Maximum record batch size, in bytes.");
 
   private final String key;
   private final String defaultValue;

@@ -191,8 +191,7 @@ final class SegmentCheckpoint {
   Resumed resume(List<String> warnings) {
     Optional<BlockIndexFile.Contents> known = readBlocks();
     if (known.isEmpty() && Files.exists(blockIndexFile.path())) {
-      warnings.add(
-          "read the log again, since its index is not as written: " + blockIndexFile.path());
+      warnings.add("rescanning the log because its index is invalid: " + blockIndexFile.path());
     }
     return known.flatMap(this::resumeBehind).orElseGet(this::fresh);
   }

@@ -89,7 +89,7 @@ public final class SegmentCleaner {
     if (unfinished) {
       throw new IOException(
           context.partition()
-              + ": an earlier compaction is finished by the next start, and must be first");
+              + ": an earlier compaction is incomplete; restart the server to finish it");
     }
   }
 
@@ -159,7 +159,7 @@ public final class SegmentCleaner {
       cleaned.finishSwap();
     } catch (IOException e) {
       unfinished = true;
-      context.warn("the next start finishes a compaction that could not be finished: " + e);
+      context.warn("could not finish compaction; the next startup will complete it: " + e);
       return false;
     }
     return true;

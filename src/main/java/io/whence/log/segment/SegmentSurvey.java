@@ -39,7 +39,7 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
         records.reset(batch, cancellation);
         keptBytes += ask(batch, records, keeper, first, dropped);
       } catch (InvalidBatchException e) {
-        throw batches.damaged("records as the header says", String.valueOf(e.getMessage()));
+        throw batches.damaged("records matching the header", String.valueOf(e.getMessage()));
       } finally {
         records.release();
       }

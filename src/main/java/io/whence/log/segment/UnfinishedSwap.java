@@ -43,7 +43,7 @@ final class UnfinishedSwap {
       // The first to go is still there, and so are all: what was made of them is not needed.
       Files.delete(swap);
       AtomicFile.forceDirectory(directory);
-      return Optional.of("deleted, since it is damaged and what it was made from is not: " + swap);
+      return Optional.of("deleted a corrupt swap file and kept the original segments: " + swap);
     }
     long endOffset = scanned.index().nextOffset();
     for (long old : List.copyOf(logs.subMap(baseOffset, endOffset).keySet())) {

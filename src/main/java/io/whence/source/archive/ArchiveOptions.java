@@ -44,7 +44,7 @@ public record ArchiveOptions(
                   + cacheDirectory
                   + ": is inside the archive "
                   + directory
-                  + ", which is never written; give another one");
+                  + ", which is read-only; choose a directory outside it");
         }
       }
     }

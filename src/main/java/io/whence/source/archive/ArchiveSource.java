@@ -70,7 +70,7 @@ public final class ArchiveSource implements LogSource, PreloadSource {
    */
   public CompletionStage<Void> load(Executor executor, ArchiveProgress progress) {
     if (!loading.compareAndSet(false, true)) {
-      throw new IllegalStateException("archive '" + name + "' is loaded already");
+      throw new IllegalStateException("archive '" + name + "' is already loaded");
     }
     ArchiveLoad load = new ArchiveLoad(name, directories, options, progress);
     long startMs = clock.millis();
@@ -145,7 +145,7 @@ public final class ArchiveSource implements LogSource, PreloadSource {
     if (loaded == null) {
       throw WhenceException.of(
           ErrorReason.NOT_READY,
-          "archive '" + name + "' is still being loaded; try again later",
+          "archive '" + name + "' is still loading; retry later",
           "source",
           name);
     }

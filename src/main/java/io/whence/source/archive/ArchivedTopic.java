@@ -56,7 +56,7 @@ final class ArchivedTopic implements PartitionLogs {
     }
     if (ids.size() > 1) {
       // Remains of a deleted topic beside those of a new one: no id is that of all partitions.
-      warnings.add(topic + ": its partitions are of several topics of that name, " + ids);
+      warnings.add(topic + ": its partitions have different topic IDs: " + ids);
     }
     TopicId id = ids.size() == 1 ? ids.iterator().next() : null;
     return new ArchivedTopic(source, new TopicInfo(topic, id, of.lastKey() + 1, Map.of()), of);

@@ -59,9 +59,9 @@ final class LogDirectory {
     this.path = path;
     list(topics);
     cleanShutdown = new CleanShutdownMarker(path).exists();
-    recoveryPoints = read(OffsetCheckpoint.RECOVERY_POINT, "the whole log is checked");
+    recoveryPoints = read(OffsetCheckpoint.RECOVERY_POINT, "validating all segments");
     logStartOffsets =
-        read(OffsetCheckpoint.LOG_START_OFFSET, "logs start where their first segments do");
+        read(OffsetCheckpoint.LOG_START_OFFSET, "each log starts at its first segment");
   }
 
   /**
@@ -93,14 +93,14 @@ final class LogDirectory {
         }
       }
     } catch (IOException | DirectoryIteratorException e) {
-      throw refused(path, "can't be listed (" + e + ")", e);
+      throw refused(path, "cannot be listed (" + e + ")", e);
     }
     if (!known) {
       throw refused(
           path,
           segments
-              ? "is the directory of a partition; give the one that it lies in"
-              : "holds neither meta.properties nor partitions (<topic>-<number>)",
+              ? "is a partition directory; use its parent"
+              : "contains neither meta.properties nor partitions (<topic>-<number>)",
           null);
     }
   }
@@ -112,12 +112,12 @@ final class LogDirectory {
     }
     Optional<String> notServed = NOT_SERVED.stream().filter(name::endsWith).findFirst();
     if (notServed.isPresent()) {
-      warnings.add(directory + ": ignored, as the suffix " + notServed.get() + " demands");
+      warnings.add(directory + ": ignored because of its suffix " + notServed.get());
       return true;
     }
     Optional<TopicPartition> partition = parsePartition(name);
     if (partition.isEmpty()) {
-      warnings.add(directory + ": ignored, it is not named <topic>-<partition>");
+      warnings.add(directory + ": ignored because it is not named <topic>-<partition>");
       return false;
     }
     String topic = partition.get().topic();
@@ -132,7 +132,7 @@ final class LogDirectory {
     try {
       return new OffsetCheckpoint(path.resolve(name)).read();
     } catch (CorruptFileException | IOException e) {
-      warnings.add(e.getMessage() + "; ignored as a whole: " + otherwise);
+      warnings.add(e.getMessage() + "; ignoring this checkpoint file: " + otherwise);
       return Map.of();
     }
   }
@@ -144,7 +144,7 @@ final class LogDirectory {
             + path
             + ": "
             + reason
-            + "; expected a log directory (log.dirs) of a broker that is not running, or a copy",
+            + "; expected a log directory (log.dirs) of a stopped broker, or a copy",
         cause);
   }
 

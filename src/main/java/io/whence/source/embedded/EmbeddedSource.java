@@ -258,7 +258,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
                         + topic
                         + "' does not exist in source '"
                         + name
-                        + "'; list the topics to see which do",
+                        + "'; list the topics to check the name",
                     "source",
                     name,
                     "topic",
@@ -273,7 +273,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
     if (TopicName.isInternal(topic)) {
       throw WhenceException.of(
           ErrorReason.INTERNAL_TOPIC,
-          "topic: '" + topic + "' is written by the server alone; " + insteadOf(topic),
+          "topic: '" + topic + "' is internal and read-only for clients; " + insteadOf(topic),
           "topic",
           topic);
     }
@@ -281,7 +281,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
 
   private static String insteadOf(String topic) {
     return topic.equals(TopicName.GROUP_OFFSETS)
-        ? "use CommitOffset, DeleteOffset and the other calls of GroupOffsetsService"
+        ? "use CommitOffset, DeleteOffset or another GroupOffsetsService RPC"
         : "choose another name";
   }
 

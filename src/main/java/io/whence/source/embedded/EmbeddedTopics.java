@@ -66,7 +66,7 @@ final class EmbeddedTopics {
       }
       var known = logs().stream().map(PartitionLog::partition).collect(Collectors.toSet());
       for (Path unknown : directories.cleanUnknown(known)) {
-        warnings.add(unknown + ": not of a topic in " + TopicsFile.FILE_NAME + "; left alone");
+        warnings.add(unknown + ": ignored because its topic is not in " + TopicsFile.FILE_NAME);
       }
       return warnings;
     }
@@ -138,7 +138,7 @@ final class EmbeddedTopics {
     if (partitionCount < 1 || partitionCount > TopicsFile.MAX_PARTITIONS) {
       throw WhenceException.of(
           ErrorReason.INVALID_ARGUMENT,
-          "partition_count: " + partitionCount + "; it takes 1 to " + TopicsFile.MAX_PARTITIONS,
+          "partition_count: " + partitionCount + "; expected 1 to " + TopicsFile.MAX_PARTITIONS,
           "field",
           "partition_count",
           "value",
@@ -152,7 +152,7 @@ final class EmbeddedTopics {
     if (other != null) {
       throw WhenceException.of(
           ErrorReason.TOPIC_EXISTS,
-          "topic '" + name + "' exists; delete it first, or choose another name",
+          "topic '" + name + "' already exists; delete it first, or choose another name",
           "topic",
           name,
           "topic_id",
@@ -194,10 +194,11 @@ final class EmbeddedTopics {
           ErrorReason.STALE_TOPIC,
           "topic_id: topic '"
               + entry.name()
-              + "' has the id "
+              + "' has ID "
               + entry.id()
               + ", not "
-              + expected.get(),
+              + expected.get()
+              + "; it may have been recreated",
           "topic",
           entry.name(),
           "topic_id",
@@ -225,7 +226,7 @@ final class EmbeddedTopics {
   private void requireOpen() {
     if (closed) {
       throw WhenceException.of(
-          ErrorReason.DRAINING, "the server is stopping; nothing was created or deleted");
+          ErrorReason.DRAINING, "the server is shutting down; nothing was created or deleted");
     }
   }
 
@@ -239,7 +240,10 @@ final class EmbeddedTopics {
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(
-          "topic '" + mark.name() + "' is deleted, but some of its files are still there: " + e);
+          "topic '"
+              + mark.name()
+              + "' was deleted, but some of its files could not be removed: "
+              + e);
     }
   }
 

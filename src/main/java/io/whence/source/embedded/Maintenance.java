@@ -83,7 +83,7 @@ final class Maintenance {
               log ->
                   options
                       .events()
-                      .warned(log.partition(), "recovery points were not stored: " + e));
+                      .warned(log.partition(), "could not store recovery points: " + e));
     }
   }
 

@@ -57,7 +57,7 @@ final class TopicDirectories {
     }
     if (!EmptyPartition.isAt(directory)) {
       throw new IOException(
-          directory + ": holds records, but of no topic that exists; move it out of the way");
+          directory + ": contains records of an unknown topic; move it out of the data directory");
     }
     delete(directory);
   }

@@ -127,6 +127,6 @@ class ArchivedGroupOffsetsTest {
             WhenceException.class,
             e -> assertThat(e.reason()).isEqualTo(ErrorReason.READ_ONLY_SOURCE));
     assertThatThrownBy(() -> offsets.deleteGroup("g1", Cancellation.NONE))
-        .hasMessage("source: 'archive' is read-only; commit to an embedded source");
+        .hasMessage("source: 'archive' is read-only; commit to an embedded or Kafka source");
   }
 }

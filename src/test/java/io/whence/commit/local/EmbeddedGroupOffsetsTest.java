@@ -365,7 +365,7 @@ class EmbeddedGroupOffsetsTest {
         .isEqualTo(2);
     assertThatThrownBy(
             () -> dir.offsets.deleteGroup(GROUP, Cancellation.NONE).toCompletableFuture().join())
-        .hasMessageContaining("has not committed anything");
+        .hasMessageContaining("has no committed offsets");
     dir.reopen();
     assertThat(dir.offsets.groups()).isEmpty();
   }

@@ -208,7 +208,7 @@ class FollowedCompactionTest {
       Files.delete(inTheWay);
       Files.delete(inTheWay.getParent());
 
-      assertThat(follower.warnings).anyMatch(each -> each.contains("could not be finished"));
+      assertThat(follower.warnings).anyMatch(each -> each.contains("could not finish compaction"));
       assertThatThrownBy(() -> keep(follower, offset -> offset != 2))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("an earlier compaction");

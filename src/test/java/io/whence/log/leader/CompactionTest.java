@@ -244,7 +244,7 @@ class CompactionTest {
       log.assertExact();
       assertThatThrownBy(() -> log.owned.log().compact((batch, record) -> false))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("next start");
+          .hasMessageContaining("restart the server");
       Files.delete(inTheWay.resolve("file"));
       Files.delete(inTheWay);
       log.owned.load();

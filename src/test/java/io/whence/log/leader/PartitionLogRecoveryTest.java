@@ -66,7 +66,7 @@ class PartitionLogRecoveryTest {
       Files.write(owned.file(0, ".log"), rubbish, StandardOpenOption.APPEND);
       owned.load().assertExact();
 
-      assertThat(owned.warnings).singleElement().asString().contains("cut off", ".log");
+      assertThat(owned.warnings).singleElement().asString().contains("truncating", ".log");
       owned.append(1);
       owned.reopen().assertExact();
     }
@@ -280,7 +280,7 @@ class PartitionLogRecoveryTest {
       owned.load();
 
       assertThat(owned.file(6, ".log")).doesNotExist();
-      assertThat(owned.warnings).singleElement().asString().contains("it is empty");
+      assertThat(owned.warnings).singleElement().asString().contains("deleted an empty segment");
       while (owned.baseOffsets().size() < 3) {
         owned.append(2000);
       }

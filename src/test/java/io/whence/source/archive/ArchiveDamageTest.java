@@ -291,7 +291,7 @@ class ArchiveDamageTest {
         .containsExactly(new OffsetRange(log.highWatermark(), log.highWatermark()));
     assertThat(source.warnings())
         .anyMatch(warning -> warning.contains("the log ends there"))
-        .anyMatch(warning -> warning.contains("00000000000000000479.log: dropped"));
+        .anyMatch(warning -> warning.contains("00000000000000000479.log: ignored"));
   }
 
   @Test

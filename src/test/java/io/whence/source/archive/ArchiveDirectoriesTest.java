@@ -60,8 +60,8 @@ class ArchiveDirectoriesTest {
 
     assertRefused(directory.resolve("absent"), "does not exist");
     assertRefused(file, "is not a directory");
-    assertRefused(empty, "holds neither meta.properties nor partitions");
-    assertRefused(partition, "is the directory of a partition");
+    assertRefused(empty, "contains neither meta.properties nor partitions");
+    assertRefused(partition, "is a partition directory");
     assertThatThrownBy(() -> Archives.load(a, a)).hasMessageContaining(a + ": given twice");
     assertThatThrownBy(() -> ArchiveOptions.of(List.of(a)).withCache(a.resolve("cache")))
         .isInstanceOf(IllegalArgumentException.class)
@@ -188,7 +188,8 @@ class ArchiveDirectoriesTest {
 
     assertThat(source.warnings())
         .hasSize(2)
-        .allSatisfy(w -> assertThat(w).contains("checkpoint").contains("ignored as a whole"));
+        .allSatisfy(
+            w -> assertThat(w).contains("checkpoint").contains("ignoring this checkpoint file"));
     // Where the first segment starts; the checkpoint had 102.
     assertThat(source.snapshot(new TopicPartition("dr", 0)).logStartOffset()).isZero();
   }
@@ -245,7 +246,7 @@ class ArchiveDirectoriesTest {
     assertThat(source.topic("jitter").topicId()).isEmpty();
     assertThat(source.topic("orders").topicId()).isEmpty();
     assertThat(source.warnings())
-        .anyMatch(warning -> warning.startsWith("jitter: its partitions are of several topics"))
+        .anyMatch(warning -> warning.startsWith("jitter: its partitions have different topic IDs"))
         .anyMatch(warning -> warning.contains("expected version: 0"));
     assertThat(source.snapshot(new TopicPartition("orders", 1)).highWatermark()).isEqualTo(300);
   }

@@ -107,7 +107,7 @@ class InternalTopicTest {
     assertThat(failure.reason()).isEqualTo(ErrorReason.INTERNAL_TOPIC);
     assertThat(failure.metadata()).containsEntry("topic", name);
     assertThat(failure.getMessage())
-        .startsWith("topic: '" + name + "' is written by the server alone; ");
+        .startsWith("topic: '" + name + "' is internal and read-only for clients; ");
     if (name.equals(NAME)) {
       assertThat(failure.getMessage()).contains("CommitOffset");
     }
