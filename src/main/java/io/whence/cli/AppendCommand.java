@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "append",
-    description = "Appends a record, or the lines of standard input, one record each.",
+    description = "Append one record, or one record per line of standard input.",
     mixinStandardHelpOptions = true)
 final class AppendCommand implements Callable<Integer> {
   enum Codec {
@@ -53,32 +53,36 @@ final class AppendCommand implements Callable<Integer> {
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private TimeOptions times = new TimeOptions();
 
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic.")
+  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
   private String topic = "";
 
-  @Option(names = "--partition", required = true, paramLabel = "P", description = "The partition.")
+  @Option(
+      names = "--partition",
+      required = true,
+      paramLabel = "P",
+      description = "Partition number.")
   private int partition;
 
-  @Option(names = "--key", paramLabel = "KEY", description = "The key. Default: none.")
+  @Option(names = "--key", paramLabel = "KEY", description = "Record key. Default: null.")
   private @Nullable String key;
 
   @Option(
       names = "--value",
       paramLabel = "VALUE",
-      description = "The value. Default: reads lines from standard input.")
+      description = "Record value. Default: read one value per line from standard input.")
   private @Nullable String value;
 
   @Option(
       names = "--timestamp",
       paramLabel = "TIME",
-      description = "The time of the records. Default: the clock of the server.")
+      description = "Record timestamp, in the formats of 'resolve'. Default: the server's clock.")
   private @Nullable String timestamp;
 
   @Option(
       names = "--compression",
       paramLabel = "CODEC",
       defaultValue = "none",
-      description = "${COMPLETION-CANDIDATES}. Default: none.")
+      description = "Compression codec: ${COMPLETION-CANDIDATES}. Default: none.")
   private Codec compression = Codec.none;
 
   @Override
@@ -99,7 +103,7 @@ final class AppendCommand implements Callable<Integer> {
         sendLines(client, record, results);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("standard input can't be read", e);
+      throw new UncheckedIOException("cannot read standard input", e);
     } catch (CallFailedException e) {
       printAppended(results);
       throw e;

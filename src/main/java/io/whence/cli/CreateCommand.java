@@ -14,25 +14,28 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Makes a topic. Single-writer. */
-@Command(name = "create", description = "Makes a topic.", mixinStandardHelpOptions = true)
+@Command(
+    name = "create",
+    description = "Create a topic in the embedded source.",
+    mixinStandardHelpOptions = true)
 final class CreateCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
 
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic.")
+  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
   private String topic = "";
 
   @Option(
       names = "--partitions",
       paramLabel = "COUNT",
       defaultValue = "1",
-      description = "How many partitions. Default: 1.")
+      description = "Number of partitions. Default: 1.")
   private int partitions = 1;
 
   @Option(
       names = "--config",
       paramLabel = "KEY=VALUE",
-      description = "A setting by Kafka's name, such as retention.ms=86400000. Repeatable.")
+      description = "Kafka topic configuration, such as retention.ms=86400000. Repeatable.")
   private Map<String, String> config = Map.of();
 
   @Override

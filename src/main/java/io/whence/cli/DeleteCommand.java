@@ -16,25 +16,25 @@ import picocli.CommandLine.Option;
 /** Removes a topic. Single-writer. */
 @Command(
     name = "delete",
-    description = "Removes a topic with all its records.",
+    description = "Delete a topic and all its records.",
     mixinStandardHelpOptions = true)
 final class DeleteCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private Consent consent = new Consent();
 
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic.")
+  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
   private String topic = "";
 
   @Option(
       names = "--topic-id",
       paramLabel = "ID",
-      description = "Removes the topic only if it has this id.")
+      description = "Delete the topic only if it has this topic ID.")
   private String topicId = "";
 
   @Override
   public Integer call() {
-    consent.require("this removes topic '" + topic + "' with all its records", output);
+    consent.require("This deletes topic '" + topic + "' and all its records", output);
     DeleteTopicRequest request =
         DeleteTopicRequest.newBuilder()
             .setSource(server.source())

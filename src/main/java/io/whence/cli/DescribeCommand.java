@@ -17,30 +17,30 @@ import picocli.CommandLine.Option;
 /** Shows one topic in full. Single-writer. */
 @Command(
     name = "describe",
-    description = "Shows settings, bounds, damage and the health of the timestamps of a topic.",
+    description = "Show a topic's configuration, offsets, timestamp range and corruption.",
     mixinStandardHelpOptions = true)
 final class DescribeCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
 
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic.")
+  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
   private String topic = "";
 
   @Option(
       names = "--partitions",
       paramLabel = "LIST",
-      description = "The partitions, such as 0-3,7. Default: all.")
+      description = "Partitions, such as 0-3,7. Default: all.")
   private String partitions = "";
 
-  @Option(names = "--segments", description = "Lists each segment too.")
+  @Option(names = "--segments", description = "Also list each log segment.")
   private boolean segments;
 
   @Option(
       names = "--timestamps",
       description =
-          "Tells which records lie in the future, have no timestamp or are out of order, and what"
-              + " that leads to. Reads these parts of the log.")
+          "Report future, missing and out-of-order timestamps and their effects. Reads the"
+              + " affected parts of the log.")
   private boolean timestamps;
 
   @Override

@@ -56,8 +56,8 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
             TextTable.right("bytes"),
             TextTable.right("segments"),
             TextTable.right("in memory"),
-            TextTable.left("smallest time" + zone),
-            TextTable.left("largest time"),
+            TextTable.left("min timestamp" + zone),
+            TextTable.left("max timestamp"),
             TextTable.right("disorder"),
             TextTable.left("notes"));
     for (PartitionDescription partition : response.getPartitionsList()) {
@@ -95,8 +95,8 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
             TextTable.right("records"),
             TextTable.right("bytes"),
             TextTable.right("index bytes"),
-            TextTable.left("smallest time (" + times.zoneName() + ")"),
-            TextTable.left("largest time"),
+            TextTable.left("min timestamp (" + times.zoneName() + ")"),
+            TextTable.left("max timestamp"),
             TextTable.left("notes"));
     for (SegmentDescription segment : partition.getSegmentsList()) {
       table.add(
@@ -128,7 +128,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
       return new Cell("failed", Ink.RED);
     }
     if (partition.getDamagesCount() > 0) {
-      return new Cell("damaged", Ink.RED);
+      return new Cell("corrupt", Ink.RED);
     }
     if (partition.hasFollowedFrom()) {
       return new Cell("followed from " + partition.getFollowedFrom(), Ink.YELLOW);
@@ -137,7 +137,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
       return new Cell("future", Ink.YELLOW);
     }
     long without = partition.getTimestamps().getWithoutTimestampCount();
-    return without == 0 ? Cell.of("") : new Cell(without + " without time", Ink.YELLOW);
+    return without == 0 ? Cell.of("") : new Cell(without + " without timestamp", Ink.YELLOW);
   }
 
   private void printDamage(PartitionDescription partition, DamagedRange damage) {
@@ -145,7 +145,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
         DisplayText.printable(
             "  partition "
                 + partition.getPartition()
-                + " is damaged: offsets ["
+                + " is corrupt: offsets ["
                 + damage.getRange().getStartOffset()
                 + ", "
                 + damage.getRange().getEndOffset()

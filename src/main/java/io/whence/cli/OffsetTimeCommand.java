@@ -25,17 +25,21 @@ import picocli.CommandLine.Option;
 /** Asks when offsets were written. Single-writer. */
 @Command(
     name = "offset-time",
-    description = "Tells when the records at offsets were written.",
+    description = "Look up the record timestamps at given offsets.",
     mixinStandardHelpOptions = true)
 final class OffsetTimeCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
 
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic.")
+  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
   private String topic = "";
 
-  @Option(names = "--partition", required = true, paramLabel = "P", description = "The partition.")
+  @Option(
+      names = "--partition",
+      required = true,
+      paramLabel = "P",
+      description = "Partition number.")
   private int partition;
 
   @Option(
@@ -44,12 +48,12 @@ final class OffsetTimeCommand implements Callable<Integer> {
       arity = "1..*",
       split = ",",
       paramLabel = "N",
-      description = "The offsets.")
+      description = "Offsets, separated by commas or spaces.")
   private List<Long> offsets = List.of();
 
   @Option(
       names = "--read-committed",
-      description = "Hides records of aborted and open transactions.")
+      description = "Exclude records of aborted and open transactions.")
   private boolean readCommitted;
 
   @Override
@@ -89,7 +93,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
   private static TextTable table(OffsetQueryResult result, TimeDisplay times, Tally tally) {
     TextTable table =
         new TextTable(
-            TextTable.right("asked"),
+            TextTable.right("requested"),
             TextTable.left("outcome"),
             TextTable.right("offset"),
             TextTable.left("record time (" + times.zoneName() + ")"),

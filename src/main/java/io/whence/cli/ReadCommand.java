@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 /** Reads a few records. Single-writer. */
 @Command(
     name = "read",
-    description = "Reads a few records, to verify an answer.",
+    description = "Print records from a partition, for example to verify a lookup.",
     mixinStandardHelpOptions = true)
 final class ReadCommand implements Callable<Integer> {
   private static final int KEY_COLUMNS = 20;
@@ -36,28 +36,32 @@ final class ReadCommand implements Callable<Integer> {
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
 
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic.")
+  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
   private String topic = "";
 
-  @Option(names = "--partition", required = true, paramLabel = "P", description = "The partition.")
+  @Option(
+      names = "--partition",
+      required = true,
+      paramLabel = "P",
+      description = "Partition number.")
   private int partition;
 
   @Option(
       names = "--offset",
       paramLabel = "N",
-      description = "Where to start. Default: the log start offset.")
+      description = "First offset to read. Default: the log start offset.")
   private @Nullable Long offset;
 
   @Option(
       names = "--max",
       paramLabel = "N",
       defaultValue = "10",
-      description = "How many records at the most. Default: 10.")
+      description = "Maximum number of records. Default: 10.")
   private int max = 10;
 
   @Option(
       names = "--read-committed",
-      description = "Hides records of aborted and open transactions.")
+      description = "Exclude records of aborted and open transactions.")
   private boolean readCommitted;
 
   @Override
@@ -125,7 +129,7 @@ final class ReadCommand implements Callable<Integer> {
     String text =
         bytes.isValidUtf8()
             ? bytes.toStringUtf8()
-            : TopicWords.count(bytes.size(), "byte") + " that are no UTF-8";
+            : TopicWords.count(bytes.size(), "byte") + " (not UTF-8)";
     return new Cell(DisplayText.cut(DisplayText.printable(text), columns), Ink.PLAIN);
   }
 }

@@ -44,7 +44,7 @@ final class RecordTime {
             now.minusSeconds(point.getAgo().getSeconds())
                 .minusNanos(point.getAgo().getNanos())
                 .toEpochMilli();
-        case FORM_NOT_SET -> throw new IllegalStateException("a time without a form: " + text);
+        case FORM_NOT_SET -> throw new IllegalStateException("time format not set: " + text);
       };
     } catch (DateTimeException | ArithmeticException e) {
       throw new BadInputException(FIELD, FIELD + " '" + text + "': " + e.getMessage());
@@ -61,7 +61,7 @@ final class RecordTime {
               + epochMs
               + " would be "
               + Instant.ofEpochMilli(epochMs)
-              + " in milliseconds; name its unit with --unit, or take it as it is with"
+              + " in milliseconds; specify the unit with --unit, or accept this time with"
               + " --allow-unusual-time");
     }
     return epochMs;
@@ -86,11 +86,10 @@ final class RecordTime {
               + " '"
               + text
               + "' "
-              + (offsets.isEmpty() ? "does not exist" : "exists twice")
+              + (offsets.isEmpty() ? "does not exist" : "occurs twice")
               + " in "
               + zone
-              + " because the clocks change; choose with --on-clock-change"
-              + " earlier|later");
+              + " because of a clock change; add --on-clock-change earlier|later");
     }
     boolean earlier = time.getChoice() == LocalTimeChoice.LOCAL_TIME_CHOICE_EARLIER;
     return one.isBefore(other) == earlier ? one : other;

@@ -19,12 +19,12 @@ import picocli.CommandLine.Mixin;
 /** Asks for one position in many partitions. Single-writer. */
 @Command(
     name = "resolve",
-    description = "Tells at which offset a moment begins, in each partition.",
+    description = "Resolve a timestamp to an offset in each partition.",
     mixinStandardHelpOptions = true,
     footerHeading = "%n",
     footer = {
-      "TIME is RFC 3339 (2024-03-09T14:00:00+08:00), a local time with --zone, 'now', a span ago",
-      "(2h, 90m, 3d, PT2H, '2h ago'), or digits: epoch milliseconds unless --unit says otherwise."
+      "TIME is RFC 3339 (2024-03-09T14:00:00+08:00), a local time with --zone, 'now', a duration",
+      "before now (90m, 3d, '2h ago', or ISO 8601), or epoch milliseconds (see --unit)."
     })
 final class ResolveCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();

@@ -18,7 +18,7 @@ import java.util.Locale;
 /** Prints the answers of one query of ResolveTimestamp. Immutable. */
 record ResolveTable(OutputOptions output, TimeDisplay times) {
   /** Brokers look into one segment only; docs/kafka-source.md tells what that may hide. */
-  private static final String BY_BROKER = "told by a broker";
+  private static final String BY_BROKER = "from ListOffsets";
 
   /** Counts the answers and failures of a query. */
   static void count(TimestampQueryResult result, Tally tally) {
@@ -98,7 +98,7 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
     if (apart) {
       return "boundary " + answer.getBoundaryOffset();
     }
-    String readOn = answer.getOutcome() == Outcome.OUTCOME_AFTER_END ? "read on at log end" : "";
+    String readOn = answer.getOutcome() == Outcome.OUTCOME_AFTER_END ? "resume at log end" : "";
     if (answer.getOrigin() != Origin.ORIGIN_BROKER) {
       return readOn;
     }

@@ -59,11 +59,11 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
             TextTable.left("first time (" + times.zoneName() + ")"),
             TextTable.right("last offset"),
             TextTable.left("last time"),
-            TextTable.left("leads to"));
+            TextTable.left("effect"));
     for (PartitionDescription partition : reported) {
       TimestampReport report = partition.getTimestampReport();
       row(table, partition, "in the future", report.getFuture(), future(report));
-      row(table, partition, "without time", report.getMissing(), missing(report));
+      row(table, partition, "no timestamp", report.getMissing(), missing(report));
       row(table, partition, "out of order", report.getDisordered(), disorder(report));
     }
     return table;
@@ -94,12 +94,12 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
   }
 
   private static String future(TimestampReport report) {
-    return "times are reached early" + (hasFutureHold(report) ? held(report) : "");
+    return "lookups match too early" + (hasFutureHold(report) ? held(report) : "");
   }
 
   private static String missing(TimestampReport report) {
     boolean holds = !hasFutureHold(report);
-    return "not found by time" + (holds ? held(report) : "");
+    return "skipped by timestamp lookups" + (holds ? held(report) : "");
   }
 
   private static boolean hasFutureHold(TimestampReport report) {
@@ -110,13 +110,13 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
     return report.getEffectsList().contains(TimestampEffect.TIMESTAMP_EFFECT_RETENTION_HELD)
         ? "; segments from offset "
             + report.getRetentionHeldFromOffset()
-            + " on are not deleted by age"
+            + " are held back from time-based retention"
         : "";
   }
 
   private static String disorder(TimestampReport report) {
-    return "windows hold other records; up to "
+    return "window ranges include other records; up to "
         + TimeDisplay.span(report.getMaxDisorderMs())
-        + " back";
+        + " late";
   }
 }

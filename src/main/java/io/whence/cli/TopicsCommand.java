@@ -18,10 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists sources and topics. Single-writer. */
-@Command(
-    name = "topics",
-    description = "Lists sources and topics.",
-    mixinStandardHelpOptions = true)
+@Command(name = "topics", description = "List sources and topics.", mixinStandardHelpOptions = true)
 final class TopicsCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();

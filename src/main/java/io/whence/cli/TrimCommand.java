@@ -18,30 +18,34 @@ import picocli.CommandLine.Option;
 /** Raises a log start offset. Single-writer. */
 @Command(
     name = "trim",
-    description = "Raises the log start offset: records below it are gone for good.",
+    description = "Permanently delete the records before an offset.",
     mixinStandardHelpOptions = true)
 final class TrimCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private Consent consent = new Consent();
 
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic.")
+  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
   private String topic = "";
 
-  @Option(names = "--partition", required = true, paramLabel = "P", description = "The partition.")
+  @Option(
+      names = "--partition",
+      required = true,
+      paramLabel = "P",
+      description = "Partition number.")
   private int partition;
 
   @Option(
       names = "--before-offset",
       required = true,
       paramLabel = "N",
-      description = "The new log start offset.")
+      description = "New log start offset.")
   private long beforeOffset;
 
   @Override
   public Integer call() {
     consent.require(
-        "this removes the records of topic '"
+        "This deletes the records of topic '"
             + topic
             + "', partition "
             + partition

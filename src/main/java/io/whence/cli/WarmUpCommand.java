@@ -51,7 +51,7 @@ import picocli.CommandLine.Command;
  * Runs the usual commands against a server of its own with canned answers, so that the launcher can
  * archive the classes that these load: later starts then take half the time. Immutable.
  */
-@Command(name = "warm-up", hidden = true, description = "Loads the classes of the usual commands.")
+@Command(name = "warm-up", hidden = true, description = "Load classes for the CDS archive.")
 final class WarmUpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {

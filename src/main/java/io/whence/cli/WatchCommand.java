@@ -27,15 +27,15 @@ import picocli.CommandLine.Parameters;
 /** Waits until a moment has been reached in many partitions. Single-writer. */
 @Command(
     name = "watch",
-    description = "Waits for a moment, and tells at which offset it begins, in each partition.",
+    description = "Wait until each partition reaches a timestamp, and print its offset.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = {
       "  whence watch orders --at 2024-03-09T00:00+08:00 --progress 10s",
       "",
-      "Ends when the first record at or after TIME is there in every partition; TIME may lie in the",
-      "future. --format json prints a document for each event, one to a line. A connection that",
-      "breaks is made anew, and the moment stays the same."
+      "Exits when every partition has a record at or after TIME, which may be in the future.",
+      "After a connection failure, reconnects and waits for the same timestamp.",
+      "--format json prints one document per line for each event."
     })
 final class WatchCommand implements Callable<Integer> {
   private static final Duration LONGEST = Duration.ofDays(365);
@@ -49,32 +49,32 @@ final class WatchCommand implements Callable<Integer> {
   @Mixin private IsolationOption isolation = new IsolationOption();
   @Mixin private TimeOptions times = new TimeOptions();
 
-  @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "The topics.")
+  @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "Topic names.")
   private List<String> topics = List.of();
 
   @Option(
       names = "--at",
       required = true,
       paramLabel = "TIME",
-      description = "The moment, as for resolve.")
+      description = "Timestamp to wait for, in the formats of 'resolve'.")
   private String at = "";
 
   @Option(
       names = "--partitions",
       paramLabel = "LIST",
-      description = "The partitions, such as 0-3,7. Default: all.")
+      description = "Partitions, such as 0-3,7. Default: all.")
   private String partitions = "";
 
   @Option(
       names = "--progress",
-      paramLabel = "SPAN",
-      description = "Tells how far it is every SPAN, at least 1s. Default: never.")
+      paramLabel = "DURATION",
+      description = "Print progress every DURATION (at least 1s). Default: never.")
   private @Nullable String progress;
 
   @Option(
       names = "--for",
-      paramLabel = "SPAN",
-      description = "Gives up after SPAN. Default: never.")
+      paramLabel = "DURATION",
+      description = "Stop waiting after DURATION. Default: no limit.")
   private @Nullable String limit;
 
   private Watch.Pause pause = span -> Thread.sleep(span.toMillis());
@@ -147,7 +147,7 @@ final class WatchCommand implements Callable<Integer> {
                     option
                         + " '"
                         + text
-                        + "': write a span from "
+                        + "': expected a duration from "
                         + TimeDisplay.span(shortest.toMillis())
                         + " to 365d, such as 10s"));
   }

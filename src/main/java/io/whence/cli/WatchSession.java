@@ -144,7 +144,7 @@ final class WatchSession {
         + TimeDisplay.distance(answer.getDistanceMs())
         + ")"
         + (answer.getFutureTimestamp() ? ", future" : "")
-        + (answer.getStartCut() ? ", start cut" : "");
+        + (answer.getStartCut() ? ", older records deleted" : "");
   }
 
   private void progress(WatchTimestampResponse event) {
@@ -181,8 +181,8 @@ final class WatchSession {
 
   /** Says that the connection is away, and that it is made anew. */
   void lost(CallFailedException failure) {
-    Failure.of(failure).lines(false).forEach(output.err()::println);
-    output.err().println("whence: still watching; trying again every second");
+    Failure.of(failure).print(output.commandSpec());
+    output.err().println("whence: connection lost; retrying every second");
     output.err().flush();
   }
 
@@ -191,11 +191,11 @@ final class WatchSession {
     output
         .err()
         .println(
-            "whence: gave up; "
+            "whence: --for elapsed; "
                 + (partitionCount - tally.answers())
                 + " of "
                 + partitionCount
-                + " partitions were not reached");
+                + " partitions have not reached the timestamp");
     return tally.found() > 0 ? ExitCode.SOME_FAILED : ExitCode.NOTHING_FOUND;
   }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "whence",
     synopsisSubcommandLabel = "COMMAND",
-    description = "At which offset does a moment begin? Exact answers for logs in Kafka's format.",
+    description = "Resolve timestamps to exact Kafka offsets, and manage consumer group offsets.",
     mixinStandardHelpOptions = true,
     version = "whence 0.1.0-SNAPSHOT",
     subcommands = {
@@ -48,18 +48,18 @@ import picocli.CommandLine.Spec;
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:answered or done",
-      "1:some partition or query failed; the answers of the others are printed",
-      "2:wrong command line or request; the same again fails again",
-      "3:no server could be reached",
-      "4:answered, and nothing was found in any partition",
-      "5:the server failed, was overloaded or ran out of time; the same may succeed later",
-      "6:could not start: no Java 17 or newer, no Maven, or the build failed"
+      "0:Success",
+      "1:Some partitions or queries failed; the other results are printed",
+      "2:Invalid arguments or rejected request; do not retry unchanged",
+      "3:Cannot connect to the server",
+      "4:No match in any partition",
+      "5:Server error, overload or timeout; a retry may succeed",
+      "6:Cannot start: Java 17 or newer is missing, or the source build failed"
     },
     footer = {
       "",
-      "With --format json there is exactly one document on standard output: the response, or",
-      "{\"error\": ...} when the call failed as a whole. 'watch' prints one for each event."
+      "With --format json, standard output contains exactly one document: the response, or",
+      "{\"error\": ...} if the whole request failed. 'watch' prints one document per event."
     })
 public final class Whence implements Runnable {
   /** Held, or its level would be lost; what gRPC has to say comes as the failure of a call. */
@@ -91,23 +91,20 @@ public final class Whence implements Runnable {
 
   @Command(
       name = "demo",
-      description = "Starts a server, fills a topic, and asks it and a real Kafka data directory.",
+      description = "Run example queries on a temporary server with sample data.",
       mixinStandardHelpOptions = true)
   int demo() {
     throw startedByLauncher("demo");
   }
 
-  @Command(
-      name = "serve",
-      description = "Starts the server; 'whence serve --help' lists its options.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "serve", description = "Start the server.", mixinStandardHelpOptions = true)
   int serve() {
     throw startedByLauncher("serve");
   }
 
   private static BadInputException startedByLauncher(String command) {
     return new BadInputException(
-        command, "the launcher starts this by other means: ./whence " + command);
+        command, "this command requires the launcher script; run: whence " + command);
   }
 
   private static int run(Object command, String[] args, PrintWriter out, PrintWriter err) {

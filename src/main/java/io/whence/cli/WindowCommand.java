@@ -20,12 +20,12 @@ import picocli.CommandLine.Option;
 /** Asks which offsets hold the records of a time window. Single-writer. */
 @Command(
     name = "window",
-    description = "Tells which offsets hold the records of a time window, and how many these are.",
+    description = "Find the offset range and record count of a time window.",
     mixinStandardHelpOptions = true,
     footerHeading = "%n",
     footer = {
-      "TIME is RFC 3339 (2024-03-09T14:00:00+08:00), a local time with --zone, 'now', a span ago",
-      "(2h, 90m, 3d, PT2H, '2h ago'), or digits: epoch milliseconds unless --unit says otherwise."
+      "TIME is RFC 3339 (2024-03-09T14:00:00+08:00), a local time with --zone, 'now', a duration",
+      "before now (90m, 3d, '2h ago', or ISO 8601), or epoch milliseconds (see --unit)."
     })
 final class WindowCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
@@ -37,14 +37,14 @@ final class WindowCommand implements Callable<Integer> {
       names = "--from",
       required = true,
       paramLabel = "TIME",
-      description = "The start of the window, inclusive.")
+      description = "Start of the window, inclusive.")
   private String from = "";
 
   @Option(
       names = "--to",
       required = true,
       paramLabel = "TIME",
-      description = "The end of the window, exclusive.")
+      description = "End of the window, exclusive.")
   private String to = "";
 
   @Override

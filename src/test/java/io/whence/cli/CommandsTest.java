@@ -55,8 +55,8 @@ class CommandsTest extends CommandFixture {
         .contains("at or after 2024-03-09T14:00:00.000+08:00 = 2024-03-09T06:00:00.000Z")
         .contains("2024-03-09T14:00:00.113+08:00")
         .contains("+113 ms")
-        .contains("start cut, future")
-        .contains("after end", "read on at log end");
+        .contains("older records deleted, future")
+        .contains("after end", "resume at log end");
   }
 
   @Test
@@ -72,10 +72,10 @@ class CommandsTest extends CommandFixture {
 
     run("resolve", "--topic", "orders", "--ago", "1h");
 
-    assertThat(out.toString().lines().filter(line -> line.contains("told by a broker")))
+    assertThat(out.toString().lines().filter(line -> line.contains("from ListOffsets")))
         .satisfiesExactly(
-            line -> assertThat(line).contains("42").endsWith("told by a broker"),
-            line -> assertThat(line).endsWith("told by a broker, read on at log end"));
+            line -> assertThat(line).contains("42").endsWith("from ListOffsets"),
+            line -> assertThat(line).endsWith("from ListOffsets, resume at log end"));
   }
 
   @Test
@@ -124,7 +124,7 @@ class CommandsTest extends CommandFixture {
 
     run("resolve", "--topic", "t", "--at-or-after", "1622505600", "--unit", "s");
 
-    assertThat(out.toString()).contains("1622505600 read as seconds = 2021-06-01T00:00:00Z");
+    assertThat(out.toString()).contains("1622505600 interpreted as seconds = 2021-06-01T00:00:00Z");
   }
 
   @Test

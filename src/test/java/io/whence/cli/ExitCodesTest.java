@@ -94,8 +94,8 @@ class ExitCodesTest extends CommandFixture {
 
     assertThat(Invocation.run("localhost:" + port, out, err, "topics")).isEqualTo(3);
     assertThat(err.toString())
-        .contains("nothing listens at localhost:" + port)
-        .contains("./whence serve");
+        .contains("connection refused at localhost:" + port)
+        .contains("whence serve");
   }
 
   @ParameterizedTest
@@ -123,10 +123,10 @@ class ExitCodesTest extends CommandFixture {
         "resolve --topic t --latest --earliest|mutually exclusive",
         "resolve --latest|--topic",
         "resolve --topic t --at-or-after 2024-03-09T14:00|no time zone",
-        "resolve --topic t --at-or-after yesterdayish|can't be read as a time",
-        "resolve --topic t --ago never|no span of time",
+        "resolve --topic t --at-or-after yesterdayish|is not a valid time",
+        "resolve --topic t --ago never|not a valid duration",
         "resolve --topic t --latest --partitions 3-1|ends before it starts",
-        "resolve --topic t --latest --zone Mars/Olympus|no time zone",
+        "resolve --topic t --latest --zone Mars/Olympus|not a valid time zone",
         "topics --timeout 0s|--timeout",
         "topics --server a/b|HOST:PORT",
         "topics --nonsense|--nonsense",

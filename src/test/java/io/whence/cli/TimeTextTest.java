@@ -105,7 +105,8 @@ class TimeTextTest {
     assertThat(time.point().getTimestamp().getSeconds()).isEqualTo(seconds);
     assertThat(time.point().getTimestamp().getNanos()).isEqualTo(nanos);
     assertThat(time.note())
-        .isEqualTo(digits + " read as " + plural + " = " + Instant.ofEpochSecond(seconds, nanos));
+        .isEqualTo(
+            digits + " interpreted as " + plural + " = " + Instant.ofEpochSecond(seconds, nanos));
   }
 
   @ParameterizedTest

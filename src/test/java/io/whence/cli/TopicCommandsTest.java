@@ -94,7 +94,9 @@ class TopicCommandsTest extends CommandFixture {
   void deleteWithoutTerminalAndYes_exit2AndNothingSent() {
     assertThat(run("delete", "--topic", "orders")).isEqualTo(2);
     assertThat(err.toString())
-        .contains("this removes topic 'orders' with all its records; nothing was done: add --yes");
+        .contains(
+            "This deletes topic 'orders' and all its records. Nothing was changed because"
+                + " there is no terminal for a prompt; add --yes");
     assertThat(server.requests(Object.class)).isEmpty();
   }
 
@@ -110,7 +112,7 @@ class TopicCommandsTest extends CommandFixture {
     type("Yes\n");
 
     assertThat(run("delete", "--topic", "orders")).isZero();
-    assertThat(err.toString()).endsWith("Go on? [y/N] ");
+    assertThat(err.toString()).endsWith("Continue? [y/N] ");
     assertThat(server.requests(DeleteTopicRequest.class)).hasSize(1);
   }
 
@@ -160,7 +162,7 @@ class TopicCommandsTest extends CommandFixture {
     assertThat(run("trim", "--topic", "orders", "--partition", "3", "--before-offset", "42"))
         .isEqualTo(2);
     assertThat(err.toString())
-        .contains("this removes the records of topic 'orders', partition 3, below offset 42");
+        .contains("This deletes the records of topic 'orders', partition 3, below offset 42");
     assertThat(server.requests(Object.class)).isEmpty();
   }
 
@@ -201,18 +203,18 @@ class TopicCommandsTest extends CommandFixture {
                     .setPartition(5)
                     .setTimestampReport(
                         TimestampReport.newBuilder()
-                            .setError(PartitionError.newBuilder().setMessage("is damaged"))))
+                            .setError(PartitionError.newBuilder().setMessage("is corrupt"))))
             .build());
 
     assertThat(run("describe", "--topic", "orders", "--timestamps")).isEqualTo(1);
     assertThat(server.request(DescribeTopicRequest.class).getIncludeTimestampReport()).isTrue();
     assertThat(out.toString())
         .containsPattern(
-            "\\n +3 +in the future +1 +200 +7 +2024-03-09T.* times are reached early; segments"
-                + " from offset 5 on are not deleted by age\\n")
-        .containsPattern("\\n +3 +without time +2 +200 +8 +.* 9 .* not found by time\\n")
+            "\\n +3 +in the future +1 +200 +7 +2024-03-09T.* lookups match too early; segments"
+                + " from offset 5 are held back from time-based retention\\n")
+        .containsPattern("\\n +3 +no timestamp +2 +200 +8 +.* 9 .* skipped by timestamp lookups\\n")
         .contains("1 of 2 partitions have records with unusual timestamps");
-    assertThat(out + "" + err).contains("timestamps of partition 5").contains("is damaged");
+    assertThat(out + "" + err).contains("timestamps of partition 5").contains("is corrupt");
   }
 
   private static TimestampReport unusual() {

@@ -133,7 +133,7 @@ class WatchCommandTest extends CommandFixture {
     assertThat(requests.get(1).getQueries(0).getTime().getEpochMs()).isEqualTo(NOW_MS);
     assertThat(out.toString()).containsOnlyOnce("partition 1").containsOnlyOnce("watching");
     assertThat(out.toString()).contains("2 of 2 partitions reached");
-    assertThat(err.toString()).contains("stops").containsOnlyOnce("still watching");
+    assertThat(err.toString()).contains("stops").containsOnlyOnce("connection lost; retrying");
   }
 
   @Test
@@ -153,13 +153,13 @@ class WatchCommandTest extends CommandFixture {
         .fail(FakeServer.failure(Code.DEADLINE_EXCEEDED, "DEADLINE_EXCEEDED", "late", Map.of()));
 
     assertThat(run("watch", "orders", "--at", "now", "--for", "10s")).isEqualTo(1);
-    assertThat(err.toString()).contains("gave up; 2 of 3 partitions were not reached");
+    assertThat(err.toString()).contains("--for elapsed; 2 of 3 partitions have not reached");
   }
 
   @Test
   void badSpans_refused() {
     assertThat(run("watch", "orders", "--at", "now", "--progress", "10ms")).isEqualTo(2);
-    assertThat(err.toString()).contains("--progress '10ms': write a span from 1.000 s");
+    assertThat(err.toString()).contains("--progress '10ms': expected a duration from 1.000 s");
     assertThat(run("watch", "orders", "--at", "now", "--for", "soon")).isEqualTo(2);
     assertThat(run("watch", "orders")).isEqualTo(2);
   }

@@ -27,8 +27,7 @@ import picocli.CommandLine.Parameters;
 /** Commits offsets of a group. Single-writer. */
 @Command(
     name = "commit",
-    description =
-        "Commits offsets of a group: of the next record to read, not of the last one read.",
+    description = "Commit offsets for a consumer group.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = "  whence commit billing orders:0=4207 orders:1=4111 --atomic")
@@ -38,28 +37,31 @@ public final class CommitCommand implements Callable<Integer> {
   @Mixin private CommitGuards guards = new CommitGuards();
   @Mixin private WriterOption writer = new WriterOption();
 
-  @Parameters(index = "0", paramLabel = "GROUP", description = "The group.")
+  @Parameters(index = "0", paramLabel = "GROUP", description = "Consumer group ID.")
   private String group = "";
 
   @Parameters(
       index = "1..*",
       arity = "1..*",
       paramLabel = "TOPIC[:PARTITION]=OFFSET",
-      description = "What to commit. PARTITION may be left out where the topic has only one.")
+      description =
+          "Offset of the next record to consume. PARTITION is optional for a"
+              + " single-partition topic.")
   private List<String> targets = List.of();
 
   @Option(
       names = "--request-id",
       paramLabel = "ID",
       description =
-          "Names the request: sent again, it commits nothing twice (of a followed cluster, what"
-              + " failed may be made twice: --expect guards it). Default: a new one.")
+          "Idempotency key: a retry with the same ID does not commit twice. On a Kafka"
+              + " source, entries that failed may be applied twice unless you use --expect."
+              + " Default: a random ID.")
   private String requestId = "";
 
-  @Option(names = "--atomic", description = "Commits all or nothing.")
+  @Option(names = "--atomic", description = "Commit all offsets or none.")
   private boolean atomic;
 
-  @Option(names = "--dry-run", description = "Tells what would happen, and commits nothing.")
+  @Option(names = "--dry-run", description = "Validate the commit without applying it.")
   private boolean dryRun;
 
   @Override
@@ -120,10 +122,12 @@ public final class CommitCommand implements Callable<Integer> {
         output
             .err()
             .println(
-                "whence: it may have been committed or not; the same with --request-id "
+                "whence: the commit may or may not have been applied. To retry safely, add"
+                    + " --request-id "
                     + DisplayText.printable(request.getRequestId())
-                    + " tells, and commits nothing twice; of a followed cluster only with --expect,"
-                    + " where a CONFLICT with the offset to commit means that it is done");
+                    + " to the same command. On a Kafka source, also use --expect: a"
+                    + " CONFLICT that reports your new offset means that the first"
+                    + " attempt succeeded.");
       }
       throw e;
     }
@@ -145,7 +149,7 @@ public final class CommitCommand implements Callable<Integer> {
               + topic
               + "' has "
               + partitions
-              + " partitions; name one, such as "
+              + " partitions; specify one, such as "
               + topic
               + ":0=42");
     }

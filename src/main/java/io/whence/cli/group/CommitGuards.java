@@ -12,10 +12,10 @@ final class CommitGuards {
     @Option(
         names = "--expect",
         paramLabel = "OFFSET",
-        description = "Commits only if this is what is committed now.")
+        description = "Commit only if the current committed offset is OFFSET.")
     private @Nullable Long offset;
 
-    @Option(names = "--expect-none", description = "Commits only if nothing is committed now.")
+    @Option(names = "--expect-none", description = "Commit only if there is no committed offset.")
     private boolean none;
   }
 
@@ -24,36 +24,36 @@ final class CommitGuards {
 
   @Option(
       names = "--allow-rewind",
-      description = "Allows a lower offset than the one that is committed.")
+      description = "Allow an offset lower than the committed offset.")
   private boolean allowRewind;
 
   @Option(
       names = "--allow-out-of-range",
-      description = "Allows an offset that lies outside the log.")
+      description = "Allow an offset below the log start or above the log end.")
   private boolean allowOutOfRange;
 
   @Option(
       names = "--topic-id",
       paramLabel = "ID",
-      description = "Commits only if the topic has this id.")
+      description = "Commit only if the topic has this topic ID.")
   private String topicId = "";
 
   @Option(
       names = "--writer-epoch",
       paramLabel = "N",
-      description = "Is refused once a writer with a higher epoch has committed.")
+      description = "Fencing epoch: fail if a writer with a higher epoch has committed.")
   private @Nullable Long writerEpoch;
 
   @Option(
       names = "--leader-epoch",
       paramLabel = "N",
-      description = "The leader epoch of the last record that was read.")
+      description = "Leader epoch of the last consumed record.")
   private @Nullable Integer leaderEpoch;
 
   @Option(
       names = "--metadata",
       paramLabel = "TEXT",
-      description = "Text that is kept with the offset.")
+      description = "Metadata to store with the offset.")
   private String metadata = "";
 
   /** Puts the guards on an entry. */

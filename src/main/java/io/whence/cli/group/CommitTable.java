@@ -33,7 +33,7 @@ record CommitTable(OutputOptions output) {
             + (dryRun ? ": dry run, nothing was committed" : ""),
         Ink.BOLD);
     if (response.getReplayed()) {
-      output.line("  this is the result of an earlier request of this id", Ink.YELLOW);
+      output.line("  duplicate request ID: showing the result of the earlier request", Ink.YELLOW);
     }
     output.line("");
     output.table(table(response));

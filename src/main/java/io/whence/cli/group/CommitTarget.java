@@ -25,7 +25,7 @@ record CommitTarget(String topic, OptionalInt partition, long nextOffset) {
   static CommitTarget parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
-      throw refused(text, "write TOPIC:PARTITION=OFFSET, such as orders:3=42");
+      throw refused(text, "expected TOPIC:PARTITION=OFFSET, such as orders:3=42");
     }
     OptionalInt partition =
         parts.group(2) == null

@@ -31,7 +31,7 @@ final class CsvLine {
         StringBuilder value = new StringBuilder();
         at = skipSpaces(line, readQuoted(place, column, line, at + 1, value));
         if (at < line.length() && line.charAt(at) != ',') {
-          throw place.refused(column, "something follows the closing quote");
+          throw place.refused(column, "unexpected text after the closing quote");
         }
         values.add(value.toString());
         at++;
@@ -55,7 +55,7 @@ final class CsvLine {
     if (value.chars().anyMatch(c -> c == '\n' || c == '\r')) {
       throw new BadInputException(
           "--csv",
-          "'" + value + "' has a line break, which a line of CSV can't hold; ask for JSON instead");
+          "'" + value + "' contains a line break and cannot be exported as CSV; use --format json");
     }
     boolean plain =
         value.strip().equals(value)
@@ -76,7 +76,7 @@ final class CsvLine {
       value.append(line.charAt(at));
       at += doubled ? 1 : 0;
     }
-    throw place.refused(column, "the quote isn't closed");
+    throw place.refused(column, "missing closing quote");
   }
 
   private static int skipSpaces(String line, int from) {

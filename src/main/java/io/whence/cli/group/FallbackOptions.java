@@ -28,12 +28,12 @@ final class FallbackOptions {
   static final class Rest {
     @Option(
         names = "--accept-fallbacks",
-        description = "Says yes to all fall-backs: partitions where the target leads nowhere.")
+        description = "Accept the fallback offset wherever the target cannot be resolved.")
     private boolean accept;
 
     @Option(
         names = "--leave-out-fallbacks",
-        description = "Leaves partitions alone whose fall-back has no yes.")
+        description = "Skip partitions whose fallback offset was not accepted.")
     private boolean leaveOut;
   }
 
@@ -43,7 +43,7 @@ final class FallbackOptions {
   @Option(
       names = "--accept-fallback",
       paramLabel = "TOPIC[:LIST]",
-      description = "Says yes to these fall-backs. May be given several times.")
+      description = "Accept the fallback offsets of these partitions. Repeatable.")
   private List<String> accepted = List.of();
 
   /** The fall-backs that got a yes or no at the terminal, by plan. */
@@ -79,7 +79,10 @@ final class FallbackOptions {
 
   private static BadInputException notPlanned(String what) {
     return new BadInputException(
-        "--accept-fallback", "--accept-fallback: the plan has no " + what + "; nothing was done");
+        "--accept-fallback",
+        "--accept-fallback: the plan has no "
+            + what
+            + "; nothing was changed. Review the plan with --dry-run");
   }
 
   /** Returns the fall-backs of a plan that nothing was decided about. */
@@ -103,7 +106,7 @@ final class FallbackOptions {
                   + reset.getPartition()
                   + ": "
                   + reset.getReason()
-                  + ". Go to "
+                  + ". Reset to offset "
                   + reset.getPlannedOffset()
                   + "?",
               output);

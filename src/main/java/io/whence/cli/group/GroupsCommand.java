@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** Lists the groups of a source, page by page. Single-writer. */
 @Command(
     name = "groups",
-    description = "Lists the groups that have committed offsets.",
+    description = "List the consumer groups that have committed offsets.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = "  whence groups billing- --zone Asia/Shanghai")
@@ -36,7 +36,7 @@ public final class GroupsCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "PREFIX",
-      description = "Lists only groups whose names start so.")
+      description = "List only group IDs with this prefix.")
   private String prefix = "";
 
   @Override

@@ -28,16 +28,17 @@ import picocli.CommandLine.Parameters;
 /** Shows how far groups are behind, once or again and again. Single-writer. */
 @Command(
     name = "lag",
-    description = "Tells how far groups are behind, in records and in time.",
+    description = "Show consumer group lag in records and in time.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = {
       "  whence lag billing --topic orders:0-3 --watch=5s",
       "",
-      "offset lag counts gaps and transaction markers too, records only what there is to read;",
-      "staleness is how long the next unread record has been waiting, span how much time the"
-          + " unread",
-      "ones cover. The exit code doesn't depend on the lag."
+      "'offset lag' includes gaps and transaction markers; 'records' counts only consumable"
+          + " records.",
+      "'staleness' is the age of the next unread record; 'span' is the time range of unread"
+          + " records.",
+      "The exit code does not depend on the lag."
     })
 public final class LagCommand implements Callable<Integer> {
   private static final Duration SHORTEST = Duration.ofMillis(100);
@@ -48,16 +49,16 @@ public final class LagCommand implements Callable<Integer> {
   @Mixin private ZoneOption zone = new ZoneOption();
   @Mixin private IsolationOption isolation = new IsolationOption();
 
-  @Parameters(arity = "1..*", paramLabel = "GROUP", description = "The groups.")
+  @Parameters(arity = "1..*", paramLabel = "GROUP", description = "Consumer group IDs.")
   private List<String> groups = List.of();
 
   @Option(
       names = "--topic",
       paramLabel = "TOPIC[:LIST]",
-      description = "A topic, or some of it such as orders:0-3,7. May be given several times.")
+      description = "Topic with optional partitions, such as orders:0-3,7. Repeatable.")
   private List<String> topics = List.of();
 
-  @Option(names = "--sum", description = "Prints one line for each group.")
+  @Option(names = "--sum", description = "Print one summary line per group.")
   private boolean sum;
 
   @Option(
@@ -65,14 +66,14 @@ public final class LagCommand implements Callable<Integer> {
       arity = "0..1",
       fallbackValue = "2s",
       preprocessor = AttachedValue.class,
-      paramLabel = "SPAN",
-      description = "Asks again every SPAN until interrupted. Without SPAN: 2s.")
+      paramLabel = "DURATION",
+      description = "Refresh every DURATION until interrupted. Default interval: 2s.")
   private @Nullable String watch;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "Ends --watch after N rounds, at least 1.")
+      description = "Stop --watch after N refreshes (at least 1).")
   private long rounds = Long.MAX_VALUE;
 
   @Override
@@ -104,14 +105,15 @@ public final class LagCommand implements Callable<Integer> {
 
   private Watch watch() {
     if (rounds < 1) {
-      throw new BadInputException("--rounds", "--rounds " + rounds + ": at least 1");
+      throw new BadInputException("--rounds", "--rounds " + rounds + ": must be at least 1");
     }
     if (watch == null) {
       return new Watch(Duration.ZERO, 1, span -> {});
     }
     if (output.json()) {
       throw new BadInputException(
-          "--watch", "--watch prints tables; ask again for each JSON document");
+          "--watch",
+          "--watch cannot be combined with --format json; run the command once per document");
     }
     Duration interval =
         DurationText.parse(watch)
@@ -120,7 +122,9 @@ public final class LagCommand implements Callable<Integer> {
                 () ->
                     new BadInputException(
                         "--watch",
-                        "--watch '" + watch + "': write a span from 100ms to 1d, such as 5s"));
+                        "--watch '"
+                            + watch
+                            + "': expected a duration from 100ms to 1d, such as 5s"));
     return new Watch(interval, rounds, span -> Thread.sleep(span.toMillis()));
   }
 

@@ -37,7 +37,7 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
     output.line(
         "group "
             + DisplayText.printable(group.getGroup())
-            + (group.getExists() || group.hasError() ? "" : ": has committed nothing"),
+            + (group.getExists() || group.hasError() ? "" : ": no committed offsets"),
         Ink.BOLD);
     printSource(response, isolation);
     if (group.getPartitionsCount() > 0) {
@@ -153,7 +153,7 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
       notes.add(TopicWords.count(lag.getLostOffsets(), "offset") + " lost");
     }
     if (lag.hasAheadBy()) {
-      notes.add(lag.getAheadBy() + " above the end");
+      notes.add(lag.getAheadBy() + " past the log end");
     }
     if (lag.getFutureTimestamp()) {
       notes.add("future");
@@ -165,9 +165,7 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
     if (group.hasError()) {
       return new Cell("failed", Ink.RED);
     }
-    return group.getExists()
-        ? notes(group.getSum())
-        : new Cell("has committed nothing", Ink.YELLOW);
+    return group.getExists() ? notes(group.getSum()) : new Cell("no committed offsets", Ink.YELLOW);
   }
 
   private static Cell notes(LagSum sum) {

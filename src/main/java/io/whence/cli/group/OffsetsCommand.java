@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 /** Shows or removes the offsets that groups have committed. Single-writer. */
 @Command(
     name = "offsets",
-    description = "Shows what a group has committed, and who changed it; or removes it.",
+    description = "Show, export or delete a consumer group's committed offsets.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = "  whence offsets billing orders:0-3 --history 5 --zone Asia/Shanghai")
@@ -45,19 +45,19 @@ public final class OffsetsCommand implements Callable<Integer> {
     @Option(
         names = "--history",
         paramLabel = "N",
-        description = "Shows the last N changes of each offset: who, when, from, to.")
+        description = "Show the last N changes to each offset, with writer and time.")
     private int history;
 
     @Option(
         names = "--csv",
         description =
-            "Prints lines as kafka-consumer-groups does: topic,partition,offset; with several groups"
-                + " group,topic,partition,offset. Leaves out offsets of topics that are gone.")
+            "Print CSV for kafka-consumer-groups: topic,partition,offset, or"
+                + " group,topic,partition,offset for several groups. Skips deleted topics.")
     private boolean csv;
 
     @Option(
         names = "--delete",
-        description = "Removes the offsets of TOPIC; without one, all of the group.")
+        description = "Delete the offsets for TOPIC, or all of the group's offsets if omitted.")
     private boolean delete;
   }
 
@@ -66,26 +66,26 @@ public final class OffsetsCommand implements Callable<Integer> {
   @Mixin private ZoneOption zone = new ZoneOption();
   @Mixin private Consent consent = new Consent();
 
-  @Parameters(index = "0", paramLabel = "GROUP", description = "The group.")
+  @Parameters(index = "0", paramLabel = "GROUP", description = "Consumer group ID.")
   private String group = "";
 
   @Parameters(
       index = "1..*",
       arity = "0..*",
       paramLabel = "TOPIC[:LIST]",
-      description = "Topics, or some of them such as orders:0-3,7. Default: all of the group.")
+      description = "Topics with optional partitions, such as orders:0-3,7. Default: all.")
   private List<String> scopes = List.of();
 
   @Option(
       names = "--group",
       paramLabel = "GROUP",
-      description = "One more group. May be given several times.")
+      description = "Additional consumer group. Repeatable.")
   private List<String> moreGroups = List.of();
 
   @Option(
       names = "--partitions",
       paramLabel = "LIST",
-      description = "The partitions of each TOPIC without a list, such as 0-3,7. Default: all.")
+      description = "Partitions for each TOPIC that has no LIST, such as 0-3,7. Default: all.")
   private String partitions = "";
 
   @ArgGroup(exclusive = true, multiplicity = "0..1")
@@ -98,7 +98,7 @@ public final class OffsetsCommand implements Callable<Integer> {
     List<String> groups = new ArrayList<>(List.of(group));
     groups.addAll(moreGroups);
     if (action.csv && output.json()) {
-      throw new BadInputException("--csv", "--csv and --format json exclude each other");
+      throw new BadInputException("--csv", "--csv cannot be combined with --format json");
     }
     if (action.delete) {
       return delete(groups, topics);
@@ -116,7 +116,7 @@ public final class OffsetsCommand implements Callable<Integer> {
   private List<TopicPartitions> topics() {
     List<Integer> list = PartitionList.parse(partitions);
     if (!list.isEmpty() && scopes.isEmpty()) {
-      throw new BadInputException("--partitions", "--partitions needs a TOPIC to be of");
+      throw new BadInputException("--partitions", "--partitions requires a TOPIC argument");
     }
     return TopicScope.parseAll("TOPIC", scopes).stream()
         .map(
@@ -138,7 +138,7 @@ public final class OffsetsCommand implements Callable<Integer> {
       output.document(response);
     } else if (action.csv) {
       OffsetsCsv.of(response, output.err()).print(output, response.getResultsCount() > 1);
-      tally.printFailures(output.err());
+      tally.printFailuresToStderr(output);
     } else {
       response.getResultsList().forEach(result -> table.print(response, result));
       tally.printFailures(output);
@@ -148,10 +148,10 @@ public final class OffsetsCommand implements Callable<Integer> {
 
   private int delete(List<String> groups, List<TopicPartitions> topics) {
     if (groups.size() > 1) {
-      throw new BadInputException("--group", "--delete takes one group at a time");
+      throw new BadInputException("--group", "--delete applies to a single group; omit --group");
     }
     String what = topics.isEmpty() ? "all offsets" : "the offsets in " + String.join(", ", scopes);
-    consent.require("this removes " + what + " of group '" + group + "'", output);
+    consent.require("This deletes " + what + " of group '" + group + "'", output);
     try (Client client = server.connect()) {
       return topics.isEmpty() ? deleteGroup(client) : deleteOffsets(client, topics);
     }
@@ -190,7 +190,7 @@ public final class OffsetsCommand implements Callable<Integer> {
 
   private void printDeleted(long count) {
     output.line(
-        "removed "
+        "deleted "
             + TopicWords.count(count, "offset")
             + " of group "
             + DisplayText.printable(group));

@@ -64,11 +64,13 @@ record OffsetsCsv(boolean hasGroups, List<Row> rows) {
       rows.add(row);
       Integer before = seen.put(new Row(row.group(), row.topic(), row.partition(), 0), i + 1);
       if (before != null) {
-        throw place.refused(columns - 1, "the same partition is in line " + before + " already");
+        throw place.refused(
+            columns - 1, "duplicate of the partition on line " + before + "; remove one of them");
       }
     }
     if (rows.isEmpty()) {
-      throw new BadInputException("--from-file", file + " has no line with an offset");
+      throw new BadInputException(
+          "--from-file", file + " contains no offsets; expected topic,partition,offset lines");
     }
     return new OffsetsCsv(columns == Place.MAX_COLUMNS, rows);
   }
@@ -84,7 +86,7 @@ record OffsetsCsv(boolean hasGroups, List<Row> rows) {
         } else {
           err.println(
               DisplayText.printable(
-                  "whence: left out: "
+                  "whence: skipped: "
                       + result.getGroup()
                       + ", "
                       + offset.getTopic()
@@ -132,7 +134,7 @@ record OffsetsCsv(boolean hasGroups, List<Row> rows) {
     }
     String partition = values.get(first + 1);
     if (!PARTITION.matcher(partition).matches()) {
-      throw place.refused(first + 2, "'" + partition + "' is no partition");
+      throw place.refused(first + 2, "'" + partition + "' is not a valid partition");
     }
     return new Row(
         group,
@@ -149,7 +151,7 @@ record OffsetsCsv(boolean hasGroups, List<Row> rows) {
     } catch (NumberFormatException e) {
       throw place.refused(column, "'" + text + "' is larger than " + Long.MAX_VALUE);
     }
-    throw place.refused(column, "'" + text + "' is no offset");
+    throw place.refused(column, "'" + text + "' is not a valid offset");
   }
 
   /** A line of a file, for messages. Immutable. */
@@ -169,16 +171,16 @@ record OffsetsCsv(boolean hasGroups, List<Row> rows) {
             Math.min(count, MAX_COLUMNS + 1),
             "the line has "
                 + TopicWords.count(count, "column")
-                + "; write topic,partition,offset or group,topic,partition,offset");
+                + "; expected topic,partition,offset or group,topic,partition,offset");
       }
       if (count != expected) {
         throw refused(
             Math.min(count, expected) + 1,
             "the line has "
                 + count
-                + " columns, and there are "
+                + " columns, but there are "
                 + expected
-                + " in the lines before");
+                + " in the preceding lines");
       }
     }
   }

@@ -36,7 +36,7 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
   static TextTable deleted(DeleteOffsetResponse response) {
     TextTable table =
         new TextTable(
-            TextTable.left("topic"), TextTable.right("partition"), TextTable.right("removed"));
+            TextTable.left("topic"), TextTable.right("partition"), TextTable.right("deleted"));
     response
         .getResultsList()
         .forEach(
@@ -53,7 +53,7 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
     output.line(
         "group "
             + DisplayText.printable(result.getGroup())
-            + (result.getExists() || result.hasError() ? "" : ": has committed nothing"),
+            + (result.getExists() || result.hasError() ? "" : ": no committed offsets"),
         Ink.BOLD);
     output.line(
         "  source "
@@ -110,8 +110,8 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
             TextTable.left("changed (" + times.zoneName() + ")"),
             TextTable.right("from"),
             TextTable.right("to"),
-            TextTable.left("how"),
-            TextTable.left("who"),
+            TextTable.left("cause"),
+            TextTable.left("writer"),
             TextTable.left("request"));
     for (OffsetResult offset : result.getOffsetsList()) {
       for (OffsetChange change : offset.getHistoryList()) {
@@ -139,7 +139,7 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
 
   private static Cell status(OffsetResult offset) {
     OffsetStatus status = offset.getStatus();
-    String goOn = offset.hasSafeNextOffset() ? ": go on from " + offset.getSafeNextOffset() : "";
+    String goOn = offset.hasSafeNextOffset() ? ": resume from " + offset.getSafeNextOffset() : "";
     Ink ink =
         switch (status) {
           case OFFSET_STATUS_CURRENT -> Ink.GREEN;

@@ -4,6 +4,7 @@ import io.whence.cli.options.Client;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Failure;
 import io.whence.cli.output.OutcomeUnknownException;
+import io.whence.cli.output.ShellText;
 import io.whence.cli.output.Watch;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
@@ -91,16 +92,9 @@ record PlanApplication(Client client, Watch.Pause pause) {
   private static String advice(String group, String source) {
     return "the reset of group '"
         + group
-        + "' may have been applied; look with ./whence offsets "
-        + word(group)
-        + (source.isEmpty() ? "" : " --source " + word(source))
+        + "' may have been applied; check with: whence offsets "
+        + ShellText.quote(group)
+        + (source.isEmpty() ? "" : " --source " + ShellText.quote(source))
         + " --history 3";
-  }
-
-  /** Returns text as a shell takes it as one word. */
-  private static String word(String text) {
-    return text.matches("[\\w.:@%+=/][\\w.:@%+=/-]*")
-        ? text
-        : "'" + text.replace("'", "'\\''") + "'";
   }
 }

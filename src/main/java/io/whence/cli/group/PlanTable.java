@@ -50,7 +50,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     output.line(
         "  source "
             + DisplayText.printable(plan.getSource())
-            + ", can be applied until "
+            + ", plan expires at "
             + times.text(plan.getExpiresAtMs()),
         Ink.DIM);
     String common = commonReason(plan);

@@ -40,29 +40,29 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "reset",
-    description = "Moves the offsets of a group; shows the plan first, and asks.",
+    description = "Reset a consumer group's offsets after previewing the plan.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = {
       "  whence reset billing --topic orders --to-time 2024-03-09T14:00 --zone Asia/Shanghai",
       "",
-      "A fall-back is a partition where the target leads nowhere, such as nothing at or after a",
-      "time. It needs a yes of its own: at the terminal, or as an option."
+      "If the target cannot be resolved in a partition (for example, no record at or after TIME),",
+      "the plan proposes a fallback offset. Accept or skip it at the prompt or with an option."
     })
 public final class ResetCommand implements Callable<Integer> {
   /** What to do with the plan. Single-writer. */
   static final class Mode {
     @Option(
         names = "--apply",
-        description = "Applies the plan without asking. Needed where there is no terminal.")
+        description = "Apply the plan without a confirmation prompt. Required without a terminal.")
     private boolean apply;
 
-    @Option(names = "--dry-run", description = "Shows the plan, and asks nothing.")
+    @Option(names = "--dry-run", description = "Show the plan without applying it.")
     private boolean dryRun;
 
     @Option(
         names = "--export",
-        description = "Prints the plan in the form of --from-file, and nothing else.")
+        description = "Print the plan as CSV for --from-file without applying it.")
     private boolean export;
   }
 
@@ -76,15 +76,15 @@ public final class ResetCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "GROUP",
-      description = "The group. May be left out with a file that names groups.")
+      description = "Consumer group ID. Optional if --from-file has a group column.")
   private String group = "";
 
   @Option(
       names = "--topic",
       paramLabel = "TOPIC[:LIST]",
       description =
-          "A topic, or some of it such as orders:0-3,7. May be given several times. Default: all"
-              + " partitions that the group has committed offsets of.")
+          "Topic with optional partitions, such as orders:0-3,7. Repeatable. Default: all"
+              + " partitions with a committed offset.")
   private List<String> topics = List.of();
 
   @ArgGroup(exclusive = true, multiplicity = "1")
@@ -96,7 +96,7 @@ public final class ResetCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (mode.export && output.json()) {
-      throw new BadInputException("--export", "--export and --format json exclude each other");
+      throw new BadInputException("--export", "--export cannot be combined with --format json");
     }
     fallbacks.check();
     PlanTable table = new PlanTable(output, times.display());
@@ -112,7 +112,7 @@ public final class ResetCommand implements Callable<Integer> {
         return ExitCode.SOME_FAILED;
       }
       if (plans.stream().allMatch(plan -> plan.getPartitionsCount() == 0)) {
-        output.err().println("whence: no partition to reset; name some with --topic");
+        output.err().println("whence: no partitions to reset; select them with --topic");
         return ExitCode.NOTHING_FOUND;
       }
       if (mode.export) {
@@ -136,12 +136,12 @@ public final class ResetCommand implements Callable<Integer> {
     Optional<String> file = target.file();
     if (file.isPresent()) {
       if (!topics.isEmpty()) {
-        throw new BadInputException("--topic", "--topic has no place beside --from-file");
+        throw new BadInputException("--topic", "--topic cannot be combined with --from-file");
       }
       return new ResetRequests(base).of(ResetRequests.read(file.get()), file.get(), group);
     }
     if (group.isEmpty()) {
-      throw new BadInputException("GROUP", "name the group to reset");
+      throw new BadInputException("GROUP", "missing GROUP; specify the group to reset");
     }
     return List.of(base.toBuilder().setTarget(target.target(times)).build());
   }
@@ -164,8 +164,12 @@ public final class ResetCommand implements Callable<Integer> {
       output.out().flush();
     }
     if (tally.hasFailures()) {
-      tally.printFailures(output.err());
-      output.err().println("whence: nothing was changed: such a plan can't be applied");
+      tally.printFailuresToStderr(output);
+      output
+          .err()
+          .println(
+              "whence: nothing was changed because some partitions could not be planned; fix or"
+                  + " exclude them and retry");
     }
     return !tally.hasFailures();
   }
@@ -181,7 +185,8 @@ public final class ResetCommand implements Callable<Integer> {
     if (!Consent.canAsk()) {
       throw new BadInputException(
           "--apply",
-          "nothing was done: add --apply, as there is no terminal to ask at, or --dry-run");
+          "nothing was changed because there is no terminal for a prompt; add --apply to"
+              + " confirm, or --dry-run to preview");
     }
     plans.forEach(plan -> fallbacks.ask(plan, output));
     String effect =
@@ -193,8 +198,8 @@ public final class ResetCommand implements Callable<Integer> {
       output.line("nothing to change");
       return false;
     }
-    if (!Consent.isGranted("this moves " + effect + ". Go on?", output)) {
-      throw new BadInputException("--apply", "nothing was done");
+    if (!Consent.isGranted("This resets " + effect + ". Continue?", output)) {
+      throw new BadInputException("--apply", "cancelled; nothing was changed");
     }
     return true;
   }
@@ -216,11 +221,11 @@ public final class ResetCommand implements Callable<Integer> {
     if (!undecided.isEmpty()) {
       throw new BadInputException(
           "--accept-fallbacks",
-          TopicWords.count(undecided.size(), "fall-back")
-              + " without a yes ("
+          TopicWords.count(undecided.size(), "fallback offset")
+              + " not accepted ("
               + DisplayText.cut(String.join(", ", undecided), 200)
-              + "); nothing was done: add --accept-fallbacks, --accept-fallback TOPIC:PARTITION or"
-              + " --leave-out-fallbacks");
+              + "); nothing was changed. Add --accept-fallbacks, --accept-fallback"
+              + " TOPIC:PARTITION or --leave-out-fallbacks");
     }
   }
 

@@ -33,11 +33,11 @@ record ResetRequests(PlanResetRequest base) {
     try {
       return OffsetsCsv.parse(file, Files.readAllLines(Path.of(file)));
     } catch (NoSuchFileException e) {
-      throw new BadInputException("--from-file", "there is no file " + file);
+      throw new BadInputException("--from-file", "--from-file: no such file: " + file);
     } catch (CharacterCodingException e) {
       throw new BadInputException("--from-file", file + " is not UTF-8 text");
     } catch (InvalidPathException | IOException e) {
-      throw new BadInputException("--from-file", file + " can't be read: " + e.getMessage());
+      throw new BadInputException("--from-file", file + " cannot be read: " + e.getMessage());
     }
   }
 
@@ -45,7 +45,7 @@ record ResetRequests(PlanResetRequest base) {
   List<PlanResetRequest> of(OffsetsCsv csv, String file, String group) {
     if (!csv.hasGroups() && group.isEmpty()) {
       throw new BadInputException(
-          "GROUP", file + " names no groups (topic,partition,offset): name the group to reset");
+          "GROUP", file + " has no group column; specify the group to reset");
     }
     Map<String, ResetToOffsets.Builder> groups = new LinkedHashMap<>();
     for (Row row : csv.rows()) {
@@ -61,7 +61,7 @@ record ResetRequests(PlanResetRequest base) {
       }
     }
     if (groups.isEmpty()) {
-      throw new BadInputException("GROUP", file + " has no offset of group '" + group + "'");
+      throw new BadInputException("GROUP", file + " has no offsets for group '" + group + "'");
     }
     List<PlanResetRequest> requests = new ArrayList<>();
     groups.forEach(

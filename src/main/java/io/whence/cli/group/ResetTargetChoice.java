@@ -19,50 +19,50 @@ final class ResetTargetChoice {
   @Option(
       names = "--to-time",
       paramLabel = "TIME",
-      description = "The first record (lowest offset) at or after TIME.")
+      description = "First record (lowest offset) with a timestamp at or after TIME.")
   private @Nullable String time;
 
   @Option(
       names = "--by-duration",
-      paramLabel = "SPAN",
-      description = "The first record at or after SPAN ago, such as 2h, 90m, 3d, PT2H.")
+      paramLabel = "DURATION",
+      description = "First record at or after now minus DURATION, such as 90m, 2h or 3d.")
   private @Nullable String duration;
 
-  @Option(names = "--to-earliest", description = "The log start offset.")
+  @Option(names = "--to-earliest", description = "Log start offset.")
   private boolean earliest;
 
-  @Option(names = "--to-latest", description = "The end of the log.")
+  @Option(names = "--to-latest", description = "Log end offset.")
   private boolean latest;
 
-  @Option(names = "--to-max-timestamp", description = "The record with the largest timestamp.")
+  @Option(names = "--to-max-timestamp", description = "Record with the largest timestamp.")
   private boolean maxTimestamp;
 
-  @Option(names = "--to-offset", paramLabel = "N", description = "This offset.")
+  @Option(names = "--to-offset", paramLabel = "N", description = "Offset N.")
   private @Nullable Long offset;
 
   @Option(
       names = "--shift-by",
       paramLabel = "N",
-      description = "So many offsets after the committed one; before it if negative.")
+      description = "Committed offset plus N. A negative N rewinds.")
   private @Nullable Long shift;
 
   @Option(
       names = "--to-current",
-      description = "What is committed: shows it, and which partitions have nothing.")
+      description = "Current committed offsets. Also shows partitions that have none.")
   private boolean current;
 
   @Option(
       names = "--to-group",
       paramLabel = "GROUP",
-      description = "What another group has committed.")
+      description = "Committed offsets of another group.")
   private @Nullable String group;
 
   @Option(
       names = "--from-file",
       paramLabel = "FILE",
       description =
-          "Offsets as kafka-consumer-groups --export prints them: lines of topic,partition,offset"
-              + " or of group,topic,partition,offset.")
+          "Offsets from a CSV file, as exported by kafka-consumer-groups:"
+              + " topic,partition,offset or group,topic,partition,offset.")
   private @Nullable String file;
 
   @ArgGroup(exclusive = false)
@@ -77,14 +77,14 @@ final class ResetTargetChoice {
         required = true,
         paramLabel = "NAME",
         description =
-            "Where the group stands in another source that has the same records, by their times:"
-                + " what it has not read there comes again here, rather than being skipped.")
+            "The group's position in another source with the same records, translated by"
+                + " timestamp. Prefers replaying records to skipping unread ones.")
     private String source = "";
 
     @Option(
         names = "--from-group",
         paramLabel = "GROUP",
-        description = "Its name there. Default: the same.")
+        description = "Group ID in --from-source. Default: the same ID.")
     private String group = "";
   }
 
@@ -148,9 +148,9 @@ final class ResetTargetChoice {
       return "the offsets of " + file;
     }
     if (sourceGroup != null) {
-      return "where "
+      return "the position of "
           + (sourceGroup.group.isEmpty() ? "the group" : "group " + sourceGroup.group)
-          + " stands in source "
+          + " in source "
           + sourceGroup.source;
     }
     return earliest ? "earliest" : latest ? "latest" : maxTimestamp ? "max timestamp" : "current";

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 public final class IsolationOption {
   @Option(
       names = "--read-committed",
-      description = "Hides records of aborted and open transactions.")
+      description = "Exclude records of aborted and open transactions.")
   private boolean readCommitted;
 
   /** Returns which records count. */

@@ -51,7 +51,7 @@ public final class PartitionList {
       throw refused(field, text, "the range '" + part.strip() + "' ends before it starts");
     }
     if (last - first >= MAX_PARTITIONS - partitions.size()) {
-      throw refused(field, text, "that is more than " + MAX_PARTITIONS + " partitions");
+      throw refused(field, text, "the list has more than " + MAX_PARTITIONS + " partitions");
     }
     for (int partition = first; partition <= last; partition++) {
       partitions.add(partition);
@@ -60,6 +60,6 @@ public final class PartitionList {
 
   private static BadInputException refused(String field, String text, String why) {
     return new BadInputException(
-        field, field + " '" + text + "': " + why + "; write for example 0-3,7");
+        field, field + " '" + text + "': " + why + "; expected a list such as 0-3,7");
   }
 }

@@ -14,34 +14,34 @@ public final class PositionChoice {
   @Option(
       names = "--at-or-after",
       paramLabel = "TIME",
-      description = "The first record (lowest offset) at or after TIME.")
+      description = "First record (lowest offset) with a timestamp at or after TIME.")
   private @Nullable String atOrAfter;
 
   @Option(
       names = "--at-or-before",
       paramLabel = "TIME",
-      description = "The last record (highest offset) at or before TIME.")
+      description = "Last record (highest offset) with a timestamp at or before TIME.")
   private @Nullable String atOrBefore;
 
   @Option(
       names = "--all-after",
       paramLabel = "TIME",
-      description = "Where everything from there on is at or after TIME.")
+      description = "Offset from which all records have a timestamp at or after TIME.")
   private @Nullable String allAfter;
 
   @Option(
       names = "--ago",
-      paramLabel = "SPAN",
-      description = "The first record at or after SPAN ago, such as 2h, 90m, 3d, PT2H.")
+      paramLabel = "DURATION",
+      description = "First record at or after now minus DURATION, such as 90m, 2h or 3d.")
   private @Nullable String ago;
 
-  @Option(names = "--earliest", description = "The log start offset.")
+  @Option(names = "--earliest", description = "Log start offset.")
   private boolean earliest;
 
-  @Option(names = "--latest", description = "The end of the log.")
+  @Option(names = "--latest", description = "Log end offset.")
   private boolean latest;
 
-  @Option(names = "--max-timestamp", description = "The record with the largest timestamp.")
+  @Option(names = "--max-timestamp", description = "Record with the largest timestamp.")
   private boolean maxTimestamp;
 
   private String note = "";
@@ -93,6 +93,6 @@ public final class PositionChoice {
                     field
                         + " '"
                         + text
-                        + "' is no span of time; write for example 2h, 90m, 3d, PT2H"));
+                        + "' is not a valid duration; use a value such as 90m, 2h or 3d"));
   }
 }

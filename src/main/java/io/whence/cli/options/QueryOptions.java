@@ -10,18 +10,18 @@ public final class QueryOptions {
       names = "--topic",
       required = true,
       paramLabel = "TOPIC",
-      description = "The topic. May be given several times.")
+      description = "Topic name. Repeatable.")
   private List<String> topics = List.of();
 
   @Option(
       names = "--partitions",
       paramLabel = "LIST",
-      description = "The partitions, such as 0-3,7. Default: all.")
+      description = "Partitions, such as 0-3,7. Default: all.")
   private String partitions = "";
 
   @Option(
       names = "--read-committed",
-      description = "Hides records of aborted and open transactions.")
+      description = "Exclude records of aborted and open transactions.")
   private boolean readCommitted;
 
   /** Returns the topics, in the order given. */

@@ -15,20 +15,20 @@ public final class ServerOptions {
       names = "--server",
       paramLabel = "HOST:PORT",
       defaultValue = "${env:WHENCE_SERVER:-localhost:9000}",
-      description = "The server. Default: WHENCE_SERVER, or localhost:9000.")
+      description = "Whence server address. Default: WHENCE_SERVER, or localhost:9000.")
   private String server = "localhost:9000";
 
   @Option(
       names = "--source",
       paramLabel = "NAME",
-      description = "The source. May be left out where the server has only one.")
+      description = "Source name. Optional if the server has only one source.")
   private String source = "";
 
   @Option(
       names = "--timeout",
-      paramLabel = "SPAN",
+      paramLabel = "DURATION",
       defaultValue = "30s",
-      description = "How long to wait for an answer, such as 500ms or 2m. Default: 30s.")
+      description = "Request timeout, such as 500ms or 2m. Default: 30s.")
   private String timeout = "30s";
 
   @Mixin private TlsOptions tls = new TlsOptions();
@@ -59,8 +59,8 @@ public final class ServerOptions {
         "--server",
         "--server '"
             + server
-            + "' is not HOST:PORT, with a port from 1 to 65535; an IPv6 address stands in brackets,"
-            + " such as [::1]:9000");
+            + "' is not HOST:PORT with a port from 1 to 65535; put an IPv6 address in"
+            + " brackets, such as [::1]:9000");
   }
 
   private Duration timeout() {
@@ -72,6 +72,6 @@ public final class ServerOptions {
                     "--timeout",
                     "--timeout '"
                         + timeout
-                        + "': write a span above 0 and up to 1 day, such as 500ms or 2m"));
+                        + "': expected a positive duration of at most 1d, such as 500ms or 2m"));
   }
 }

@@ -21,26 +21,29 @@ public final class TimeOptions {
       names = "--zone",
       paramLabel = "ZONE",
       description =
-          "IANA time zone of times without one, and of the times shown. Default: UTC, shown only.")
+          "IANA time zone for input and output. Required for input without a UTC offset."
+              + " Default for output: UTC.")
   private String zone = "";
 
   @Option(
       names = "--unit",
       paramLabel = "UNIT",
       description =
-          "Unit of times in digits: ${COMPLETION-CANDIDATES}. Default: ms, checked by the server.")
+          "Unit of epoch timestamps: ${COMPLETION-CANDIDATES}. Default: ms, rejecting"
+              + " values that look like another unit.")
   private @Nullable TimeUnitOption unit;
 
   @Option(
       names = "--on-clock-change",
       paramLabel = "WHICH",
       description =
-          "Instant of a local time that exists twice or not at all: ${COMPLETION-CANDIDATES}.")
+          "Instant to use for a local time that a clock change repeats or skips:"
+              + " ${COMPLETION-CANDIDATES}.")
   private @Nullable ClockChange clockChange;
 
   @Option(
       names = "--allow-unusual-time",
-      description = "Takes epoch milliseconds that look like another unit as they are.")
+      description = "Accept epoch milliseconds that look like another unit.")
   private boolean allowUnusualTime;
 
   /** Returns options with a zone only. */
@@ -86,7 +89,7 @@ public final class TimeOptions {
     } catch (DateTimeException e) {
       throw new BadInputException(
           "--zone",
-          "--zone '" + zone + "' is no time zone; write an IANA name such as Asia/Shanghai");
+          "--zone '" + zone + "' is not a valid time zone; use an IANA name such as Asia/Shanghai");
     }
   }
 

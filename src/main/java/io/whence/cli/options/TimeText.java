@@ -64,11 +64,12 @@ public record TimeText(TimePoint point, String note) {
       String read = Instant.ofEpochSecond(moment.getSeconds(), moment.getNanos()).toString();
       return new TimeText(
           TimePoint.newBuilder().setTimestamp(moment).build(),
-          count + " read as " + unit.get().plural() + " = " + read);
+          count + " interpreted as " + unit.get().plural() + " = " + read);
     }
     if (count.bitLength() > 63) {
       throw new BadInputException(
-          field, field + ": " + text + " is too large for milliseconds; name its unit with --unit");
+          field,
+          field + ": " + text + " is too large for milliseconds; specify the unit with --unit");
     }
     return new TimeText(TimePoint.newBuilder().setEpochMs(count.longValueExact()).build(), "");
   }
@@ -84,9 +85,8 @@ public record TimeText(TimePoint point, String note) {
                         field
                             + " '"
                             + text
-                            + "' has no time zone, and none is assumed: add --zone"
-                            + " Europe/Berlin (or --zone UTC), or end it with Z or an offset such as"
-                            + " +02:00"));
+                            + "' has no time zone; add --zone Europe/Berlin (or --zone"
+                            + " UTC), or append Z or a UTC offset such as +02:00"));
     String time = parts.group(2) == null ? "" : "T" + parts.group(2) + orEmpty(parts, 3);
     LocalTime.Builder local =
         LocalTime.newBuilder().setDateTime(parts.group(1) + time).setZone(zone);
@@ -113,8 +113,7 @@ public record TimeText(TimePoint point, String note) {
         field
             + " '"
             + text
-            + "' can't be read as a time; write for example"
-            + " 2024-03-09T14:00:00+08:00, 2024-03-09T14:00 with --zone Asia/Shanghai,"
-            + " '2h ago', or epoch milliseconds");
+            + "' is not a valid time; use 2024-03-09T14:00:00+08:00, 2024-03-09T14:00"
+            + " with --zone Asia/Shanghai, '2h ago', or epoch milliseconds");
   }
 }

@@ -40,7 +40,7 @@ enum TimeUnitOption {
     if (seconds.compareTo(MIN_SECONDS) < 0 || seconds.compareTo(MAX_SECONDS) > 0) {
       throw new BadInputException(
           field,
-          field + ": " + count + " " + plural + " lies outside the years 1 to 9999; check --unit");
+          field + ": " + count + " " + plural + " is outside the years 1 to 9999; check --unit");
     }
     int nanos = (int) (rest.longValue() * (1_000_000_000L / perSecond));
     return Timestamp.newBuilder().setSeconds(seconds.longValue()).setNanos(nanos).build();

@@ -19,16 +19,15 @@ final class TlsOptions {
   private static final String KEY = "--tls-key";
   private static final String CERTIFICATES = "PEM (-----BEGIN CERTIFICATE-----)";
   private static final String PRIVATE_KEY =
-      "an unencrypted key in PKCS#8 (-----BEGIN PRIVATE KEY-----), as from"
-          + " openssl pkcs8 -topk8 -nocrypt";
+      "an unencrypted PKCS#8 key (-----BEGIN PRIVATE KEY-----); convert it with openssl"
+          + " pkcs8 -topk8 -nocrypt";
 
   @Option(
       names = "--tls",
       defaultValue = "${env:WHENCE_TLS:-false}",
       // Without, the option would turn off what the variable turns on.
       fallbackValue = "true",
-      description =
-          "Encrypts the connection; implied by the other --tls options. Default: WHENCE_TLS.")
+      description = "Connect with TLS. Implied by the other --tls options. Default: WHENCE_TLS.")
   private boolean tls;
 
   @Option(
@@ -36,22 +35,21 @@ final class TlsOptions {
       paramLabel = "FILE",
       defaultValue = "${env:WHENCE_TLS_CA:-}",
       description =
-          "The CAs (PEM) that sign the server's certificate. Default: WHENCE_TLS_CA, or those of"
-              + " Java.")
+          "Trusted CA certificates (PEM). Default: WHENCE_TLS_CA, or the JVM's truststore.")
   private String ca = "";
 
   @Option(
       names = CERTIFICATE,
       paramLabel = "FILE",
       defaultValue = "${env:WHENCE_TLS_CERT:-}",
-      description = "The certificate (PEM) to show to the server. Default: WHENCE_TLS_CERT.")
+      description = "Client certificate (PEM) for mutual TLS. Default: WHENCE_TLS_CERT.")
   private String certificate = "";
 
   @Option(
       names = KEY,
       paramLabel = "FILE",
       defaultValue = "${env:WHENCE_TLS_KEY:-}",
-      description = "Its private key (PEM, PKCS#8). Default: WHENCE_TLS_KEY.")
+      description = "Client private key (PEM, PKCS#8). Default: WHENCE_TLS_KEY.")
   private String key = "";
 
   @Option(
@@ -59,8 +57,8 @@ final class TlsOptions {
       paramLabel = "NAME",
       defaultValue = "${env:WHENCE_TLS_SERVER_NAME:-}",
       description =
-          "The name in the server's certificate, where it isn't that of --server. Default:"
-              + " WHENCE_TLS_SERVER_NAME.")
+          "Host name to verify in the server's certificate. Default:"
+              + " WHENCE_TLS_SERVER_NAME, or the host of --server.")
   private String serverName = "";
 
   /** Reads the files; returns how to connect. */
@@ -76,7 +74,7 @@ final class TlsOptions {
     if (certificate.isEmpty() != key.isEmpty()) {
       String missing = certificate.isEmpty() ? CERTIFICATE : KEY;
       throw new BadInputException(
-          missing, missing + " is missing; a certificate and its key go together");
+          missing, missing + " is missing; specify both the certificate and its key");
     }
     if (!certificate.isEmpty()) {
       requireCertificates(CERTIFICATE, certificate);
@@ -100,9 +98,10 @@ final class TlsOptions {
               return option;
             }
           } catch (CertificateException e) {
-            throw unusable(option, path, "holds no certificate, or a damaged one", CERTIFICATES);
+            throw unusable(
+                option, path, "contains no certificate, or a malformed one", CERTIFICATES);
           }
-          throw unusable(option, path, "holds no certificate", CERTIFICATES);
+          throw unusable(option, path, "contains no certificate", CERTIFICATES);
         });
   }
 
@@ -111,7 +110,7 @@ final class TlsOptions {
     try {
       OkHttpChannelBuilder unused = OkHttpChannelBuilder.forTarget("dns:///localhost", credentials);
     } catch (IllegalArgumentException e) {
-      throw unusable(KEY, key, "holds no private key that can be used", PRIVATE_KEY);
+      throw unusable(KEY, key, "contains no usable private key", PRIVATE_KEY);
     }
   }
 
@@ -125,7 +124,8 @@ final class TlsOptions {
   private static File file(String path) {
     File file = new File(path);
     if (!file.canRead()) {
-      throw new BadInputException(KEY, KEY + " '" + path + "' can't be read");
+      throw new BadInputException(
+          KEY, KEY + " '" + path + "' cannot be read; check the path and permissions");
     }
     return file;
   }
@@ -135,7 +135,7 @@ final class TlsOptions {
       reading.read();
     } catch (IOException e) {
       throw new BadInputException(
-          option, option + " '" + path + "' can't be read: " + e.getMessage());
+          option, option + " '" + path + "' cannot be read: " + e.getMessage());
     }
   }
 

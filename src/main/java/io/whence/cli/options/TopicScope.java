@@ -21,7 +21,11 @@ public final class TopicScope {
     String list = colon < 0 ? "" : plain.substring(colon + 1);
     if (topic.isEmpty() || (colon >= 0 && list.isBlank())) {
       throw new BadInputException(
-          field, field + " '" + text + "': write a topic, or some of it such as orders:0-3,7");
+          field,
+          field
+              + " '"
+              + text
+              + "': expected a topic with optional partitions, such as orders:0-3,7");
     }
     return TopicPartitions.newBuilder()
         .setTopic(topic)

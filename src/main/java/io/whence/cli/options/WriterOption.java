@@ -12,7 +12,7 @@ public final class WriterOption {
   @Option(
       names = "--writer",
       paramLabel = "NAME",
-      description = "Who does it, for the history. Default: your user name and host.")
+      description = "Name to record in the offset history. Default: user@host.")
   private String writer = "";
 
   /** Returns the name, at most 255 characters where it is the default. */

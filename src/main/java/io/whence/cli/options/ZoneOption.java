@@ -8,7 +8,7 @@ public final class ZoneOption {
   @Option(
       names = "--zone",
       paramLabel = "ZONE",
-      description = "IANA time zone of the times shown. Default: UTC.")
+      description = "IANA time zone for output. Default: UTC.")
   private String zone = "";
 
   /**

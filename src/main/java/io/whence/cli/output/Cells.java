@@ -57,13 +57,13 @@ public final class Cells {
   public static Cell notes(RecordInfo record, boolean startCut, boolean future, String more) {
     List<String> notes = new ArrayList<>();
     if (startCut) {
-      notes.add("start cut");
+      notes.add("older records deleted");
     }
     if (future) {
       notes.add("future");
     }
     if (record.getTimestampType() == TimestampType.TIMESTAMP_TYPE_LOG_APPEND_TIME) {
-      notes.add("append time");
+      notes.add("LogAppendTime");
     }
     if (!more.isEmpty()) {
       notes.add(more);

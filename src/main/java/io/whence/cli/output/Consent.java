@@ -17,7 +17,7 @@ public final class Consent {
 
   @Option(
       names = {"-y", "--yes"},
-      description = "Doesn't ask before it destroys data. Needed where there is no terminal.")
+      description = "Delete without a confirmation prompt. Required without a terminal.")
   private boolean given;
 
   /**
@@ -33,10 +33,13 @@ public final class Consent {
     String printable = DisplayText.printable(effect);
     if (!canAsk()) {
       throw new BadInputException(
-          "--yes", printable + "; nothing was done: add --yes, as there is no terminal to ask at");
+          "--yes",
+          printable
+              + ". Nothing was changed because there is no terminal for a prompt; add --yes"
+              + " to confirm");
     }
-    if (!isGranted(effect + ". Go on?", output)) {
-      throw new BadInputException("--yes", "nothing was done");
+    if (!isGranted(effect + ". Continue?", output)) {
+      throw new BadInputException("--yes", "cancelled; nothing was changed");
     }
   }
 

@@ -10,14 +10,16 @@ import com.google.rpc.RetryInfo;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Why a command failed as a whole: for people as lines, for programs as one JSON document.
@@ -50,7 +52,7 @@ public record Failure(
   /** Makes the failure that a wrong command line is, found by the parser. */
   static Failure ofUsage(String message, String command) {
     return new Failure(
-        ExitCode.REFUSED, "", "", message, Map.of(), command + " --help shows the options");
+        ExitCode.REFUSED, "", "", message, Map.of(), "Run '" + command + " --help' for usage.");
   }
 
   /** Makes the failure that a failed call is. */
@@ -78,7 +80,7 @@ public record Failure(
         info.getReason(),
         text,
         info.getMetadataMap(),
-        hint(status.getCode(), info.getReason(), retry));
+        hint(status.getCode(), info, retry));
   }
 
   /**
@@ -92,22 +94,31 @@ public record Failure(
         last.reason(),
         e.advice(),
         last.facts(),
-        "the last try: " + DisplayText.printable(last.message()));
+        "Last attempt: " + DisplayText.printable(last.message()));
   }
 
-  /** Returns the lines for people. */
-  public List<String> lines(boolean colour) {
-    List<String> lines = new ArrayList<>();
-    lines.add(Ink.RED.paint("whence: ", colour) + DisplayText.printable(message));
+  /** Prints the failure to the command's standard error, naming options instead of proto fields. */
+  public void print(CommandSpec command) {
+    PrintWriter err = command.commandLine().getErr();
+    ServerMessages messages = new ServerMessages(command);
+    err.println(
+        "whence: "
+            + DisplayText.printable(
+                reason.isEmpty() ? message : messages.translate(message, facts)));
     if (!reason.isEmpty()) {
-      lines.add("  reason: " + DisplayText.printable(reason) + " (" + status + ")");
+      err.println("  reason: " + DisplayText.printable(reason) + " (" + status + ")");
     }
-    new TreeMap<>(facts)
-        .forEach((name, value) -> lines.add("  " + DisplayText.printable(name + ": " + value)));
+    Map<String, String> details = new TreeMap<>(facts);
+    String field = details.remove("field");
+    if (field != null) {
+      Optional<String> option = status.isEmpty() ? Optional.of(field) : messages.option(field);
+      details.put(option.isPresent() ? "argument" : "field", option.orElse(field));
+    }
+    details.forEach(
+        (name, value) -> err.println("  " + DisplayText.printable(name + ": " + value)));
     if (!hint.isEmpty()) {
-      lines.add("  " + hint);
+      err.println("  " + hint);
     }
-    return lines;
   }
 
   /** Returns the JSON document for programs. */
@@ -135,17 +146,21 @@ public record Failure(
     Throwable cause = status.getCause();
     boolean refused = cause instanceof ConnectException;
     String why =
-        refused ? "nothing listens at " + server : "can't reach " + server + ": " + words(status);
+        refused
+            ? "connection refused at " + server
+            : "cannot connect to " + server + ": " + words(status);
     String hint =
         isOfTls(cause)
-            ? "--tls-ca FILE names who signs the server's certificate, --tls-server-name its name,"
-                + " and --tls-cert FILE --tls-key FILE what it may want to see"
+            ? "Check the trusted CAs (--tls-ca FILE), the name in the server's"
+                + " certificate (--tls-server-name NAME) and the client certificate"
+                + " (--tls-cert FILE --tls-key FILE)."
             : !refused && isBrokenOff(status)
-                ? "does it want TLS? --tls, and --tls-cert FILE --tls-key FILE where it wants to see"
-                    + " them; or is it no gRPC that listens there?"
+                ? "Check that this is the gRPC port. If the server requires TLS, add"
+                    + " --tls. For mutual TLS, add --tls-cert FILE --tls-key FILE."
                 : local
-                    ? "start one with ./whence serve, or name another with --server"
-                    : "name the server with --server HOST:PORT";
+                    ? "Start a server with 'whence serve', or select one with --server"
+                        + " HOST:PORT."
+                    : "Check the address in --server or WHENCE_SERVER.";
     return new Failure(ExitCode.UNREACHABLE, "UNAVAILABLE", "", why, Map.of(), hint);
   }
 
@@ -187,29 +202,32 @@ public record Failure(
     };
   }
 
-  private static String hint(Status.Code code, String reason, RetryInfo retry) {
+  private static String hint(Status.Code code, ErrorInfo info, RetryInfo retry) {
     if (retry.hasRetryDelay()) {
       long ms =
           retry.getRetryDelay().getSeconds() * 1_000 + retry.getRetryDelay().getNanos() / 1_000_000;
-      return "try again after " + TimeDisplay.span(ms);
+      return "Retry after " + TimeDisplay.span(ms) + ".";
     }
     if (code == Status.Code.DEADLINE_EXCEEDED) {
-      return "allow more time with --timeout, or ask for fewer partitions";
+      return "Increase --timeout, or query fewer partitions.";
     }
-    return switch (reason) {
-      case "UNKNOWN_TOPIC" -> "./whence topics lists the topics";
-      case "UNKNOWN_SOURCE" -> "./whence topics lists the sources; name one with --source";
-      case "UNKNOWN_GROUP" -> "./whence groups lists the groups";
-      case "UNKNOWN_PLAN" -> "nothing was changed: plan again, and look again";
-      case "PLAN_OUTDATED" -> "plan again, and look again";
+    return switch (info.getReason()) {
+      case "UNKNOWN_TOPIC" -> "Run 'whence topics' to list the topics.";
+      case "UNKNOWN_SOURCE" ->
+          "Run 'whence topics' to list the sources, and select one with --source.";
+      case "UNKNOWN_GROUP" -> "Run 'whence groups' to list the consumer groups.";
+      case "UNKNOWN_PLAN" -> "Nothing was changed. Run the reset again and review the new plan.";
+      case "PLAN_OUTDATED" -> "Run the reset again and review the new plan.";
       case "FALLBACK_NOT_ACCEPTED" ->
-          "nothing was changed: --accept-fallbacks, --leave-out-fallbacks or --accept-fallback T:P";
-      case "REQUEST_ID_REUSED" -> "leave --request-id out for a fresh one";
+          "Nothing was changed. Add --accept-fallbacks, --leave-out-fallbacks or"
+              + " --accept-fallback TOPIC:PARTITION.";
+      case "REQUEST_ID_REUSED" -> "Omit --request-id to generate a new ID.";
       case "INVALID_TIME" ->
-          "digits: name their unit with --unit, or take them as they are with --allow-unusual-time;"
-              + " local times: --on-clock-change earlier|later";
+          info.getMetadataOrDefault("field", "").endsWith("epoch_ms")
+              ? "If the timestamp is not in milliseconds, specify its unit with --unit s|us|ns."
+              : "Run 'whence resolve --help' for the time formats, --unit and --on-clock-change.";
       case "NOT_READY", "DRAINING", "OVERLOADED", "STORAGE_ERROR", "STORAGE_FULL" ->
-          "the same may succeed later";
+          "This error may be temporary. Retry later.";
       default -> "";
     };
   }

@@ -29,7 +29,7 @@ public final class FailureHandler
   }
 
   private static String messageOf(ParameterException e) {
-    String message = String.valueOf(e.getMessage());
+    String message = String.valueOf(e.getMessage()).replaceFirst("^Error: ", "");
     if (e instanceof UnmatchedArgumentException unmatched) {
       String first = unmatched.getUnmatched().get(0);
       String what = unmatched.isUnknownOption() ? "unknown option" : "unknown command or argument";
@@ -54,7 +54,7 @@ public final class FailureHandler
     if (e instanceof BadInputException bad) {
       return print(Failure.of(bad), command, wantsJson(command));
     }
-    command.getErr().println("whence: a fault of the command line itself; please report it");
+    command.getErr().println("whence: internal CLI error; please report it with this stack trace");
     e.printStackTrace(command.getErr());
     return ExitCode.SERVER_FAILED;
   }
@@ -72,7 +72,7 @@ public final class FailureHandler
     if (json) {
       command.getOut().println(OutputOptions.json(failure.document()));
     } else {
-      failure.lines(false).forEach(command.getErr()::println);
+      failure.print(command.getCommandSpec());
     }
     return failure.exitCode();
   }

@@ -24,12 +24,13 @@ public final class OutputOptions {
       paramLabel = "FORMAT",
       defaultValue = "table",
       description =
-          "${COMPLETION-CANDIDATES}. json: the response as one document, 64-bit numbers as strings.")
+          "Output format: ${COMPLETION-CANDIDATES}. JSON prints the response as one"
+              + " document, with 64-bit numbers as strings.")
   private Format format = Format.table;
 
   @Option(
       names = "--no-color",
-      description = "Never colours (as does NO_COLOR in the environment).")
+      description = "Disable colored output. Setting NO_COLOR has the same effect.")
   private boolean noColour;
 
   @Spec(Spec.Target.MIXEE)
@@ -90,7 +91,7 @@ public final class OutputOptions {
                   .omittingInsignificantWhitespace()
                   .print(message));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("an event that can't be printed", e);
+      throw new IllegalStateException("cannot serialize the event as JSON", e);
     }
   }
 
@@ -99,11 +100,12 @@ public final class OutputOptions {
     try {
       return JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(message);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a response that can't be printed", e);
+      throw new IllegalStateException("cannot serialize the response as JSON", e);
     }
   }
 
-  private CommandSpec commandSpec() {
+  /** Returns the running command. */
+  public CommandSpec commandSpec() {
     if (command == null) {
       throw new IllegalStateException("used outside a command");
     }

@@ -2,15 +2,15 @@ package io.whence.cli.output;
 
 import io.whence.v1.Outcome;
 import io.whence.v1.PartitionError;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Counts outcomes, keeps failures, and says which exit code follows. Single-writer. */
 public final class Tally {
   private int answers;
   private int found;
-  private final List<String> failures = new ArrayList<>();
+  private final List<Map.Entry<String, PartitionError>> failures = new ArrayList<>();
 
   /** Counts one answer. */
   public void add(Outcome outcome) {
@@ -22,7 +22,7 @@ public final class Tally {
 
   /** Keeps one failure, of the partition, group or query that {@code where} names. */
   public void failed(String where, PartitionError error) {
-    failures.add(DisplayText.printable(where) + ": " + sentence(error));
+    failures.add(Map.entry(where, error));
   }
 
   /** Returns how many answers there are. */
@@ -35,9 +35,9 @@ public final class Tally {
     return found;
   }
 
-  /** Prints the failures where they don't mix with what is printed, one to a line. */
-  public void printFailures(PrintWriter err) {
-    failures.forEach(failure -> err.println("  " + failure));
+  /** Prints the failures to standard error, one per line. */
+  public void printFailuresToStderr(OutputOptions output) {
+    failures.forEach(failure -> output.err().println(line(failure, output)));
   }
 
   /** Returns whether anything failed. */
@@ -47,7 +47,7 @@ public final class Tally {
 
   /** Prints the failures, one to a line. */
   public void printFailures(OutputOptions output) {
-    failures.forEach(failure -> output.line("  " + failure, Ink.RED));
+    failures.forEach(failure -> output.line(line(failure, output), Ink.RED));
   }
 
   /** Returns the exit code for all that was counted. */
@@ -63,11 +63,15 @@ public final class Tally {
     return failures.isEmpty() ? ExitCode.ANSWERED : ExitCode.SOME_FAILED;
   }
 
-  private static String sentence(PartitionError error) {
+  private static String line(Map.Entry<String, PartitionError> failure, OutputOptions output) {
+    PartitionError error = failure.getValue();
+    String message =
+        new ServerMessages(output.commandSpec())
+            .translate(error.getMessage(), error.getMetadataMap());
     String reason = error.getReason().name().replaceFirst("^ERROR_REASON_", "");
-    return DisplayText.printable(error.getMessage())
+    return DisplayText.printable("  " + failure.getKey() + ": " + message)
         + " ("
         + reason
-        + (error.getRetriable() ? "; the same may succeed later)" : ")");
+        + (error.getRetriable() ? "; retriable)" : ")");
   }
 }

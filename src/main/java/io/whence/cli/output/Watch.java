@@ -1,7 +1,6 @@
 package io.whence.cli.output;
 
 import java.time.Duration;
-import java.util.List;
 
 /**
  * Does something again and again: until interrupted, or so many times. A later round that fails for
@@ -60,8 +59,7 @@ public record Watch(Duration interval, long rounds, Pause pause) {
       if (first || failure.exitCode() == ExitCode.REFUSED) {
         throw e;
       }
-      List<String> lines = failure.lines(false);
-      lines.forEach(output.err()::println);
+      failure.print(output.commandSpec());
       output.err().flush();
       return failure.exitCode();
     }

@@ -44,7 +44,7 @@ class SampleArchiveTest {
 
     assertThatThrownBy(() -> SampleArchive.unpack(link, directory.resolve("to")))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("neither file nor directory");
+        .hasMessageContaining("neither a file nor a directory");
   }
 
   @Test

@@ -130,7 +130,7 @@ class CommitCommandTest extends CommandFixture {
             .build());
 
     assertThat(run("commit", "g", "orders:0=5", "--request-id", "r")).isZero();
-    assertThat(out.toString()).contains("the result of an earlier request of this id");
+    assertThat(out.toString()).contains("the result of the earlier request");
   }
 
   @Test
@@ -156,7 +156,7 @@ class CommitCommandTest extends CommandFixture {
     assertThat(run("commit", "g", "orders:0=5", "--request-id", "r-7")).isEqualTo(5);
     assertThat(err.toString())
         .contains("--request-id r-7")
-        .contains("commits nothing twice", "followed cluster only with --expect");
+        .contains("To retry safely", "Kafka source, also use --expect");
   }
 
   @Test
@@ -175,7 +175,7 @@ class CommitCommandTest extends CommandFixture {
 
     assertThat(run("commit", "g", "orders=5")).isZero();
     assertThat(run("commit", "g", "orders=5")).isEqualTo(2);
-    assertThat(err.toString()).contains("topic 'orders' has 12 partitions; name one");
+    assertThat(err.toString()).contains("topic 'orders' has 12 partitions; specify one");
     assertThat(server.requests(CommitOffsetRequest.class)).hasSize(1);
   }
 
@@ -184,12 +184,12 @@ class CommitCommandTest extends CommandFixture {
       delimiter = '|',
       value = {
         "commit g|Missing required parameter",
-        "commit g orders|write TOPIC:PARTITION=OFFSET",
-        "commit g orders:0|write TOPIC:PARTITION=OFFSET",
-        "commit g orders:x=1|write TOPIC:PARTITION=OFFSET",
-        "commit g orders:0=-1|write TOPIC:PARTITION=OFFSET",
-        "commit g orders:0=1.5|write TOPIC:PARTITION=OFFSET",
-        "commit g =1|write TOPIC:PARTITION=OFFSET",
+        "commit g orders|expected TOPIC:PARTITION=OFFSET",
+        "commit g orders:0|expected TOPIC:PARTITION=OFFSET",
+        "commit g orders:x=1|expected TOPIC:PARTITION=OFFSET",
+        "commit g orders:0=-1|expected TOPIC:PARTITION=OFFSET",
+        "commit g orders:0=1.5|expected TOPIC:PARTITION=OFFSET",
+        "commit g =1|expected TOPIC:PARTITION=OFFSET",
         "commit g orders:0=9223372036854775808|larger than",
         "commit g orders:0=1 --expect 1 --expect-none|mutually exclusive",
       })

@@ -94,7 +94,7 @@ class LagCommandTest extends CommandFixture {
 
     assertThat(run("lag", "billing")).isZero();
     assertThat(out.toString())
-        .contains("9 offsets lost", "3 above the end", "1 below start, 1 ahead of end");
+        .contains("9 offsets lost", "3 past the log end", "1 below start, 1 ahead of end");
   }
 
   @Test
@@ -113,7 +113,7 @@ class LagCommandTest extends CommandFixture {
     assertThat(run("lag", "billing")).isEqualTo(1);
     assertThat(out.toString())
         .containsPattern("sum +1 +– +– +– +– +1 failed")
-        .contains("orders partition 3: disk (STORAGE_ERROR; the same may succeed later)");
+        .contains("orders partition 3: disk (STORAGE_ERROR; retriable)");
   }
 
   @ParameterizedTest
@@ -132,9 +132,9 @@ class LagCommandTest extends CommandFixture {
     assertThat(run(line.split(" "))).isEqualTo(1);
     assertThat(out.toString())
         .contains("group billing: damaged (DAMAGED_LOG)")
-        .contains("has committed nothing")
-        .doesNotContain("group billing: has committed nothing")
-        .doesNotContainPattern("billing .*has committed nothing");
+        .contains("no committed offsets")
+        .doesNotContain("group billing: no committed offsets")
+        .doesNotContainPattern("billing .*no committed offsets");
   }
 
   @Test
@@ -142,7 +142,7 @@ class LagCommandTest extends CommandFixture {
     server.answer(response(GroupLag.newBuilder().setGroup("nobody").setSum(LagSum.newBuilder())));
 
     assertThat(run("lag", "nobody")).isEqualTo(4);
-    assertThat(out.toString()).contains("group nobody: has committed nothing");
+    assertThat(out.toString()).contains("group nobody: no committed offsets");
   }
 
   @Test
@@ -155,7 +155,7 @@ class LagCommandTest extends CommandFixture {
     assertThat(run("lag", "billing", "nobody", "--sum")).isZero();
     assertThat(out.toString())
         .containsPattern("billing +2 +5 +4 +– +–\\n")
-        .containsPattern("nobody +0 +– +– +– +– +has committed nothing\\n");
+        .containsPattern("nobody +0 +– +– +– +– +no committed offsets\\n");
   }
 
   @Test
@@ -238,13 +238,13 @@ class LagCommandTest extends CommandFixture {
       delimiter = '|',
       value = {
         "lag|GROUP",
-        "lag g --watch=never|write a span from 100ms",
-        "lag g --watch=1ms|write a span from 100ms",
-        "lag g --watch --rounds 0|--rounds 0: at least 1",
-        "lag g --watch --rounds -3|--rounds -3: at least 1",
-        "lag g --watch --format json|--watch prints tables",
-        "lag g --topic :1|write a topic",
-        "lag g --zone Mars/Olympus|no time zone"
+        "lag g --watch=never|expected a duration from 100ms",
+        "lag g --watch=1ms|expected a duration from 100ms",
+        "lag g --watch --rounds 0|--rounds 0: must be at least 1",
+        "lag g --watch --rounds -3|--rounds -3: must be at least 1",
+        "lag g --watch --format json|--watch cannot be combined",
+        "lag g --topic :1|expected a topic",
+        "lag g --zone Mars/Olympus|not a valid time zone"
       })
   void wrongCommandLine_exit2AndNothingSent(String line, String message) {
     assertThat(run(line.split(" "))).isEqualTo(2);

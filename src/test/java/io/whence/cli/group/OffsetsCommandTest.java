@@ -127,7 +127,7 @@ class OffsetsCommandTest extends CommandFixture {
     assertThat(run("offsets", "g", "--group", "h")).isEqualTo(1);
     assertThat(out.toString())
         .contains("group g: unreadable (DAMAGED_LOG)", "group h\n")
-        .doesNotContain("has committed nothing");
+        .doesNotContain("no committed offsets");
     out.getBuffer().setLength(0);
     assertThat(run("offsets", "g", "--group", "h", "--csv")).isEqualTo(1);
     assertThat(out).hasToString("h,orders,0,1\n");
@@ -139,7 +139,7 @@ class OffsetsCommandTest extends CommandFixture {
     server.answer(response(GroupOffsetsResult.newBuilder().setGroup("nobody").setExists(false)));
 
     assertThat(run("offsets", "nobody")).isEqualTo(4);
-    assertThat(out.toString()).contains("group nobody: has committed nothing");
+    assertThat(out.toString()).contains("group nobody: no committed offsets");
   }
 
   @Test
@@ -166,8 +166,8 @@ class OffsetsCommandTest extends CommandFixture {
     assertThat(run("offsets", "g", "--csv")).isZero();
     assertThat(out).hasToString("orders,0,9007199254740993\n");
     assertThat(err.toString())
-        .contains("left out: g, orders partition 1: no offset")
-        .contains("left out: g, orders partition 2: stale topic");
+        .contains("skipped: g, orders partition 1: no offset")
+        .contains("skipped: g, orders partition 2: stale topic");
   }
 
   @Test
@@ -176,7 +176,7 @@ class OffsetsCommandTest extends CommandFixture {
 
     assertThat(run("offsets", "g", "--group", "a\nb", "--csv")).isEqualTo(2);
     assertThat(out).hasToString("");
-    assertThat(err.toString()).contains("has a line break");
+    assertThat(err.toString()).contains("contains a line break");
   }
 
   @Test
@@ -218,7 +218,7 @@ class OffsetsCommandTest extends CommandFixture {
     assertThat(out.toString())
         .containsPattern("orders +1 +42\\n")
         .containsPattern("orders +2 +–\\n")
-        .contains("removed 1 offset of group billing");
+        .contains("deleted 1 offset of group billing");
   }
 
   @Test
@@ -229,18 +229,19 @@ class OffsetsCommandTest extends CommandFixture {
     assertThat(run("offsets", "billing", "--delete", "--yes")).isZero();
     assertThat(run("offsets", "billing", "--delete", "--yes")).isEqualTo(4);
     assertThat(server.request(DeleteGroupRequest.class).getGroup()).isEqualTo("billing");
-    assertThat(out.toString()).contains("removed 3 offsets of group billing");
+    assertThat(out.toString()).contains("deleted 3 offsets of group billing");
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "offsets g --delete|this removes all offsets of group 'g'; nothing was done: add --yes",
-        "offsets g t --delete|this removes the offsets in t of group 'g'; nothing was done",
-        "offsets g --group h --delete --yes|one group at a time",
-        "offsets g --partitions 1|needs a TOPIC",
-        "offsets g t:|write a topic",
+        "offsets g --delete|This deletes all offsets of group 'g'. Nothing was changed because"
+            + " there is no terminal for a prompt; add --yes",
+        "offsets g t --delete|This deletes the offsets in t of group 'g'. Nothing was changed",
+        "offsets g --group h --delete --yes|applies to a single group",
+        "offsets g --partitions 1|requires a TOPIC",
+        "offsets g t:|expected a topic",
         "offsets g t:x|neither a partition nor a range",
         "offsets g --csv --history 1|mutually exclusive",
         "offsets|GROUP"

@@ -53,12 +53,12 @@ class OffsetsCsvTest {
       delimiter = ';',
       quoteCharacter = '\'',
       value = {
-        "orders,x,1; column 2: 'x' is no partition",
-        "orders,-1,1; column 2: '-1' is no partition",
-        "orders,9999999999,1; column 2: '9999999999' is no partition",
-        "orders,0,; column 3: '' is no offset",
-        "orders,0,-1; column 3: '-1' is no offset",
-        "orders,0,1.0; column 3: '1.0' is no offset",
+        "orders,x,1; column 2: 'x' is not a valid partition",
+        "orders,-1,1; column 2: '-1' is not a valid partition",
+        "orders,9999999999,1; column 2: '9999999999' is not a valid partition",
+        "orders,0,; column 3: '' is not a valid offset",
+        "orders,0,-1; column 3: '-1' is not a valid offset",
+        "orders,0,1.0; column 3: '1.0' is not a valid offset",
         "orders,0,9223372036854775808; column 3: '9223372036854775808' is larger than",
         ",0,1; column 1: the topic is empty",
         "g,,0,1; column 2: the topic is empty",
@@ -66,9 +66,9 @@ class OffsetsCsvTest {
         "orders; column 1: the line has 1 column;",
         "orders,0; column 2: the line has 2 columns;",
         "a,b,c,d,e; column 5: the line has 5 columns;",
-        "topic,partition,offset; column 2: 'partition' is no partition",
-        "\"orders,0,1; column 1: the quote isn't closed",
-        "\"orders\"x,0,1; column 1: something follows the closing quote",
+        "topic,partition,offset; column 2: 'partition' is not a valid partition",
+        "\"orders,0,1; column 1: missing closing quote",
+        "\"orders\"x,0,1; column 1: unexpected text after the closing quote",
       })
   void badLine_refusedWithFileLineAndColumn(String line, String message) {
     assertThatThrownBy(() -> parse("", line))
@@ -80,21 +80,21 @@ class OffsetsCsvTest {
   void otherNumberOfColumnsLater_refused() {
     assertThatThrownBy(() -> parse("orders,0,1", "g,orders,1,1"))
         .hasMessageContaining(
-            "f.csv, line 2, column 4: the line has 4 columns, and there are 3 in the lines");
+            "f.csv, line 2, column 4: the line has 4 columns, but there are 3 in the preceding");
     assertThatThrownBy(() -> parse("g,orders,0,1", "", "orders,1,1"))
         .hasMessageContaining(
-            "f.csv, line 3, column 4: the line has 3 columns, and there are 4 in the lines");
+            "f.csv, line 3, column 4: the line has 3 columns, but there are 4 in the preceding");
   }
 
   @Test
   void samePartitionTwice_refusedWithBothLines() {
     assertThatThrownBy(() -> parse("g,orders,0,1", "h,orders,0,1", "g,orders,0,2"))
-        .hasMessageContaining("f.csv, line 3, column 3: the same partition is in line 1 already");
+        .hasMessageContaining("f.csv, line 3, column 3: duplicate of the partition on line 1");
   }
 
   @Test
   void nothingInIt_refused() {
-    assertThatThrownBy(() -> parse("", " ")).hasMessageContaining("f.csv has no line");
+    assertThatThrownBy(() -> parse("", " ")).hasMessageContaining("f.csv contains no offsets");
   }
 
   @Test
@@ -127,7 +127,7 @@ class OffsetsCsvTest {
 
     assertThatThrownBy(() -> csv.lines(true))
         .isInstanceOf(BadInputException.class)
-        .hasMessageContaining("has a line break");
+        .hasMessageContaining("contains a line break");
     assertThat(csv.lines(false)).containsExactly("orders,0,1");
   }
 

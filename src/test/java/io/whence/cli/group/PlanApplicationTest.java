@@ -98,8 +98,8 @@ class PlanApplicationTest {
     assertThat(failure.exitCode()).isEqualTo(ExitCode.SERVER_FAILED);
     assertThat(failure.message())
         .isEqualTo(
-            "the reset of group 'it's billing' may have been applied; look with"
-                + " ./whence offsets 'it'\\''s billing' --source s --history 3");
+            "the reset of group 'it's billing' may have been applied; check with:"
+                + " whence offsets 'it'\\''s billing' --source s --history 3");
     assertThat(failure.hint()).contains("lost");
   }
 
@@ -178,7 +178,7 @@ class PlanApplicationTest {
             OutcomeUnknownException.class,
             () -> application.apply("g", ApplyResetRequest.getDefaultInstance()));
 
-    assertThat(unknown.advice()).endsWith("look with ./whence offsets g --history 3");
+    assertThat(unknown.advice()).endsWith("check with: whence offsets g --history 3");
     assertThat(Thread.currentThread().isInterrupted()).isTrue();
   }
 

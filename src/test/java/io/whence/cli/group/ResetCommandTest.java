@@ -48,7 +48,9 @@ class ResetCommandTest extends CommandFixture {
         "reset billing --topic orders:0,1 --to-time 2024-03-09T14:00 --zone Asia/Shanghai";
     assertThat(run(line.split(" "))).isEqualTo(2);
     assertThat(err.toString())
-        .contains("nothing was done: add --apply, as there is no terminal to ask at, or --dry-run");
+        .contains(
+            "nothing was changed because there is no terminal for a prompt;"
+                + " add --apply to confirm, or --dry-run");
     assertThat(out.toString())
         .contains(
             "plan for group billing: at or after 2024-03-09T14:00:00.000+08:00 = 2024-03-09T0")
@@ -115,7 +117,7 @@ class ResetCommandTest extends CommandFixture {
 
     assertThat(run("reset", "billing", "--to-offset", "42")).isZero();
     assertThat(err.toString())
-        .isEqualTo("this moves 1 partition of group 'billing'. Go on? [y/N] ");
+        .isEqualTo("This resets 1 partition of group 'billing'. Continue? [y/N] ");
     assertThat(server.requests(ApplyResetRequest.class)).hasSize(1);
   }
 
@@ -125,7 +127,7 @@ class ResetCommandTest extends CommandFixture {
     type("n\n");
 
     assertThat(run("reset", "billing", "--to-offset", "42")).isEqualTo(2);
-    assertThat(err.toString()).contains("nothing was done");
+    assertThat(err.toString()).contains("nothing was changed");
     assertThat(server.requests(ApplyResetRequest.class)).isEmpty();
   }
 
@@ -148,9 +150,9 @@ class ResetCommandTest extends CommandFixture {
 
     assertThat(run("reset", "billing", "--by-duration", "1h")).isZero();
     assertThat(err.toString())
-        .contains("orders partition 1: nothing at or after. Go to 812? [y/N] ")
-        .contains("orders partition 2: nothing at or after. Go to 812? [y/N] ")
-        .contains("this moves 2 partitions of group 'billing'. Go on? [y/N] ");
+        .contains("orders partition 1: nothing at or after. Reset to offset 812? [y/N] ")
+        .contains("orders partition 2: nothing at or after. Reset to offset 812? [y/N] ")
+        .contains("This resets 2 partitions of group 'billing'. Continue? [y/N] ");
     ApplyResetRequest request = server.request(ApplyResetRequest.class);
     assertThat(request.getFallbacks()).isEqualTo(FallbackChoice.FALLBACK_CHOICE_LEAVE_OUT);
     assertThat(request.getAcceptedFallbacksList())
@@ -163,7 +165,7 @@ class ResetCommandTest extends CommandFixture {
 
     assertThat(run("reset", "billing", "--by-duration", "1h", "--apply")).isEqualTo(2);
     assertThat(err.toString())
-        .contains("1 fall-back without a yes (orders:1); nothing was done")
+        .contains("1 fallback offset not accepted (orders:1); nothing was changed")
         .contains("--leave-out-fallbacks");
     assertThat(server.requests(ApplyResetRequest.class)).isEmpty();
   }
@@ -233,7 +235,7 @@ class ResetCommandTest extends CommandFixture {
     server.answer(plan("billing").build());
 
     assertThat(run("reset", "billing", "--to-earliest", "--apply")).isEqualTo(4);
-    assertThat(err.toString()).contains("no partition to reset");
+    assertThat(err.toString()).contains("no partitions to reset");
     assertThat(server.requests(ApplyResetRequest.class)).isEmpty();
   }
 
@@ -245,7 +247,8 @@ class ResetCommandTest extends CommandFixture {
             Code.FAILED_PRECONDITION, "PLAN_OUTDATED", "orders 0 was 50, is 51", Map.of()));
 
     assertThat(run("reset", "billing", "--to-earliest", "--apply")).isEqualTo(2);
-    assertThat(err.toString()).contains("orders 0 was 50, is 51", "PLAN_OUTDATED", "plan again");
+    assertThat(err.toString())
+        .contains("orders 0 was 50, is 51", "PLAN_OUTDATED", "Run the reset again");
   }
 
   @Test
@@ -269,7 +272,7 @@ class ResetCommandTest extends CommandFixture {
 
     assertThat(run("reset", "billing", "--to-earliest", "--apply")).isEqualTo(5);
     assertThat(err.toString())
-        .contains("may have been applied; look with ./whence offsets billing --history 3")
+        .contains("may have been applied; check with: whence offsets billing --history 3")
         .doesNotContain("nothing was changed");
   }
 
@@ -337,13 +340,13 @@ class ResetCommandTest extends CommandFixture {
         "reset g --to-earliest --to-latest|mutually exclusive",
         "reset g --to-earliest --apply --dry-run|mutually exclusive",
         "reset g --to-earliest --accept-fallbacks --leave-out-fallbacks|mutually exclusive",
-        "reset g --to-earliest --accept-fallback :1|--accept-fallback ':1': write a topic",
-        "reset --to-earliest|name the group",
+        "reset g --to-earliest --accept-fallback :1|--accept-fallback ':1': expected a topic",
+        "reset --to-earliest|specify the group",
         "reset g --to-time 2024-03-09T14:00|no time zone",
-        "reset g --by-duration never|--by-duration 'never' is no span",
+        "reset g --by-duration never|--by-duration 'never' is not a valid duration",
         "reset g --to-offset x|--to-offset",
-        "reset g --from-file /nonexistent/f.csv|there is no file /nonexistent/f.csv",
-        "reset g --from-file f.csv --topic t|no place beside --from-file"
+        "reset g --from-file /nonexistent/f.csv|no such file: /nonexistent/f.csv",
+        "reset g --from-file f.csv --topic t|cannot be combined with --from-file"
       })
   void wrongCommandLine_exit2AndNothingSent(String line, String message) {
     assertThat(run(line.split(" "))).isEqualTo(2);

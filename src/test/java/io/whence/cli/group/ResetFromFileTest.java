@@ -46,7 +46,7 @@ class ResetFromFileTest extends CommandFixture {
   @Test
   void threeColumnsWithoutGroup_exit2() throws IOException {
     assertThat(run("reset", "--from-file", file("orders,0,42\n"))).isEqualTo(2);
-    assertThat(err.toString()).contains("names no groups");
+    assertThat(err.toString()).contains("has no group column");
     assertThat(server.requests(Object.class)).isEmpty();
   }
 
@@ -89,7 +89,7 @@ class ResetFromFileTest extends CommandFixture {
     assertThat(server.requests(PlanResetRequest.class))
         .extracting(PlanResetRequest::getGroup)
         .containsExactly("b");
-    assertThat(err.toString()).contains("has no offset of group 'c'");
+    assertThat(err.toString()).contains("has no offsets for group 'c'");
   }
 
   @Test
@@ -141,7 +141,8 @@ class ResetFromFileTest extends CommandFixture {
     String file = file("orders,0,42\norders,one,42\n");
 
     assertThat(run("reset", "g", "--from-file", file)).isEqualTo(2);
-    assertThat(err.toString()).contains(file + ", line 2, column 2: 'one' is no partition");
+    assertThat(err.toString())
+        .contains(file + ", line 2, column 2: 'one' is not a valid partition");
     assertThat(server.requests(Object.class)).isEmpty();
   }
 
@@ -152,7 +153,7 @@ class ResetFromFileTest extends CommandFixture {
 
     assertThat(run("reset", "g", "--from-file", file.toString())).isEqualTo(2);
     assertThat(run("reset", "g", "--from-file", directory.toString())).isEqualTo(2);
-    assertThat(err.toString()).contains("is not UTF-8 text", "can't be read");
+    assertThat(err.toString()).contains("is not UTF-8 text", "cannot be read");
   }
 
   private String file(String lines) throws IOException {

@@ -82,7 +82,8 @@ class TlsOptionsTest {
   void otherCa_refusedWithHint() {
     assertThat(run(withCertificate("--tls-ca", other.file().toString())))
         .isEqualTo(ExitCode.UNREACHABLE);
-    assertThat(err.toString()).contains("can't reach 127.0.0.1:", "--tls-ca FILE names who signs");
+    assertThat(err.toString())
+        .contains("cannot connect to 127.0.0.1:", "trusted CAs (--tls-ca FILE)");
   }
 
   @Test
@@ -112,23 +113,23 @@ class TlsOptionsTest {
     assertThat(run("--tls-cert", client.certificate().toString(), "--tls-key", "lost.key"))
         .isEqualTo(ExitCode.REFUSED);
     assertThat(err.toString())
-        .contains("--tls-ca 'nowhere.pem' can't be read")
-        .contains("--tls-key 'lost.key' can't be read");
+        .contains("--tls-ca 'nowhere.pem' cannot be read")
+        .contains("--tls-key 'lost.key' cannot be read");
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "--tls-ca | nothing.pem | holds no certificate, or a damaged one",
-        "--tls-ca | empty.pem | holds no certificate",
-        "--tls-ca | damaged.pem | holds no certificate, or a damaged one",
-        "--tls-cert | nothing.pem | holds no certificate, or a damaged one",
-        "--tls-cert | other.key | holds no certificate, or a damaged one",
-        "--tls-key | nothing.pem | holds no private key that can be used; expected an unencrypted",
-        "--tls-key | pkcs1.key | holds no private key that can be used; expected an unencrypted",
-        "--tls-key | encrypted.key | holds no private key that can be used; expected an",
-        "--tls-key | damaged.key | holds no private key that can be used; expected an",
+        "--tls-ca | nothing.pem | contains no certificate, or a malformed one",
+        "--tls-ca | empty.pem | contains no certificate",
+        "--tls-ca | damaged.pem | contains no certificate, or a malformed one",
+        "--tls-cert | nothing.pem | contains no certificate, or a malformed one",
+        "--tls-cert | other.key | contains no certificate, or a malformed one",
+        "--tls-key | nothing.pem | contains no usable private key; expected an unencrypted",
+        "--tls-key | pkcs1.key | contains no usable private key; expected an unencrypted",
+        "--tls-key | encrypted.key | contains no usable private key; expected an",
+        "--tls-key | damaged.key | contains no usable private key; expected an",
       })
   void noPem_refusedWithOptionFileAndRule(String option, String name, String problem)
       throws IOException {

@@ -1,0 +1,117 @@
+package io.whence.cli.output;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * Restates server errors in the terms of the running command: proto fields become its options, and
+ * ISO 8601 durations become {@code 30s}. Depends only on field names and error metadata.
+ */
+record ServerMessages(CommandSpec command) {
+  /** Options and positional labels, for fields whose option is not simply {@code --field-name}. */
+  private static final Map<String, List<String>> ALIASES =
+      Map.ofEntries(
+          alias("partition_count", "--partitions"),
+          alias("partitions", "--partitions", "--topic", "TOPIC[:LIST]"),
+          alias("topic", "--topic", "TOPIC", "TOPIC[:LIST]"),
+          alias("topics", "--topic", "TOPIC[:LIST]"),
+          alias("group", "GROUP"),
+          alias("prefix", "PREFIX"),
+          alias("entries", "TOPIC[:PARTITION]=OFFSET"),
+          alias("next_offset", "TOPIC[:PARTITION]=OFFSET"),
+          alias("expected_offset", "--expect"),
+          alias("expect_no_offset", "--expect-none"),
+          alias("isolation_level", "--read-committed"),
+          alias("include_segments", "--segments"),
+          alias("include_timestamp_report", "--timestamps"),
+          alias("timestamp_ms", "--timestamp"),
+          alias("max_records", "--max"),
+          alias("offsets", "--offset", "--from-file"),
+          alias("time", "--at"),
+          alias("progress_interval", "--progress"),
+          alias("choice", "--on-clock-change"),
+          alias("at_or_after", "--at-or-after", "--ago", "--to-time", "--by-duration"),
+          alias("max_timestamp", "--max-timestamp", "--to-max-timestamp"),
+          alias("target.offset", "--to-offset"),
+          alias("target.group", "--to-group"),
+          alias("source_group", "--from-source"),
+          alias("source_group.source", "--from-source"),
+          alias("source_group.group", "--from-group"),
+          alias("accepted_fallbacks", "--accept-fallback"));
+
+  /** A quoted value, or a whole name or path without the period that ends a sentence. */
+  private static final Pattern TOKEN =
+      Pattern.compile("(?<!\\w)'[^']*'|[\\w/-](?:[\\w/.\\[\\]-]*[\\w\\]])?");
+
+  private static final Pattern DURATION = Pattern.compile("PT(?:\\d+(?:\\.\\d+)?[HMS])+");
+
+  private static Map.Entry<String, List<String>> alias(String field, String... options) {
+    return Map.entry(field, List.of(options));
+  }
+
+  /** Returns the message for the terminal. User data, such as a topic name, is left unchanged. */
+  String translate(String message, Map<String, String> metadata) {
+    String field = metadata.getOrDefault("field", "");
+    String prefix = !field.isEmpty() && message.startsWith(field + ":") ? field : "";
+    return option(prefix).orElse(prefix)
+        + TOKEN
+            .matcher(message.substring(prefix.length()))
+            .replaceAll(token -> Matcher.quoteReplacement(translateToken(token.group(), metadata)));
+  }
+
+  private String translateToken(String token, Map<String, String> metadata) {
+    String field = metadata.getOrDefault("field", "");
+    if (isArgument(token) || (!token.equals(field) && metadata.containsValue(token))) {
+      return token;
+    }
+    if (DURATION.matcher(token).matches()) {
+      return token.substring(2).toLowerCase(Locale.ROOT);
+    }
+    // Single words such as "topic" are prose, except for the remedy for an ambiguous local time.
+    boolean isField =
+        token.matches("[a-z]+(_[a-z]+)+|[a-z_]+\\[\\d+].*|local_time\\.choice")
+            || (token.equals(field) && token.contains("."))
+            || (token.equals("choice") && field.contains("local_time"));
+    return isField ? option(token).orElse(token) : token;
+  }
+
+  private boolean isArgument(String token) {
+    return command.args().stream()
+        .flatMap(argument -> argument.originalStringValues().stream())
+        .anyMatch(value -> value.split("[:=]", -1)[0].equals(token));
+  }
+
+  /**
+   * Returns the option behind a field path such as {@code queries[0].position.at_or_after.ago}.
+   * Prefers options that the user passed, and among those the innermost field's.
+   */
+  Optional<String> option(String path) {
+    String[] fields = path.replaceAll("\\[\\d+]", "").split("\\.", -1);
+    List<ArgSpec> candidates = new ArrayList<>();
+    for (int i = fields.length - 1; i >= 0; i--) {
+      String qualified = i == 0 ? fields[i] : fields[i - 1] + "." + fields[i];
+      String key = ALIASES.containsKey(qualified) ? qualified : fields[i];
+      for (String name : ALIASES.getOrDefault(key, List.of("--" + key.replace('_', '-')))) {
+        command.args().stream().filter(arg -> name(arg).equals(name)).forEach(candidates::add);
+      }
+    }
+    return Stream.concat(
+            candidates.stream().filter(arg -> !arg.originalStringValues().isEmpty()),
+            candidates.stream())
+        .findFirst()
+        .map(ServerMessages::name);
+  }
+
+  private static String name(ArgSpec argument) {
+    return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+  }
+}
