@@ -31,10 +31,13 @@ import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampQuery;
 import io.whence.v1.TimestampQueryResult;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -166,6 +169,29 @@ class KafkaAccessProcessIT {
           .atMost(LIMIT)
           .until(() -> server.log().contains("following in part: source=prod partitions=3"));
       assertThat(server.log()).contains(CLOSED + "-0: ").doesNotContain("reader-secret");
+    }
+  }
+
+  @Test
+  void loginPluginOnClasspath_authenticatesEveryKafkaClient() throws Exception {
+    Path file = DATA.resolve("plugin.properties");
+    // The file has a wrong password, so only the plugin can log in.
+    security.writeClientFile(file, broker, "unknown");
+    Files.writeString(
+        file,
+        "sasl.client.callback.handler.class=" + LoginPlugin.class.getName(),
+        StandardOpenOption.APPEND);
+    Path jar = LoginPlugin.writeJar(DATA.resolve("login plugin.jar"));
+    try (ServerProcess server =
+            ServerProcess.start(
+                Map.of("CLASSPATH", jar.toString()), DATA.resolve("plugin"), settings(file));
+        Client client = server.client()) {
+      awaitFollowed(client);
+      assertLookups(client);
+      assertCommits(client);
+      assertReset(client);
+      ReadRequest read = ReadRequest.newBuilder().setTopic(OPEN).setOffset(42).build();
+      assertThat(client.log.read(read).getRecords(0).getValue().toStringUtf8()).isEqualTo("v42");
     }
   }
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,19 +54,23 @@ public final class ServerProcess implements AutoCloseable {
   static ServerProcess launch(Path data, String... settings) {
     String version = String.valueOf(JAR.toFile().lastModified());
     return launch(
-        ClassArchive.options("server", version, ServerProcess::dumpClasses), data, settings);
+        ClassArchive.options("server", version, ServerProcess::dumpClasses),
+        Map.of(),
+        data,
+        settings);
   }
 
   private static void dumpClasses(Path archive) {
     List<String> options = List.of("-XX:ArchiveClassesAtExit=" + archive);
     try (ServerProcess server =
-        awaitLog(" ready: ", launch(options, archive.resolveSibling("data")))) {
+        awaitLog(" ready: ", launch(options, Map.of(), archive.resolveSibling("data")))) {
       server.terminate();
       assertThat(server.exitCode()).as(server.log()).isZero();
     }
   }
 
-  private static ServerProcess launch(List<String> options, Path data, String... settings) {
+  private static ServerProcess launch(
+      List<String> options, Map<String, String> environment, Path data, String... settings) {
     Path home = Directories.temporary("whence-process");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -83,6 +88,7 @@ public final class ServerProcess implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("WHENCE_"));
+    builder.environment().putAll(environment);
     try {
       return new ServerProcess(builder.start(), log);
     } catch (IOException e) {
@@ -93,6 +99,11 @@ public final class ServerProcess implements AutoCloseable {
   /** Starts a server and waits until it is ready. */
   public static ServerProcess start(Path data, String... settings) {
     return awaitLog(" ready: ", launch(data, settings));
+  }
+
+  /** Starts a server with additional environment variables and waits until it is ready. */
+  static ServerProcess start(Map<String, String> environment, Path data, String... settings) {
+    return awaitLog(" ready: ", launch(List.of(), environment, data, settings));
   }
 
   /** Starts a server and waits until it has opened its sources, but is not ready. */

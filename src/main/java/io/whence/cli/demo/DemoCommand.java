@@ -34,25 +34,28 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "whence demo",
-    description = "Starts a server, fills a topic, and asks it and a real Kafka data directory.",
+    description = "Run example queries on a temporary server with sample data.",
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
   private static final String TOPIC = "orders";
-  private static final Path SAMPLE = Path.of("src/main/dist/samples/orders-kafka-4.4.tar.gz");
+  private static final Path SAMPLE = Path.of("samples/orders-kafka-4.4.tar.gz");
 
   @Mixin private OutputOptions output = new OutputOptions();
 
-  @Option(names = "--keep", description = "Leaves the server running and its data in place.")
+  @Option(names = "--keep", description = "Leave the server running and keep its data.")
   private boolean keep;
 
   @Option(
       names = "--port",
       paramLabel = "N",
       defaultValue = "0",
-      description = "The port of the server on the loopback address. Default: a free one.")
+      description = "gRPC port on the loopback address. Default: any free port.")
   private int port;
 
-  @Option(names = "--sample", hidden = true, description = "Another data directory, as .tar.gz.")
+  @Option(
+      names = "--sample",
+      hidden = true,
+      description = "Kafka log directory to use, as .tar.gz.")
   private String sample = "";
 
   /** Runs the demo and exits with its code. */
@@ -63,7 +66,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     if (output.json()) {
-      throw new BadInputException("--format", "the demo is for people: it prints tables only");
+      throw new BadInputException("--format", "the demo prints only tables; omit --format json");
     }
     try (DemoServer server = DemoServer.prepare()) {
       try {
@@ -77,22 +80,24 @@ public final class DemoCommand implements Callable<Integer> {
         return ExitCode.SERVER_FAILED;
       }
     } catch (IOException e) {
-      output.err().println("whence: no temporary directory: " + e.getMessage());
+      output
+          .err()
+          .println("whence: cannot create a temporary directory; check TMPDIR: " + e.getMessage());
       return ExitCode.SERVER_FAILED;
     }
   }
 
   private void start(DemoServer server) throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
-    Path home = Path.of(System.getProperty("whence.home", ".")).toAbsolutePath();
+    Path home = Path.of(System.getProperty("whence.home", "src/main/dist")).toAbsolutePath();
     Path file = sample.isEmpty() ? home.resolve(SAMPLE) : Path.of(sample);
     Optional<Path> archive = Optional.empty();
     if (Files.exists(file)) {
       archive = Optional.of(SampleArchive.unpack(file, server.directory().resolve("sample")));
     } else {
-      output.err().println("whence: " + file + " is missing; going on without it");
+      output.err().println("whence: " + file + " is missing; skipping the archive example");
     }
-    server.start(home, port, archive);
+    server.start(port, archive);
     server.awaitReady();
     step(startNanos, "started a server at " + server.address());
   }
@@ -105,13 +110,13 @@ public final class DemoCommand implements Callable<Integer> {
       DemoQuestions questions = new DemoQuestions(client, output);
       output.line("");
       output.line(
-          "Which offsets are yesterday 15:00-16:00 in " + DemoQuestions.ZONE + "?", Ink.BOLD);
+          "Which offsets cover yesterday 15:00-16:00 in " + DemoQuestions.ZONE + "?", Ink.BOLD);
       output.line("");
       questions.askEmbedded(TOPIC, yesterday);
       Optional<String> archived = archivedTopic(client);
       if (archived.isPresent()) {
         output.line(
-            "And in a data directory that a Kafka broker wrote, opened read-only?", Ink.BOLD);
+            "The same query on a Kafka broker's log directory, opened read-only:", Ink.BOLD);
         output.line("");
         questions.askArchive(archived.get(), yesterday);
       }
@@ -150,7 +155,7 @@ public final class DemoCommand implements Callable<Integer> {
               result -> failures.failed("partition " + result.getPartition(), result.getError()));
       failures.printFailures(output);
       if (failures.exitCode() == ExitCode.SOME_FAILED) {
-        throw new IOException("the server refused records");
+        throw new IOException("the server rejected the sample records");
       }
       records += request.getEntriesList().stream().mapToInt(AppendEntry::getRecordsCount).sum();
     }
@@ -158,7 +163,7 @@ public final class DemoCommand implements Callable<Integer> {
         startNanos,
         "appended "
             + records
-            + " orders of four days to topic "
+            + " records covering four days to topic "
             + TOPIC
             + ", "
             + DemoTraffic.PARTITIONS

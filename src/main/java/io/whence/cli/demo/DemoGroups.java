@@ -50,7 +50,7 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
   void show(LocalDateTime from) throws IOException {
     commit();
     TimeDisplay times = new TimeDisplay(ZoneId.of(DemoQuestions.ZONE));
-    output.line("How far is a group behind that stopped reading two hours ago?", Ink.BOLD);
+    output.line("What is the lag of a consumer group that stopped two hours ago?", Ink.BOLD);
     output.line("");
     TopicPartitions.Builder partitions =
         TopicPartitions.newBuilder()
@@ -65,10 +65,10 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
     GetGroupLagResponse lag = client.groups(groups -> groups.getGroupLag(request));
     lag.getResultsList()
         .forEach(group -> new LagTable(output, times).print(lag, group, "read uncommitted"));
-    output.line("And if it read everything since yesterday 15:00 again?", Ink.BOLD);
+    output.line("What would a reset to yesterday 15:00 replay?", Ink.BOLD);
     output.line("");
     new PlanTable(output, times).print(plan(from), "at or after");
-    output.line("  Only a plan: nothing is changed before a yes.");
+    output.line("  This is a dry run. No offsets were changed.");
   }
 
   private void commit() throws IOException {
@@ -100,7 +100,7 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
     CommitOffsetResponse committed = client.groups(groups -> groups.commitOffset(commit.build()));
     if (committed.getResultsList().stream()
         .anyMatch(result -> result.getOutcome() != CommitOutcome.COMMIT_OUTCOME_COMMITTED)) {
-      throw new IOException("the server refused commits");
+      throw new IOException("the server rejected the sample commits");
     }
   }
 

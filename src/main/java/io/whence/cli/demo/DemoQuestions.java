@@ -65,9 +65,9 @@ record DemoQuestions(Client client, OutputOptions output) {
     }
     TimeDisplay times = new TimeDisplay(ZoneId.of(ZONE));
     output.line(
-        "  its newest record is from "
+        "  the newest record is from "
             + times.text(newest.getAsLong())
-            + ", so ask for that time:");
+            + "; querying that period instead:");
     output.line("");
     LocalDateTime end =
         Instant.ofEpochMilli(newest.getAsLong()).atZone(ZoneId.of(ZONE)).toLocalDateTime();

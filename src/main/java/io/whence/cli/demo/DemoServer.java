@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * both. Thread-safe.
  */
 final class DemoServer implements AutoCloseable {
+  /** The launcher script, as the user invoked it. */
+  static final String LAUNCHER = System.getProperty("whence.launcher", "./whence");
+
   private static final long START_SECONDS = 60;
   private static final long STOP_SECONDS = 15;
   private static final long POLL_MS = 50;
@@ -56,11 +59,10 @@ final class DemoServer implements AutoCloseable {
   /**
    * Starts the process; returns before it answers.
    *
-   * @param home where the launcher is
    * @param wantedPort the port, or 0 for a free one
    * @param archive the data directory to open as source {@code sample}, if there is one
    */
-  synchronized void start(Path home, int wantedPort, Optional<Path> archive) throws IOException {
+  synchronized void start(int wantedPort, Optional<Path> archive) throws IOException {
     if (finished) {
       throw new IOException("interrupted");
     }
@@ -72,7 +74,7 @@ final class DemoServer implements AutoCloseable {
       httpPort = http.getLocalPort();
     }
     List<String> command = new ArrayList<>();
-    command.addAll(List.of(home.resolve("whence").toString(), "serve"));
+    command.addAll(List.of(LAUNCHER, "serve"));
     command.addAll(List.of("--data", directory.resolve("data").toString()));
     command.addAll(List.of("--bind", "127.0.0.1", "--port", String.valueOf(port)));
     command.addAll(List.of("--http-port", String.valueOf(httpPort)));
@@ -116,10 +118,11 @@ final class DemoServer implements AutoCloseable {
     try (Client client = Client.open(address(), Duration.ofSeconds(2))) {
       while (!isReady(client)) {
         if (started.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
-          throw new IOException("the server ended with code " + started.exitValue() + "\n" + log());
+          throw new IOException(
+              "the server exited with code " + started.exitValue() + "\n" + log());
         }
         if (System.nanoTime() - deadline > 0) {
-          throw new IOException("the server is not ready after a minute\n" + log());
+          throw new IOException("the server did not become ready within 60s\n" + log());
         }
       }
     }
@@ -170,7 +173,12 @@ final class DemoServer implements AutoCloseable {
       return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     } catch (IOException | IllegalArgumentException e) {
       throw new BadInputException(
-          "--port", "port " + port + " can't be used (" + e.getMessage() + "); leave out --port");
+          "--port",
+          "port "
+              + port
+              + " is unavailable ("
+              + e.getMessage()
+              + "); omit --port to use any free port");
     }
   }
 

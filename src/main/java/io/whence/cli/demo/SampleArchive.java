@@ -49,7 +49,7 @@ final class SampleArchive {
   private static void unpackEntry(InputStream in, byte[] header, Path target) throws IOException {
     Path path = target.resolve(name(header)).normalize();
     if (!path.startsWith(target)) {
-      throw new IOException("an entry outside the archive: " + name(header));
+      throw new IOException("archive entry points outside the target directory: " + name(header));
     }
     long size = number(header, SIZE_AT);
     switch (header[TYPE_AT]) {
@@ -62,7 +62,7 @@ final class SampleArchive {
         bytes(in, padding(size));
       }
       case 'x', 'g' -> bytes(in, Math.toIntExact(size) + padding(size));
-      default -> throw new IOException("an entry that is neither file nor directory: " + path);
+      default -> throw new IOException("archive entry is neither a file nor a directory: " + path);
     }
   }
 
@@ -93,7 +93,7 @@ final class SampleArchive {
     try {
       return octal.isEmpty() ? 0 : Long.parseLong(octal, 8);
     } catch (NumberFormatException e) {
-      throw new IOException("a number that is not octal: " + octal, e);
+      throw new IOException("invalid octal number in tar header: " + octal, e);
     }
   }
 
@@ -108,7 +108,7 @@ final class SampleArchive {
   private static byte[] bytes(InputStream in, int count) throws IOException {
     byte[] bytes = in.readNBytes(count);
     if (bytes.length < count) {
-      throw new EOFException("the archive ends in the middle of an entry");
+      throw new EOFException("the archive is truncated in the middle of an entry");
     }
     return bytes;
   }

@@ -7,6 +7,7 @@ import io.quarkus.runtime.configuration.MemorySize;
 import io.smallrye.config.ConfigMappingInterface.Property;
 import io.smallrye.config.ConfigMappings;
 import io.smallrye.config.ConfigMappings.ConfigClass;
+import io.whence.launch.ServeOptions;
 import io.whence.log.preload.PreloadOptions;
 import io.whence.log.segment.LogSetting;
 import java.io.IOException;
@@ -28,8 +29,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * docs/configuration.md has what the code has. With {@code -Dwhence.docs.write=true} its tables are
@@ -69,22 +71,24 @@ class ConfigurationDocTest {
 
   @Test
   void flags_areThoseOfTheLauncher() throws IOException {
-    String launcher = Files.readString(Path.of("whence"));
+
     Map<String, String> documented = new TreeMap<>();
     matches(
             section(Files.readString(DOCUMENT), "flags"),
             "(?m)^\\| `(--[a-z-]+)[^`]*` \\| `(\\S+?)` ")
         .forEach(row -> documented.put(row.group(1), row.group(2)));
-    Set<String> real =
-        matches(launcher, "(?m)^  (--[a-z-]+)").stream()
-            .map(flag -> flag.group(1))
-            .collect(Collectors.toCollection(TreeSet::new));
-    assertThat(documented.keySet()).isEqualTo(real);
-    assertThat(documented.values())
-        .allSatisfy(
-            key ->
-                assertThat(launcher.replaceAll("\\$(name|value)\\.", "NAME."))
-                    .contains("-D" + key));
+    Map<String, String> real = new TreeMap<>();
+    for (OptionSpec option :
+        new CommandLine(new ServeOptions((key, value) -> {})).getCommandSpec().options()) {
+      String flag = option.longestName();
+      if (flag.startsWith("--") && !option.usageHelp()) {
+        // "7" is valid as a port, a path and a source name.
+        String argument = option.paramLabel().contains("=") ? "=7=x" : "=7";
+        new CommandLine(new ServeOptions((key, value) -> real.put(flag, key.replace("7", "NAME"))))
+            .parseArgs(option.arity().max() == 0 ? flag : flag + argument);
+      }
+    }
+    assertThat(documented).isEqualTo(real);
   }
 
   @Test

@@ -1,0 +1,8 @@
+/**
+ * Prepares the server process before Quarkus starts: command-line options and plugin jars. The
+ * entry point is {@link io.whence.launch.ServerMain}.
+ */
+@NullMarked
+package io.whence.launch;
+
+import org.jspecify.annotations.NullMarked;
