@@ -7,14 +7,7 @@ import io.whence.record.SourceRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A record read from a log.
- *
- * @param stamp offset, timestamp, epoch
- * @param key the key; null for none
- * @param value the value; null for none
- * @param headers the headers, in order
- */
+/** A record read from a log. Its key and value may be null; headers keep their order. */
 @SuppressWarnings("ArrayRecordComponent")
 public record StoredRecord(
     RecordStamp stamp,

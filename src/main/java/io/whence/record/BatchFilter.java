@@ -13,11 +13,7 @@ public final class BatchFilter {
 
   private final RecordCursor records;
 
-  /**
-   * Makes a filter.
-   *
-   * @param maxDecompressedBytes how many bytes the records of one batch may decompress to
-   */
+  /** The limit applies to each batch. */
   public BatchFilter(int maxDecompressedBytes) {
     records = new RecordCursor(maxDecompressedBytes);
   }

@@ -31,11 +31,7 @@ public final class BatchStripper {
   private ByteBuffer view = ByteBuffer.wrap(bytes);
   private int size;
 
-  /**
-   * Makes a stripper.
-   *
-   * @param maxDecompressedBytes how many bytes the records of one batch may decompress to
-   */
+  /** The limit applies to each batch. */
   public BatchStripper(int maxDecompressedBytes) {
     records = new RecordCursor(maxDecompressedBytes);
   }

@@ -18,11 +18,7 @@ final class LargeBatches {
   private final int usualBytes;
   private final Semaphore room = new Semaphore(1, true);
 
-  /**
-   * Makes it with nobody in.
-   *
-   * @param usualBytes up to how many bytes a batch is not large, decompressed
-   */
+  /** A batch is large if it decompresses to more than {@code usualBytes}. */
   LargeBatches(int usualBytes) {
     this.usualBytes = usualBytes;
   }

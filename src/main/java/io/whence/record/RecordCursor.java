@@ -50,11 +50,7 @@ public final class RecordCursor {
   private int recordStart;
   private int recordEnd;
 
-  /**
-   * Makes a cursor over nothing.
-   *
-   * @param maxDecompressedBytes how many bytes the records of one batch may decompress to
-   */
+  /** The limit applies to each batch. */
   public RecordCursor(int maxDecompressedBytes) {
     this(new Decompressor(maxDecompressedBytes));
   }

@@ -15,11 +15,6 @@ final class RecordEncoder {
   private byte[] bytes;
   private int size = BatchFormat.RECORDS;
 
-  /**
-   * Makes an encoder without records.
-   *
-   * @param expectedBytes about how many bytes the records will take
-   */
   RecordEncoder(int expectedBytes) {
     bytes = new byte[Math.addExact(expectedBytes, BatchFormat.RECORDS)];
   }

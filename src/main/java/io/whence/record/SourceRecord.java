@@ -16,12 +16,7 @@ import org.jspecify.annotations.Nullable;
     "ArrayRecordComponent") // Compared by nobody; copying every payload would cost more.
 public record SourceRecord(
     long timestampMs, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
-  /**
-   * A header of a record.
-   *
-   * @param key the key
-   * @param value the value; null for none
-   */
+  /** A record header, whose value may be null. */
   @SuppressWarnings("ArrayRecordComponent")
   public record Header(String key, byte @Nullable [] value) {}
 

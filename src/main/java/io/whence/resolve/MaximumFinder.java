@@ -13,11 +13,7 @@ final class MaximumFinder implements RecordVisitor {
   private long floorMs;
   private @Nullable RecordStamp found;
 
-  /**
-   * Makes a finder.
-   *
-   * @param floorMs only timestamps above it count
-   */
+  /** Considers only timestamps above {@code floorMs}. */
   MaximumFinder(long floorMs) {
     this.floorMs = floorMs;
   }

@@ -57,11 +57,7 @@ final class Timeline {
    */
   record Figures(long firstOffset, long firstMs, long lastOffset, boolean ordered) {}
 
-  /**
-   * Makes a timeline.
-   *
-   * @param descending null if ordered
-   */
+  /** {@code descending} is null if the records are ordered. */
   Timeline(Figures figures, Steps ascending, @Nullable Steps descending, RecordMarks marks) {
     if (figures.ordered() != (descending == null)) {
       throw new IllegalArgumentException("ordered records have one staircase, others have two");

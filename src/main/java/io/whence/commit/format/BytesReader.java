@@ -12,11 +12,7 @@ final class BytesReader {
   private final ByteBuffer bytes;
   private final String what;
 
-  /**
-   * Makes a reader.
-   *
-   * @param what is read, for messages
-   */
+  /** {@code what} names the data in error messages. */
   BytesReader(byte[] bytes, String what) {
     this.bytes = ByteBuffer.wrap(bytes);
     this.what = what;

@@ -22,11 +22,7 @@ public final class OffsetChanges {
   private final int limit;
   private final Map<TopicPartition, Deque<OffsetChange>> changes = new HashMap<>();
 
-  /**
-   * Makes one without changes.
-   *
-   * @param limit how many to keep of each partition, at least 1
-   */
+  /** Keeps up to {@code limit} changes per partition, at least one. */
   public OffsetChanges(String group, int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("limit: " + limit + " is not positive");

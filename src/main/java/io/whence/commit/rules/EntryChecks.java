@@ -22,11 +22,7 @@ public final class EntryChecks {
   private final int metadataMaxChars;
   private final Map<String, TopicInfo> topics = new HashMap<>();
 
-  /**
-   * Makes checks for one request.
-   *
-   * @param metadataMaxChars how many UTF-16 characters the metadata of a commit may have
-   */
+  /** Checks one request; the metadata limit counts UTF-16 characters. */
   public EntryChecks(LogSource source, int metadataMaxChars) {
     this.source = source;
     this.metadataMaxChars = metadataMaxChars;

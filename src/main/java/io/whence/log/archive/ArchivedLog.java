@@ -50,12 +50,7 @@ public final class ArchivedLog {
     this.cache = new ArchivedIndexCache(rules, ArchivedScan.INDEX_INTERVAL_BYTES);
   }
 
-  /**
-   * What was loaded.
-   *
-   * @param log the log
-   * @param warnings what the operator should know
-   */
+  /** A loaded log and warnings for the operator. */
   public record Loaded(LogSnapshot log, List<String> warnings) {}
 
   /**

@@ -28,11 +28,7 @@ final class BatchRecords {
     this.timestampMs = new long[capacity];
   }
 
-  /**
-   * Adds a record.
-   *
-   * @param relativeOffset its offset, from the base offset of the batch
-   */
+  /** The offset is relative to the base offset of the batch. */
   void add(int relativeOffset, long recordMs) {
     if (count == timestampMs.length) {
       relativeOffsets = Arrays.copyOf(relativeOffsets, Math.max(INITIAL_CAPACITY, 2 * count));

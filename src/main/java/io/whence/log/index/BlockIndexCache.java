@@ -21,11 +21,7 @@ public final class BlockIndexCache {
   @GuardedBy("lock")
   private long heldBytes;
 
-  /**
-   * Makes an empty cache.
-   *
-   * @param maxBytes how much memory it may take; 0 for none
-   */
+  /** A limit of 0 disables the cache. */
   public BlockIndexCache(long maxBytes) {
     if (maxBytes < 0) {
       throw new IllegalArgumentException("maxBytes: expected 0 or more, found " + maxBytes);

@@ -4,12 +4,7 @@ import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
 import java.util.List;
 
-/**
- * Records to append as one batch.
- *
- * @param records the records, in order; at least one
- * @param codec how to compress them
- */
+/** One or more records to append, in order, as one batch. */
 public record AppendBatch(List<SourceRecord> records, CompressionCodec codec) {
   /** Rejects empty batches. */
   public AppendBatch {

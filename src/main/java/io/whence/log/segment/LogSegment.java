@@ -75,11 +75,6 @@ public final class LogSegment {
     static final Checkpoint NONE = new Checkpoint(0, Optional.empty(), false, 0);
   }
 
-  /**
-   * Takes over a segment.
-   *
-   * @param checkpoint what of its index is on disk
-   */
   LogSegment(
       Path directory,
       SegmentFile file,

@@ -16,11 +16,6 @@ final class ArchivedTopics {
   private final NavigableMap<String, ArchivedTopic> topics = new TreeMap<>();
   private final List<String> warnings = new ArrayList<>();
 
-  /**
-   * Makes them of what was loaded.
-   *
-   * @param source the name of the archive
-   */
   ArchivedTopics(String source, Collection<ArchivedPartition> loaded) {
     this.source = source;
     NavigableMap<String, NavigableMap<Integer, ArchivedPartition>> partitions = new TreeMap<>();
