@@ -1,4 +1,4 @@
-# What every deployment has. Not complete by itself: an overlay says which source there is.
+# Shared resources. Deploy an overlay, which configures the source.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:
@@ -14,7 +14,7 @@ resources:
   - pod-disruption-budget.yaml
   - network-policy.yaml
 configMapGenerator:
-  # Its name ends with a hash of the settings, so that a changed setting is rolled out.
+  # The name gets a content hash suffix, so changing a setting triggers a rollout.
   - name: whence-settings
     envs:
       - settings.env

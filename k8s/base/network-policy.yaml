@@ -1,5 +1,5 @@
-# Calls from the own namespace and from namespaces that carry the label whence.io/client: "true". Nothing
-# goes out, unless a policy of an overlay or a component adds it. Probes come from the machine itself and need no rule.
+# Allows calls from this namespace and from namespaces labelled whence.io/client: "true". Egress is denied unless an
+# overlay or component allows it. Probes come from the kubelet and need no rule.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# Machines are emptied one node at a time; one that isn't ready doesn't hold that up.
+# Evicts one pod at a time. Unready pods do not block a node drain.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

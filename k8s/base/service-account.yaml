@@ -2,5 +2,5 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: whence
-# Whence never asks the API of Kubernetes.
+# Whence does not use the Kubernetes API.
 automountServiceAccountToken: false

@@ -1,6 +1,5 @@
-# The addresses of all nodes that are ready, for clients that balance themselves: dns:///whence-headless:9000.
-# It also names the pods: whence-0.whence-headless. Pods that aren't ready have no address here; nodes that
-# must find each other before that would need a service of their own with publishNotReadyAddresses.
+# Resolves to all ready pods for client-side load balancing (dns:///whence-headless:9000) and gives each a DNS name
+# (whence-0.whence-headless). Discovering unready pods would need another Service with publishNotReadyAddresses.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# One address for clients that take one connection, and for meshes.
+# A single address for service meshes and clients that use one connection.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# Each node has a name and a volume that stay with it.
+# Each pod has a stable name and volume.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -6,10 +6,10 @@ metadata:
 spec:
   serviceName: whence-headless
   replicas: 1
-  # A node that has just turned ready serves for a while before the next one is replaced.
+  # Let a new pod serve traffic before replacing the next one.
   minReadySeconds: 10
   revisionHistoryLimit: 5
-  # All at once at the start: nodes don't need each other. Updates go one by one all the same.
+  # Pods are independent and start in parallel. Updates still roll one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -25,9 +25,9 @@ spec:
     spec:
       serviceAccountName: whence
       automountServiceAccountToken: false
-      # A service called whence makes variables WHENCE_…, which are names of settings.
+      # A Service named whence would inject WHENCE_* variables, which collide with settings.
       enableServiceLinks: false
-      # preStop, delay and grace of the shutdown, 10 s for workers, and time to close the logs.
+      # Covers preStop, the shutdown delay and grace period, 10s for workers, and closing the logs.
       terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
@@ -53,15 +53,15 @@ spec:
             - configMapRef:
                 name: whence-settings
           env:
-            # Of 2 GiB: 1 GiB heap, 384 MiB for network buffers, 300 MiB for code, classes and threads. What
-            # is left is page cache. Two processors, as requested: without a limit of them, Java would see,
-            # and make threads for, all that the machine has.
+            # The 2 GiB cover 1 GiB of heap, 384 MiB of network buffers, and 300 MiB for code, classes and threads; the
+            # rest is page cache. The processor count matches the CPU request, because without a CPU limit the JVM would
+            # size its thread pools for the whole node.
             - name: JDK_JAVA_OPTIONS
               value: >-
                 -XX:MaxRAMPercentage=50 -XX:InitialRAMPercentage=50 -XX:MaxDirectMemorySize=384m
                 -XX:ActiveProcessorCount=2
           resources:
-            # No limit of processors: throttled garbage collection is what a p99 is made of.
+            # No CPU limit: throttling during garbage collection raises p99 latency.
             requests:
               cpu: "2"
               memory: 2Gi
@@ -72,8 +72,8 @@ spec:
               containerPort: 9000
             - name: http
               containerPort: 8080
-          # Passes when the time indexes are loaded. The first open of large logs reads them once: 30 minutes
-          # here, more if need be. Nothing else is probed before.
+          # Passes once the time indexes are loaded; other probes wait for it. The first startup reads each log once.
+          # Raise the 30-minute allowance for large logs.
           startupProbe:
             grpc:
               port: 9000
@@ -81,7 +81,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 900
-          # Red at once when the server is told to stop.
+          # Fails as soon as shutdown begins.
           readinessProbe:
             grpc:
               port: 9000
@@ -89,8 +89,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 2
             failureThreshold: 2
-          # Not by gRPC's health: that says "not serving" while the server drains, and whoever restarts a
-          # server because of that cuts off its calls.
+          # Uses HTTP because gRPC health reports NOT_SERVING during a drain, when a restart would abort calls.
           livenessProbe:
             httpGet:
               port: http
@@ -99,8 +98,8 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           lifecycle:
-            # First the endpoints of the services lose the pod, while it serves as ever; then SIGTERM makes
-            # health red, calls are taken for WHENCE_SHUTDOWN_DELAY and may end in WHENCE_SHUTDOWN_GRACE.
+            # Keep serving while the pod is removed from Service endpoints. SIGTERM then fails readiness; the server
+            # accepts calls for WHENCE_SHUTDOWN_DELAY and drains for WHENCE_SHUTDOWN_GRACE.
             preStop:
               sleep:
                 seconds: 5
@@ -113,7 +112,7 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/whence
-            # Native libraries of codecs are unpacked here.
+            # Compression codecs unpack their native libraries here.
             - name: tmp
               mountPath: /tmp
       volumes:

@@ -1,4 +1,4 @@
-# For the Prometheus operator, and Grafana's sidecar that takes dashboards from config maps with this label.
+# For the Prometheus Operator and the Grafana sidecar, which loads dashboards from labelled ConfigMaps.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# In addition to the base: metrics, from the namespace called monitoring.
+# Allows metric scrapes from the monitoring namespace.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -5,7 +5,7 @@ metadata:
   labels:
     app.kubernetes.io/name: whence
 spec:
-  # Only the service that has a port of this name.
+  # Only the Service that has the named port is scraped.
   selector:
     matchLabels:
       app.kubernetes.io/name: whence

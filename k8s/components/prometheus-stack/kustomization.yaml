@@ -1,6 +1,6 @@
-# For a Prometheus that takes only what has a label, as that of the Helm chart kube-prometheus-stack does: it passes over rules and
-# monitors without the name of its release. After components/monitoring. The three values are examples: copy this file into your
-# overlay, and write the labels there that `kubectl get prometheus -A -o yaml` shows below ruleSelector and serviceMonitorSelector.
+# For a Prometheus that selects rules and monitors by label, as kube-prometheus-stack does with its Helm release name.
+# List it after components/monitoring. The three values are examples: copy this file into your overlay and use the
+# ruleSelector and serviceMonitorSelector labels from `kubectl get prometheus -A -o yaml`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:
@@ -22,7 +22,7 @@ patches:
         path: /metadata/annotations
         value:
           runbooks: https://git.example.com/whence/docs/OPERATING.md
-# What to do about an alert is in docs/OPERATING.md: where people can read that takes the place of the path, before the #.
+# Replaces docs/OPERATING.md in each runbook_url with the URL where you publish it, keeping the anchor.
 replacements:
   - source:
       group: monitoring.coreos.com

@@ -1,4 +1,4 @@
-# gRPC with TLS by the server itself, from the secret whence-tls. Not together with overlays/mesh, which encrypts.
+# Terminates gRPC TLS in the server, using the Secret whence-tls. Do not combine with overlays/mesh, which encrypts.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 configMapGenerator:

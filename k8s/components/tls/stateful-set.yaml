@@ -7,7 +7,7 @@ spec:
     spec:
       containers:
         - name: whence
-          # The gRPC probes of Kubernetes speak no TLS; readiness over HTTP says the same.
+          # Kubernetes gRPC probes do not support TLS. HTTP readiness reports the same state.
           startupProbe:
             grpc: null
             httpGet:
@@ -23,7 +23,7 @@ spec:
               mountPath: /etc/whence/tls
               readOnly: true
       volumes:
-        # A renewed certificate gets here within a minute or two, and the server looks for it by itself.
+        # A renewed certificate appears here within a minute or two, and the server reloads it.
         - name: tls
           secret:
             secretName: whence-tls

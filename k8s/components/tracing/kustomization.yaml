@@ -1,4 +1,4 @@
-# Traces of calls, sent to an OpenTelemetry collector, as settings.env says.
+# Exports traces to the OpenTelemetry collector configured in settings.env.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

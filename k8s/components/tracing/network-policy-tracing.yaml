@@ -1,4 +1,4 @@
-# In addition to the base: the collector, wherever it is, and names.
+# Allows egress to DNS and to the collector port at any address.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# One node that owns its logs. Not more: the logs of two would have nothing to do with each other.
+# One server with embedded logs. Do not scale up: each replica would have unrelated data.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

@@ -1,4 +1,4 @@
-# Several nodes, each of which follows the same Kafka cluster on its own; any of them answers any call.
+# Several servers that follow the same Kafka cluster independently. Any of them can serve any call.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

@@ -1,4 +1,4 @@
-# In addition to the base: the brokers, wherever they are, and names.
+# Allows egress to DNS and to the broker ports at any address.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

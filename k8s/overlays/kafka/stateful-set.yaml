@@ -5,12 +5,12 @@ metadata:
 spec:
   template:
     spec:
-      # As even over machines as they can be, always; over zones, as the base says, if possible.
+      # Require an even spread across nodes. The zone spread from the base is best effort.
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
-          # Machines that take no pods, as those of the control plane or cordoned ones, don't count as empty.
+          # Ignore tainted nodes, such as control plane or cordoned nodes, when computing skew.
           nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels:

@@ -12,17 +12,16 @@ spec:
     connectionPool:
       tcp:
         connectTimeout: 2s
-        # Of connections between proxies; the server itself ends those of its sidecar, and of clients
-        # outside of the mesh, after WHENCE_GRPC_MAX_CONNECTION_AGE.
+        # Applies between proxies. The server closes connections from its sidecar and from clients outside the mesh
+        # after WHENCE_GRPC_MAX_CONNECTION_AGE.
         maxConnectionDuration: 5m
       http:
-        # Retries under way at a time, so that a node's end doesn't become a storm.
+        # Limit concurrent retries so that losing a pod does not cause a retry storm.
         maxRetries: 50
   subsets:
-    # Lookups of which each partition has its own outcome, so that the whole call fails for the node alone. A node at which they fail five times in a row is left out for a while:
-    # UNAVAILABLE (to the proxy 503), DEADLINE_EXCEEDED (504) and broken connections, not answers that say "overloaded"
-    # or "wrong request". Whatever else is called says nothing of a node: brokers that are away fail on all of them, and
-    # streams end with their connection.
+    # These lookups report errors per partition, so a failed call indicates a bad pod. Five consecutive UNAVAILABLE
+    # (503), DEADLINE_EXCEEDED (504) or connection failures eject it temporarily; overload and invalid requests do not
+    # count. Other RPCs are excluded: a broker outage affects every pod, and streams end with their connection.
     - name: judged
       labels:
         app.kubernetes.io/name: whence
@@ -33,7 +32,7 @@ spec:
           interval: 5s
           baseEjectionTime: 15s
           maxEjectionPercent: 50
-    # Calls that need one node: one that was left out would take its plans with it.
+    # Calls that need pod affinity. Ejecting a pod would make its reset plans unreachable.
     - name: by-client
       labels:
         app.kubernetes.io/name: whence

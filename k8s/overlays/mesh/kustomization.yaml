@@ -1,4 +1,4 @@
-# Nodes that follow a cluster, as in overlays/kafka, inside a mesh of Istio.
+# overlays/kafka inside an Istio mesh.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

@@ -1,4 +1,4 @@
-# In addition to the base: the sidecar asks Istio's control plane for certificates and configuration.
+# Allows the sidecar to fetch certificates and configuration from the Istio control plane.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# Calls only from inside of the mesh; metrics also from a Prometheus outside of it.
+# Requires mutual TLS for calls. A Prometheus outside the mesh can still scrape metrics.
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:

@@ -8,12 +8,12 @@ spec:
       labels:
         sidecar.istio.io/inject: "true"
       annotations:
-        # The sidecar is there before the server, which asks the brokers at once, and longer: for preStop,
-        # WHENCE_SHUTDOWN_DELAY and WHENCE_SHUTDOWN_GRACE, and 10 s more.
+        # Start the sidecar first, because the server contacts the brokers immediately. Keep it running for preStop,
+        # WHENCE_SHUTDOWN_DELAY, WHENCE_SHUTDOWN_GRACE and another 10s.
         proxy.istio.io/config: |
           holdApplicationUntilProxyStarts: true
           terminationDrainDuration: 40s
-        # The kubelet is no part of the mesh: the sidecar asks in its place, gRPC and HTTP.
+        # The kubelet is outside the mesh, so the sidecar forwards its gRPC and HTTP probes.
         sidecar.istio.io/rewriteAppHTTPProbers: "true"
-        # Kafka's client encrypts and balances by itself.
+        # The Kafka client handles its own encryption and load balancing.
         traffic.sidecar.istio.io/excludeOutboundPorts: 9092,9093

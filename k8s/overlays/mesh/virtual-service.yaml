@@ -1,19 +1,18 @@
-# What a proxy may send again: lookups that may be asked of any node, when the node didn't answer. Everything
-# else is sent once. That has to be said, as Istio sends calls again up to twice if nothing is.
-# A commit may be sent again by whoever knows that it has a request_id: the client. "Overloaded"
-# (RESOURCE_EXHAUSTED) too is for the client, which is told there for how long to wait.
+# The proxy retries only lookups that any pod can serve, and only when a pod does not respond. Other routes disable
+# retries explicitly, because Istio defaults to two. Clients retry commits, since only they know whether a request_id is
+# set, and RESOURCE_EXHAUSTED, which carries a retry delay.
 apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   name: whence
 spec:
-  # Every name that clients call by, or Istio's own retries would hold for calls to the others.
+  # List every host name that clients use; unlisted names get Istio's default retries.
   hosts:
     - whence
     - whence-headless
   http:
-    # Whoever names a pod gets that one. Istio takes such names for whence-headless, and without this route would
-    # send their calls to any node.
+    # Route calls addressed to a pod to that pod. Istio would otherwise treat the name as whence-headless and pick any
+    # pod.
     - name: of-named-node
       match:
         - authority:
@@ -43,7 +42,7 @@ spec:
             port:
               number: 9000
             subset: judged
-    # They fail on all nodes when the brokers of a cluster are away, which says nothing of a node.
+    # These fail on every pod during a broker outage, so failures must not eject a pod.
     - name: lookups-of-cluster
       match:
         - uri:
@@ -67,8 +66,7 @@ spec:
             host: whence
             port:
               number: 9000
-    # A plan is in the memory of the node that made it, and so is what was answered to a request_id: one
-    # client's go to one node, once.
+    # Reset plans and request_id results are held in one pod's memory. Pin each client to a pod, without retries.
     - name: of-one-node
       match:
         - uri:
@@ -85,7 +83,7 @@ spec:
             port:
               number: 9000
             subset: by-client
-    # They end with their connection, and whoever reads them asks again.
+    # Streams end with their connection, and the client reopens them.
     - name: streams
       match:
         - uri:

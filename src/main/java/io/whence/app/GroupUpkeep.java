@@ -60,8 +60,8 @@ final class GroupUpkeep implements AutoCloseable {
   }
 
   private void failed(String name, Throwable failure) {
-    metrics.warned(source, name + " failed and is tried again: " + failure.getMessage());
-    LOG.debug("upkeep of group offsets failed", failure);
+    metrics.warned(source, name + " failed, retrying: " + failure.getMessage());
+    LOG.debug("group offset maintenance failed", failure);
   }
 
   private void expire() {
@@ -91,7 +91,7 @@ final class GroupUpkeep implements AutoCloseable {
   public void close() throws InterruptedException {
     scheduler.shutdown();
     if (!scheduler.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-      LOG.warnf("upkeep of group offsets doesn't end: source=%s", source);
+      LOG.warnf("timed out stopping group offset maintenance: source=%s", source);
     }
   }
 

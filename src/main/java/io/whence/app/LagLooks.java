@@ -58,7 +58,7 @@ final class LagLooks implements AutoCloseable {
     Cancellation cancellation =
         () -> {
           if (closing) {
-            throw WhenceException.of(ErrorReason.DRAINING, "the server stops");
+            throw WhenceException.of(ErrorReason.DRAINING, "the server is shutting down");
           }
         };
     long startNanos = System.nanoTime();
@@ -70,16 +70,16 @@ final class LagLooks implements AutoCloseable {
       if (!closing) {
         board.failed();
         tell(FailureText.of(e));
-        LOG.debug("lags of groups not told", e);
+        LOG.debug("lag poll failed", e);
       }
     }
   }
 
   private void tell(String now) {
     if (now.isEmpty() && !problem.isEmpty()) {
-      LOG.infof("lags of groups are told again: source=%s", source);
+      LOG.infof("lag polling recovered: source=%s", source);
     } else if (!now.equals(problem)) {
-      LOG.warnf("lags of groups not told, or not all of them: source=%s: %s", source, now);
+      LOG.warnf("lag poll failed for some or all groups: source=%s: %s", source, now);
     }
     problem = now;
   }
@@ -99,7 +99,7 @@ final class LagLooks implements AutoCloseable {
     stop();
     try {
       if (!scheduler.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warnf("the look at lags doesn't end: source=%s", source);
+        LOG.warnf("timed out stopping the lag poller: source=%s", source);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -78,7 +78,7 @@ class Preloading implements AutoCloseable {
         more = preload.look(clock.millis());
       }
     } catch (RuntimeException e) {
-      LOG.error("preload failed, and is tried again", e);
+      LOG.error("preload failed, retrying", e);
     }
   }
 

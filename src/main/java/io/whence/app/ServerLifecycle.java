@@ -13,6 +13,7 @@ import io.whence.app.server.HealthTicker;
 import io.whence.app.threads.Workers;
 import io.whence.grpc.ProtoWarmUp;
 import io.whence.grpc.TimestampStreams;
+import io.whence.model.Durations;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.io.IOException;
@@ -74,7 +75,7 @@ class ServerLifecycle {
         .ifPresent(
             problem -> {
               throw StartRefusal.of(
-                  "whence.grpc.port: can't listen on "
+                  "whence.grpc.port: cannot listen on "
                       + config.grpc().host()
                       + ":"
                       + config.grpc().port()
@@ -98,10 +99,10 @@ class ServerLifecycle {
     String host = config.http().host().orElse(config.grpc().host());
     int port = config.http().port();
     try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getByName(host))) {
-      LOG.debugf("HTTP can listen: address=%s:%d", host, probe.getLocalPort());
+      LOG.debugf("HTTP port is available: address=%s:%d", host, probe.getLocalPort());
     } catch (IOException e) {
       throw StartRefusal.of(
-          "whence.http.port: can't listen on " + host + ":" + port + ": " + e.getMessage());
+          "whence.http.port: cannot listen on " + host + ":" + port + ": " + e.getMessage());
     }
   }
 
@@ -131,7 +132,9 @@ class ServerLifecycle {
   /** Tells load balancers, and goes on answering until these had time to notice. */
   private void announceStop() {
     stopServing();
-    LOG.infof("stopping: delay=%s grace=%s", config.shutdown().delay(), config.shutdown().grace());
+    LOG.infof(
+        "stopping: delay=%s grace=%s",
+        Durations.format(config.shutdown().delay()), Durations.format(config.shutdown().grace()));
     try {
       Thread.sleep(config.shutdown().delay().toMillis());
     } catch (InterruptedException e) {
@@ -143,7 +146,7 @@ class ServerLifecycle {
     stopping = true;
     List<Step> steps =
         List.of(
-            new Step("say not serving", this::stopServing),
+            new Step("report NOT_SERVING", this::stopServing),
             new Step("end streams", streams::drain),
             new Step("end watches", watches::stop),
             new Step("drain calls", () -> server.drain(config.shutdown().grace())),
@@ -172,9 +175,9 @@ class ServerLifecycle {
       step.action().run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      LOG.warnf("stopping was interrupted: step=%s", step.name());
+      LOG.warnf("shutdown interrupted: step=%s", step.name());
     } catch (Exception e) {
-      LOG.errorf(e, "stopping failed, going on: step=%s", step.name());
+      LOG.errorf(e, "shutdown step failed, continuing: step=%s", step.name());
     }
   }
 

@@ -9,7 +9,6 @@ import java.util.Optional;
  * also when opening failed half-way.
  */
 public interface SourceLifecycle extends AutoCloseable {
-  /** Returns the name of the source. */
   String name();
 
   /** Returns the setting that says where the source is; a failure to open is put down to it. */

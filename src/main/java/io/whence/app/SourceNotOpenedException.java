@@ -33,7 +33,7 @@ final class SourceNotOpenedException extends Exception {
       return failure.getReason();
     }
     if (failure instanceof AccessDeniedException) {
-      return "no permission; the user of the server must be able to read and write it";
+      return "permission denied; give the server's user read and write access";
     }
     if (failure instanceof FileAlreadyExistsException) {
       return "is a file; expected a directory";

@@ -101,9 +101,7 @@ class Sources implements CatalogAccess, SourceStates {
     LogSource source = opened(lifecycle);
     LOG.infof(
         "source opened: source=%s kind=%s topics=%s",
-        source.name(),
-        source.kind(),
-        source.isFollower() ? "as the cluster tells" : source.topics().size());
+        source.name(), source.kind(), source.isFollower() ? "pending" : source.topics().size());
     source.warnings().forEach(warning -> metrics.warned(source.name(), warning));
     return source;
   }

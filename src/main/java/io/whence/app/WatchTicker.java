@@ -24,7 +24,6 @@ class WatchTicker {
     this.watches = watches;
   }
 
-  /** Starts the thread. */
   void start() {
     ScheduledFuture<?> unused =
         thread.scheduleWithFixedDelay(
@@ -36,7 +35,7 @@ class WatchTicker {
       watches.tick(System.nanoTime());
     } catch (RuntimeException e) {
       // Thrown on, it would be the last tick.
-      LOG.error("what is due of watches could not be seen to", e);
+      LOG.error("failed to process watch timers", e);
     }
   }
 

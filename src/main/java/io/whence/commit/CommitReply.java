@@ -56,7 +56,7 @@ public final class CommitReply {
    */
   public List<CommitResult> results() {
     if (!isForeseen()) {
-      throw new IllegalStateException("the results are known once they are durable");
+      throw new IllegalStateException("results are unavailable until the commit is durable");
     }
     return results.join();
   }

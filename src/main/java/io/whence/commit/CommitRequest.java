@@ -26,7 +26,6 @@ public record CommitRequest(
     entries = List.copyOf(entries);
   }
 
-  /** Returns the same for other entries. */
   public CommitRequest withEntries(List<CommitEntry> others) {
     return new CommitRequest(group, others, requestId, atomic, dryRun, writer, cause);
   }

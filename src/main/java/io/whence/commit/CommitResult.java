@@ -16,17 +16,14 @@ import org.jspecify.annotations.Nullable;
 public record CommitResult(
     CommitOutcome outcome, long before, long now, @Nullable WhenceException error) {
 
-  /** Returns what was committed before. */
   public OptionalLong offsetBefore() {
     return before < 0 ? OptionalLong.empty() : OptionalLong.of(before);
   }
 
-  /** Returns what is committed now. */
   public OptionalLong offsetNow() {
     return now < 0 ? OptionalLong.empty() : OptionalLong.of(now);
   }
 
-  /** Returns why it was refused. */
   public Optional<WhenceException> failure() {
     return Optional.ofNullable(error);
   }

@@ -10,7 +10,6 @@ import java.util.OptionalLong;
  * @param before what was committed before; negative for nothing
  */
 public record DeletedOffset(TopicPartition partition, long before) {
-  /** Returns what was committed before. */
   public OptionalLong offsetBefore() {
     return before < 0 ? OptionalLong.empty() : OptionalLong.of(before);
   }

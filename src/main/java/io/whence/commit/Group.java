@@ -35,7 +35,6 @@ public final class Group {
     this.offsets = offsets;
   }
 
-  /** Returns a group without offsets. */
   public static Group empty(String name) {
     return new Group(name, GroupState.SIMPLE, NO_TOPICS, NO_OFFSETS);
   }
@@ -52,17 +51,14 @@ public final class Group {
         offsets.values().stream().map(TopicOffsets::of).toArray(TopicOffsets[]::new));
   }
 
-  /** Returns the name. */
   public String name() {
     return name;
   }
 
-  /** Returns what is known of its members. */
   public GroupState state() {
     return state;
   }
 
-  /** Returns whether nothing is committed. */
   public boolean isEmpty() {
     return topics.length == 0;
   }
@@ -72,7 +68,6 @@ public final class Group {
     return List.of(topics);
   }
 
-  /** Returns how many offsets are committed. */
   public int offsetCount() {
     int count = 0;
     for (TopicOffsets ofTopic : offsets) {
@@ -81,12 +76,10 @@ public final class Group {
     return count;
   }
 
-  /** Returns what is committed for a partition. */
   public Optional<CommittedOffset> offset(TopicPartition partition) {
     return offset(partition.topic(), partition.partition());
   }
 
-  /** Returns what is committed for a partition. */
   public Optional<CommittedOffset> offset(String topic, int partition) {
     int at = Arrays.binarySearch(topics, topic);
     return at < 0 ? Optional.empty() : offsets[at].find(partition);
@@ -133,7 +126,6 @@ public final class Group {
         next.values().toArray(TopicOffsets[]::new));
   }
 
-  /** Returns the group without offsets of some partitions. */
   public Group without(List<TopicPartition> partitions) {
     Map<String, TreeMap<Integer, Optional<CommittedOffset>>> changes = new TreeMap<>();
     for (TopicPartition partition : partitions) {
@@ -147,7 +139,6 @@ public final class Group {
   /** Takes offsets one by one. */
   @FunctionalInterface
   public interface Visitor {
-    /** Takes one offset. */
     void visit(String topic, int partition, CommittedOffset offset);
   }
 }

@@ -15,7 +15,6 @@ import java.util.OptionalLong;
 public record OffsetChange(
     long changedAtMs, String writer, long before, long after, String requestId, ChangeCause cause) {
 
-  /** Returns what was committed before. */
   public OptionalLong offsetBefore() {
     return before < 0 ? OptionalLong.empty() : OptionalLong.of(before);
   }

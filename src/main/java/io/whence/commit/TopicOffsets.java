@@ -21,7 +21,6 @@ final class TopicOffsets {
     this.offsets = offsets;
   }
 
-  /** Returns offsets, by partition. */
   static TopicOffsets of(SortedMap<Integer, CommittedOffset> offsets) {
     return new TopicOffsets(
         offsets.keySet().stream().mapToInt(Integer::intValue).toArray(),

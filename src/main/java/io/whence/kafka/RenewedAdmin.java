@@ -55,7 +55,10 @@ public final class RenewedAdmin implements AutoCloseable {
               .filter(metric -> metric.getKey().name().equals(HEARD_METRIC))
               .<Metric>map(Map.Entry::getValue)
               .findAny()
-              .orElseThrow(() -> new IllegalStateException("Kafka's client counts no responses"));
+              .orElseThrow(
+                  () ->
+                      new IllegalStateException(
+                          "the AdminClient exposes no response count metric"));
       return new Client(admin, responses);
     }
 

@@ -17,7 +17,6 @@ public record RecordTimes(long recordCount, long timedCount, long minTimestampMs
     }
   }
 
-  /** Returns whether every record has a timestamp. */
   public boolean areAllTimed() {
     return timedCount == recordCount;
   }

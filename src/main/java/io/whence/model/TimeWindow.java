@@ -14,7 +14,6 @@ public record TimeWindow(long fromMs, long toMs) {
     }
   }
 
-  /** Returns whether a timestamp lies in the window. */
   public boolean contains(long timestampMs) {
     return fromMs <= timestampMs && timestampMs < toMs;
   }

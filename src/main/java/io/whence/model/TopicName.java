@@ -25,14 +25,14 @@ public final class TopicName {
    */
   public static void requireValid(String name) {
     if (name.isEmpty()) {
-      throw new IllegalArgumentException("a topic needs a name");
+      throw new IllegalArgumentException("the topic name is empty");
     }
     if (name.length() > MAX_LENGTH) {
       throw new IllegalArgumentException(
-          "the name has " + name.length() + " characters; " + MAX_LENGTH + " are allowed");
+          "the name has " + name.length() + " characters; the maximum is " + MAX_LENGTH);
     }
     if (name.equals(".") || name.equals("..")) {
-      throw new IllegalArgumentException("'" + name + "' names a directory, not a topic");
+      throw new IllegalArgumentException("'" + name + "' is not a legal topic name");
     }
     for (int i = 0; i < name.length(); i++) {
       if (!isAllowed(name.charAt(i))) {

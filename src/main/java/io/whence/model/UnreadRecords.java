@@ -22,7 +22,6 @@ public record UnreadRecords(long recordCount, @Nullable RecordStamp first, long 
     }
   }
 
-  /** Returns the first of them. */
   public Optional<RecordStamp> firstRecord() {
     return Optional.ofNullable(first);
   }

@@ -58,12 +58,10 @@ public final class WhenceException extends RuntimeException {
     return Map.copyOf(byName);
   }
 
-  /** Returns why. */
   public ErrorReason reason() {
     return reason;
   }
 
-  /** Returns the facts by name. */
   public Map<String, String> metadata() {
     return metadata;
   }

@@ -7,88 +7,80 @@ enum CallMetric implements Metric {
   CALLS(
       "whence.calls",
       Kind.TIMER,
-      "calls that ended, and how long they took; `status` is what the client saw, such "
-          + "as `OK` or `NOT_FOUND`; `rpc` is `other` for those of health and reflection and "
-          + "for methods that are not there; a stream is one call",
+      "Duration of completed calls; a stream is one call. `status` is the gRPC status"
+          + " the client saw. `rpc` is `other` for health, reflection and unknown methods.",
       "rpc",
       "status"),
   ANSWERS(
       "whence.answers",
       Kind.COUNTER,
-      "answers given, per partition or offset; `failed` ones, and queries and groups "
-          + "that failed as a whole, carry an error",
+      "Results per partition or offset. `failed` includes failed queries and groups.",
       "rpc",
       "position",
       "outcome"),
   LOOKUPS(
       "whence.lookups",
       Kind.COUNTER,
-      "answers with an offset, by where they came from: `memory`, `log_scan` (records "
-          + "were read from the log) or `broker`",
+      "Offsets found, by path: `memory`, `log_scan` (read from the log) or `broker`.",
       "rpc",
       "path"),
   PARTITIONS_PER_CALL(
-      "whence.partitions.per.call", Kind.SUMMARY, "partitions that a call asked about", "rpc"),
+      "whence.partitions.per.call", Kind.SUMMARY, "Partitions requested per call.", "rpc"),
   COMMITS(
       "whence.commits",
       Kind.COUNTER,
-      "entries of `CommitOffset`: `committed`, `unchanged`, `not_applied`, `replayed` "
-          + "(the first result was given again), or the reason of their refusal in lower case; "
-          + "not those of dry runs",
+      "`CommitOffset` entries, excluding dry runs: `committed`, `unchanged`,"
+          + " `not_applied`, `replayed` (duplicate request) or the lowercase error reason.",
       "result"),
   APPENDS(
       "whence.appends",
       Kind.COUNTER,
-      "entries of `Append`: `appended`, or the reason of their refusal in lower case",
+      "`Append` entries: `appended` or the lowercase error reason.",
       "result"),
   OVERLOADS(
       "whence.overloads",
       Kind.COUNTER,
-      "calls turned away because the server or their connection had as many as it may, "
-          + "or because they would have waited beyond their deadline",
+      "Calls rejected by a server or connection limit, or because queueing would exceed"
+          + " their deadline.",
       "rpc"),
   ABANDONED_CALLS(
       "whence.abandoned.calls",
       Kind.COUNTER,
-      "calls that their client gave up, or whose deadline passed, before they were " + "answered",
+      "Calls cancelled or timed out before the response.",
       "rpc"),
   FAULTS(
       "whence.faults",
       Kind.COUNTER,
-      "calls or partitions that failed by a fault of the server; each has an ERROR line "
-          + "in the log",
+      "Calls or partitions that failed with an internal error. Logged at ERROR.",
       "rpc"),
   WORKERS_QUEUE_DEPTH(
       "whence.workers.queue.depth",
       Kind.GAUGE,
-      "calls that wait for a worker; lane `lookups` or `writes`, each with workers of " + "its own",
+      "Queued calls per worker pool: `lookups` or `writes`.",
       "lane"),
   WORKERS_BUSY(
       "whence.workers.busy",
       Kind.GAUGE,
-      "workers that answer a call, without those that wait for a cluster",
+      "Busy workers, excluding those waiting for Kafka.",
       "lane"),
   CALLS_IN_FLIGHT(
       "whence.calls.in.flight",
       Kind.GAUGE,
-      "calls that wait or are in work; a lane gets at most three quarters of "
-          + "`whence.limits.calls-in-flight`",
+      "Queued or running calls; per pool at most 75% of `whence.limits.calls-in-flight`.",
       "lane"),
   STREAMS(
       "whence.streams",
       Kind.GAUGE,
-      "`StreamResolveTimestamp` calls that are open; each counts among the calls in "
-          + "flight of its connection, and not in `whence_calls_in_flight`, where each of its "
-          + "requests does"),
+      "Open `StreamResolveTimestamp` calls. Each counts toward its connection's limit;"
+          + " `whence_calls_in_flight` counts only its requests."),
   WATCHES(
       "whence.watches",
       Kind.GAUGE,
-      "`WatchTimestamp` calls; at most `whence.limits.watches`, of a connection a quarter"),
+      "Open `WatchTimestamp` calls, limited by `whence.limits.watches`."),
   WATCHED_PARTITIONS(
       "whence.watched.partitions",
       Kind.GAUGE,
-      "partitions that they watch and hold answers of; at most "
-          + "`whence.limits.watched-partitions`, of a connection a quarter");
+      "Partitions held by watches, limited by `whence.limits.watched-partitions`.");
 
   @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
   private final Spec spec;

@@ -97,14 +97,14 @@ final class FollowingMetrics implements KafkaEvents {
   @Override
   public void brokerFailed(String lane, int broker, String failure) {
     lane(lane).brokerFailures().increment();
-    LOG.debugf("broker failed: lane=%s: %s", lane, failure);
+    LOG.debugf("broker request failed: lane=%s: %s", lane, failure);
   }
 
   @Override
   public void partitionFailed(String lane, TopicPartition partition, FetchFault fault) {
     String reason = fault.reason().name().toLowerCase(Locale.ROOT);
     KafkaMetric.PARTITION_FAILURES.counter(registry, source, lane, reason).increment();
-    LOG.debugf("partition failed: lane=%s partition=%s: %s", lane, partition, fault.message());
+    LOG.debugf("fetch failed: lane=%s partition=%s: %s", lane, partition, fault.message());
   }
 
   @Override
@@ -117,22 +117,21 @@ final class FollowingMetrics implements KafkaEvents {
             : failure.getClass().getName();
     if (!kind.equals(feedFailuresTold.put(partition, kind)) || inRow <= 1) {
       LOG.warnf(
-          "not followed, tried again until it succeeds: partition=%s: %s",
-          partition, FailureText.of(failure));
+          "replication failed, retrying: partition=%s: %s", partition, FailureText.of(failure));
     }
-    LOG.debug("following failed", failure);
+    LOG.debug("replication failed", failure);
   }
 
   @Override
   public void laneFailed(String lane, RuntimeException failure) {
     lane(lane).laneFailures().increment();
-    LOG.warnf("connections given up, made again: lane=%s: %s", lane, FailureText.of(failure));
-    LOG.debug("lane failed", failure);
+    LOG.warnf("fetcher failed, reconnecting: lane=%s: %s", lane, FailureText.of(failure));
+    LOG.debug("fetcher failed", failure);
   }
 
   @Override
   public void refreshFailed(String name, String problem) {
-    LOG.warnf("topics of the cluster not refreshed, tried again: source=%s: %s", name, problem);
+    LOG.warnf("topic refresh failed, retrying: source=%s: %s", name, problem);
   }
 
   /** Counts each; {@link #refreshFailed} logs why, once. */
@@ -146,7 +145,7 @@ final class FollowingMetrics implements KafkaEvents {
   @Override
   public void taskFailed(String name, RuntimeException failure) {
     taskFailures.increment();
-    LOG.warnf("a task of a source failed, tried again: source=%s: %s", name, failure);
+    LOG.warnf("background task failed, retrying: source=%s: %s", name, failure);
     LOG.debug("task failed", failure);
   }
 
@@ -154,7 +153,7 @@ final class FollowingMetrics implements KafkaEvents {
   public void removed(String name, TopicPartition partition, long recordCount) {
     removedRecords.increment((double) recordCount);
     LOG.infof(
-        "records removed that the cluster had removed: source=%s partition=%s records=%d",
+        "removed records compacted by Kafka: source=%s partition=%s records=%d",
         name, partition, recordCount);
   }
 
@@ -162,7 +161,7 @@ final class FollowingMetrics implements KafkaEvents {
   public void repaired(String name, TopicPartition partition, long fromOffset) {
     repairs.increment();
     LOG.warnf(
-        "files of a copy are damaged, fetched again: source=%s partition=%s fromOffset=%d",
+        "local replica is corrupt, refetching: source=%s partition=%s fromOffset=%d",
         name, partition, fromOffset);
   }
 
@@ -173,7 +172,7 @@ final class FollowingMetrics implements KafkaEvents {
           "following: source=%s partitions=%d caught_up=%d", name, partitionCount, caughtUpCount);
     } else {
       LOG.warnf(
-          "following in part: source=%s partitions=%d caught_up=%d: %s",
+          "following with errors: source=%s partitions=%d caught_up=%d: %s",
           name, partitionCount, caughtUpCount, failing);
     }
   }

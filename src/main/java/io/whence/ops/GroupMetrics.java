@@ -31,7 +31,6 @@ public class GroupMetrics {
     GroupMetric.REQUESTS.gauge(registry, () -> figures.requests());
   }
 
-  /** Shows how much is committed now. */
   public void show(GroupFigures now) {
     figures = now;
   }
@@ -49,7 +48,6 @@ public class GroupMetrics {
     compacted.increment((double) recordCount);
   }
 
-  /** Counts and logs what the operator should know. */
   public void warned(String source, String warning) {
     warnings.increment();
     LOG.warnf("source=%s warning=%s", source, warning);

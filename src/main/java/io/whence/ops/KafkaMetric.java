@@ -7,122 +7,101 @@ enum KafkaMetric implements Metric {
   LISTED(
       "whence.kafka.listed",
       Kind.GAUGE,
-      "1 if the cluster has told its topics since the start, 0 if it has not; their logs are "
-          + "opened after that",
+      "1 once the cluster's topics have been listed, before replicas open; otherwise 0.",
       "source"),
-  PARTITIONS(
-      "whence.kafka.partitions",
-      Kind.GAUGE,
-      "partitions of a cluster that are followed; this and the next five as of the "
-          + "moment of the scrape",
-      "source"),
+  PARTITIONS("whence.kafka.partitions", Kind.GAUGE, "Followed partitions.", "source"),
   CAUGHT_UP_PARTITIONS(
       "whence.kafka.caught.up.partitions",
       Kind.GAUGE,
-      "those that have had all that their leaders had, since the start",
+      "Partitions that have caught up with the leader since startup.",
       "source"),
   ANSWERING_PARTITIONS(
       "whence.kafka.answering.partitions",
       Kind.GAUGE,
-      "those that are answered for: caught up, and confirmed within "
-          + "`whence.kafka.NAME.max-staleness`",
+      "Partitions serving lookups: caught up, and in sync within `max-staleness`.",
       "source"),
   FAILING_PARTITIONS(
       "whence.kafka.failing.partitions",
       Kind.GAUGE,
-      "those that can't be fetched now, for a reason that is known",
+      "Partitions with a current fetch error.",
       "source"),
   OLDEST_STALENESS_MS(
       "whence.kafka.oldest.staleness.ms",
       Kind.GAUGE,
-      "for how long the partition that was confirmed the longest ago has not been; `NaN` "
-          + "before one was",
+      "Longest time since a partition was last in sync; `NaN` until one has been.",
       "source"),
   OLDEST_REMOVALS_LOOK_MS(
       "whence.kafka.oldest.removals.look.ms",
       Kind.GAUGE,
-      "of the compacted partitions, for how long the one that was looked at the longest "
-          + "ago may have records that its cluster has removed; `NaN` before one was looked "
-          + "at, and where no topic is compacted",
+      "Longest time since a compacted partition was checked for removed records; `NaN`"
+          + " before the first check or without compacted topics.",
       "source"),
-  REQUESTS(
-      "whence.kafka.requests",
-      Kind.COUNTER,
-      "questions for records that were sent to brokers",
-      "source",
-      "lane"),
+  REQUESTS("whence.kafka.requests", Kind.COUNTER, "Fetch requests sent.", "source", "lane"),
   METADATA_REQUESTS(
-      "whence.kafka.metadata.requests", Kind.COUNTER, "questions for leaders", "source", "lane"),
+      "whence.kafka.metadata.requests", Kind.COUNTER, "Metadata requests sent.", "source", "lane"),
   ANSWERS(
       "whence.kafka.answers",
       Kind.TIMER,
-      "answers with records or without; brokers wait up to half a second for records",
+      "Fetch latency, including empty responses; brokers wait up to 500 ms for records.",
       "source",
       "lane"),
   RECORDS(
       "whence.kafka.records",
       Kind.COUNTER,
-      "records that came, markers of transactions included",
+      "Records fetched, including transaction markers.",
       "source",
       "lane"),
-  BYTES("whence.kafka.bytes", Kind.COUNTER, "bytes of batches that came", "source", "lane"),
+  BYTES("whence.kafka.bytes", Kind.COUNTER, "Record batch bytes fetched.", "source", "lane"),
   THROTTLED_MS(
       "whence.kafka.throttled.ms",
       Kind.COUNTER,
-      "for how many milliseconds brokers wanted to be left alone, because of a quota",
+      "Time throttled by broker quotas.",
       "source",
       "lane"),
   BROKER_FAILURES(
       "whence.kafka.broker.failures",
       Kind.COUNTER,
-      "times that a broker could not be reached, broke the connection, did not answer, "
-          + "or refused a whole question",
+      "Connection failures, disconnects, timeouts and rejected Fetch requests.",
       "source",
       "lane"),
   PARTITION_FAILURES(
       "whence.kafka.partition.failures",
       Kind.COUNTER,
-      "times that a partition could not be fetched; the reason in lower case, such as "
-          + "`leader_unavailable` or `not_authorized`",
+      "Partition fetch errors, by lowercase error reason.",
       "source",
       "lane",
       "reason"),
   FEED_FAILURES(
       "whence.kafka.feed.failures",
       Kind.COUNTER,
-      "times that what came could not be written; the first in a row has a WARN line in the log",
+      "Failures to store fetched records. The first in a row is logged at WARN.",
       "source",
       "lane"),
   LANE_FAILURES(
       "whence.kafka.lane.failures",
       Kind.COUNTER,
-      "times that all connections of a lane were given up and made again; each has a "
-          + "WARN line in the log",
+      "Times a fetcher reopened all its connections. Logged at WARN.",
       "source",
       "lane"),
   REFRESH_FAILURES(
       "whence.kafka.refresh.failures",
       Kind.COUNTER,
-      "times that the cluster could not be asked for its topics, or that not all of them "
-          + "could be followed",
+      "Refreshes that failed to list topics or to follow some of them.",
       "source"),
   REPAIRS(
       "whence.kafka.repairs",
       Kind.COUNTER,
-      "times that a copy was found damaged and fetched again from there; each has a WARN "
-          + "line in the log",
+      "Corrupt replicas truncated and refetched. Logged at WARN.",
       "source"),
   REMOVED_RECORDS(
       "whence.kafka.removed.records",
       Kind.COUNTER,
-      "records that went from copies, since the cluster had removed them from compacted "
-          + "topics",
+      "Records removed from replicas after Kafka compacted them.",
       "source"),
   TASK_FAILURES(
       "whence.kafka.task.failures",
       Kind.COUNTER,
-      "times that the upkeep of a source broke off unexpectedly; it is tried again; each "
-          + "has a WARN line in the log",
+      "Unexpected background task failures. Retried and logged at WARN.",
       "source");
 
   @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.

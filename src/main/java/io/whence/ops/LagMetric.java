@@ -7,40 +7,38 @@ enum LagMetric implements Metric {
   MESSAGES(
       "whence.group.lag.messages",
       Kind.GAUGE,
-      "records that a group of a cluster has left to read, in all partitions that it has "
-          + "committed an offset of and whose lag is known",
+      "Unread records, summed over partitions with a committed offset and known lag.",
       "source",
       "group",
       "topic"),
   SECONDS(
       "whence.group.lag.seconds",
       Kind.GAUGE,
-      "for how long the next of them has been waiting, in the partition where it has "
-          + "waited longest; 0 when none is left; not there where no such record has a "
-          + "timestamp",
+      "Age of the next unread record, maximum over partitions; 0 without lag, absent if"
+          + " none has a timestamp.",
       "source",
       "group",
       "topic"),
   FOLDED(
       "whence.group.lag.folded",
       Kind.GAUGE,
-      "pairs of a group and a topic that are not shown by name, but summed up under " + "`_other`",
+      "Group-topic pairs aggregated under `_other`.",
       "source"),
   UNKNOWN_PARTITIONS(
       "whence.group.lag.unknown.partitions",
       Kind.GAUGE,
-      "partitions with a committed offset whose lag could not be told at the last look",
+      "Partitions with a committed offset but unknown lag in the last poll.",
       "source"),
   FAILED_GROUPS(
       "whence.group.lag.failed.groups",
       Kind.GAUGE,
-      "groups, or brokers that know some, that could not be read at the last look",
+      "Groups or coordinators that could not be read in the last poll.",
       "source"),
-  LOOK("whence.group.lag.look", Kind.TIMER, "looks at the lags of all groups", "source"),
+  LOOK("whence.group.lag.look", Kind.TIMER, "Duration of lag polls.", "source"),
   FAILED_LOOKS(
       "whence.group.lag.failed.looks",
       Kind.COUNTER,
-      "looks that told nothing; each change of the reason has a WARN line in the log",
+      "Failed lag polls. Logged at WARN when the cause changes.",
       "source");
 
   @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.

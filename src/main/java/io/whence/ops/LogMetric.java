@@ -4,28 +4,27 @@ import java.util.List;
 
 /** The metrics of the logs that this server owns. Thread safety: immutable. */
 enum LogMetric implements Metric {
-  FLUSH("whence.log.flush", Kind.TIMER, "flushes of appended batches to the disk"),
-  BATCHES(
-      "whence.log.batches",
+  FLUSH("whence.log.flush", Kind.TIMER, "Time to flush appended batches to disk."),
+  BATCHES("whence.log.batches", Kind.COUNTER, "Batches flushed to disk."),
+  ROLLS("whence.log.rolls", Kind.COUNTER, "Segments rolled."),
+  TRIMS(
+      "whence.log.trims",
       Kind.COUNTER,
-      "batches that were put on disk; divided by the flushes, how many shared one"),
-  ROLLS("whence.log.rolls", Kind.COUNTER, "segments begun"),
-  TRIMS("whence.log.trims", Kind.COUNTER, "log starts raised, by `trim` or `retention`", "reason"),
+      "Log start offset increases, by `trim` or `retention`.",
+      "reason"),
   RETENTION_BLOCKED(
       "whence.log.retention.blocked",
       Kind.COUNTER,
-      "times that a record from the future kept a segment from being deleted"),
+      "Segment deletions blocked by a future timestamp."),
   WARNINGS(
       "whence.log.warnings",
       Kind.COUNTER,
-      "repairs, damage that was found (once of each segment) and upkeep of logs that failed; each "
-          + "has a WARN line in the log"),
+      "Repairs, corruption (once per segment) and maintenance failures. Logged at WARN."),
   DAMAGES(
       "whence.log.damages",
       Kind.GAUGE,
-      "places in logs of all sources that are known to be damaged now: found when a log was "
-          + "opened, or segments in which a reader has found damage since; gone with what is "
-          + "trimmed, deleted or fetched again");
+      "Corrupt regions in all sources, found on open or on read, until trimmed, deleted"
+          + " or refetched.");
 
   @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
   private final Spec spec;

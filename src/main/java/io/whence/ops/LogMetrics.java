@@ -51,7 +51,7 @@ public class LogMetrics implements LogEvents {
   public void trimmed(TopicPartition partition, long logStartOffset, String reason) {
     LogMetric.TRIMS.counter(registry, reason).increment();
     LOG.infof(
-        "log start raised: partition=%s logStartOffset=%d reason=%s",
+        "log start offset advanced: partition=%s logStartOffset=%d reason=%s",
         partition, logStartOffset, reason);
   }
 
@@ -59,8 +59,8 @@ public class LogMetrics implements LogEvents {
   public void retentionBlocked(TopicPartition partition, long baseOffset, long timestampMs) {
     retentionBlocked.increment();
     LOG.warnf(
-        "a record from the future keeps a segment from being deleted: partition=%s baseOffset=%d"
-            + " timestampMs=%d; set retention.future.timestamps=ignore to delete it all the same",
+        "retention blocked by a future timestamp: partition=%s baseOffset=%d"
+            + " timestampMs=%d; set retention.future.timestamps=ignore to delete the segment",
         partition, baseOffset, timestampMs);
   }
 
@@ -74,7 +74,7 @@ public class LogMetrics implements LogEvents {
   public void damaged(Path log, long position, String expected, String found) {
     warnings.increment();
     LOG.warnf(
-        "a reader found damage: file=%s position=%d expected=%s found=%s",
+        "corrupt log segment: file=%s position=%d expected=%s found=%s",
         log, position, expected, found);
   }
 
@@ -83,7 +83,6 @@ public class LogMetrics implements LogEvents {
     LogMetric.DAMAGES.gauge(registry, damages::getAsInt);
   }
 
-  /** Counts and logs what the operator should know of a source. */
   public void warned(String source, String warning) {
     warnings.increment();
     LOG.warnf("source=%s warning=%s", source, warning);

@@ -27,18 +27,15 @@ interface Metric {
   /** Up to what one call may ask about. */
   double[] COUNTS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000};
 
-  /** Returns what it is. */
   Spec spec();
 
   /** What is measured, and so which values a metric has. */
   enum Kind {
     /** How often something happened; {@code _total} is added to its name. */
     COUNTER("counter", "_total"),
-    /** How much there is now. */
     GAUGE("gauge", ""),
     /** How often and how long; {@code _seconds} is added to its name. */
     TIMER("histogram, seconds", "_seconds"),
-    /** How often and how much. */
     SUMMARY("histogram", "");
 
     private final String title;
@@ -49,7 +46,6 @@ interface Metric {
       this.suffix = suffix;
     }
 
-    /** Returns how people call it. */
     String title() {
       return title;
     }

@@ -7,35 +7,29 @@ enum PreloadMetric implements Metric {
   SEGMENTS_LOADED(
       "whence.preload.segments.loaded",
       Kind.GAUGE,
-      "segments whose time index is in memory, active ones included; this and the next "
-          + "four as of the last look, every second"),
+      "Segments with their time index in memory, including active segments."),
   SEGMENTS_UNLOADED(
       "whence.preload.segments.unloaded",
       Kind.GAUGE,
-      "segments whose time index is not: lookups in them read the log"),
-  BYTES("whence.preload.bytes", Kind.GAUGE, "memory that time indexes take"),
+      "Segments without an in-memory time index; lookups read the log."),
+  BYTES("whence.preload.bytes", Kind.GAUGE, "Memory used by time indexes."),
   BUDGET_BYTES(
       "whence.preload.budget.bytes",
       Kind.GAUGE,
-      "memory that they may take, `whence.preload.memory`"),
+      "Memory limit for time indexes, `whence.preload.memory`."),
   READY(
       "whence.preload.ready",
       Kind.GAUGE,
-      "1 once a start has loaded what it waits for, or what of it there is room for"),
+      "1 once startup preloading has finished or filled the budget."),
   LOADS(
-      "whence.preload.loads",
-      Kind.COUNTER,
-      "time indexes that were loaded after their segment was opened"),
-  DROPS("whence.preload.drops", Kind.COUNTER, "time indexes that had to make room for newer ones"),
+      "whence.preload.loads", Kind.COUNTER, "Time indexes loaded after their segment was opened."),
+  DROPS("whence.preload.drops", Kind.COUNTER, "Time indexes evicted for newer ones."),
   FAILURES(
-      "whence.preload.failures",
-      Kind.COUNTER,
-      "time indexes that could not be loaded; each has a WARN line in the log"),
+      "whence.preload.failures", Kind.COUNTER, "Time indexes that failed to load. Logged at WARN."),
   REBUILDS(
       "whence.preload.rebuilds",
       Kind.COUNTER,
-      "segments whose index files were missing or not as written, and were made again "
-          + "from the log; each has a WARN line");
+      "Segments whose missing or corrupt index files were rebuilt. Logged at WARN.");
 
   @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
   private final Spec spec;

@@ -76,7 +76,7 @@ public class PreloadMetrics implements PreloadEvents {
   @Override
   public void rebuilt(Path log) {
     rebuilds.increment();
-    LOG.warnf("index files were missing or not as written, made again from the log: log=%s", log);
+    LOG.warnf("rebuilt missing or corrupt index files: log=%s", log);
   }
 
   /** Tells how a start ended. */

@@ -18,12 +18,10 @@ public class ServerReadiness {
   /** Whether it was ready before: a cluster that comes back is no reason to send calls away. */
   private volatile boolean wasReady;
 
-  /** Looks at the sources that are given. */
   public ServerReadiness(SourceStates states) {
     this.states = states;
   }
 
-  /** Looks at the sources. */
   public Look look() {
     Map<String, SourceHealth> sources = states.healthByName();
     boolean serving = sources.values().stream().anyMatch(SourceHealth::isServing);

@@ -8,6 +8,5 @@ public interface SourceStates {
   /** Returns whether all sources were opened and the server is not about to stop. */
   boolean isServing();
 
-  /** Returns for each source how well it answers, by name. */
   Map<String, SourceHealth> healthByName();
 }

@@ -7,18 +7,18 @@ enum TlsMetric implements Metric {
   CERTIFICATE_EXPIRES_SECONDS(
       "whence.tls.certificate.expires.seconds",
       Kind.GAUGE,
-      "until the first certificate of the chain that new connections are shown expires; "
-          + "negative: for how long it has been; `NaN` without TLS"),
+      "Time to the earliest expiry in the served certificate chain; negative once"
+          + " expired, `NaN` without TLS."),
   CLIENT_CA_EXPIRES_SECONDS(
       "whence.tls.client.ca.expires.seconds",
       Kind.GAUGE,
-      "until the last certificate of the client CA expires; negative: for how long it has been; "
-          + "`NaN` where clients show no certificates"),
+      "Time until the last client CA certificate expires; negative once expired, `NaN`"
+          + " without mutual TLS."),
   RELOAD_FAILURES(
       "whence.tls.reload.failures",
       Kind.COUNTER,
-      "looks at the files of certificates, every `whence.grpc.tls.reload`, that found others than "
-          + "are in use, which can't be used; the first of a kind has a WARN line in the log");
+      "Reloads that found changed but unusable TLS files. Logged at WARN when the cause"
+          + " changes.");
 
   @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
   private final Spec spec;

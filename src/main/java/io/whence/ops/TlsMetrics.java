@@ -14,7 +14,6 @@ public class TlsMetrics {
   private final MeterRegistry registry;
   private final Counter failures;
 
-  /** Counts in a registry. */
   public TlsMetrics(MeterRegistry registry) {
     this.registry = registry;
     failures = TlsMetric.RELOAD_FAILURES.counter(registry);
@@ -26,7 +25,6 @@ public class TlsMetrics {
     TlsMetric.CLIENT_CA_EXPIRES_SECONDS.gauge(registry, clientCaSecondsLeft);
   }
 
-  /** Counts a look that found files that can't be used. */
   public void reloadFailed() {
     failures.increment();
   }

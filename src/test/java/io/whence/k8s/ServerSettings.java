@@ -19,13 +19,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The settings that a server takes from variables, as the server itself understands them. Which
- * variable is which key stands in docs/configuration.md, which is compared with the code elsewhere.
- * Thread safety: immutable.
+ * The settings that a server takes from variables, as the server itself understands them. The keys
+ * come from docs/configuration.md, which is compared with the code elsewhere. Thread safety:
+ * immutable.
  */
 final class ServerSettings {
   private static final Path DOCUMENT = Path.of("docs/configuration.md");
-  private static final Pattern ROW = Pattern.compile("(?m)^\\| `(whence\\.\\S+)` \\| `(\\S+)` \\|");
+  private static final Pattern ROW = Pattern.compile("(?m)^\\| `(whence\\.\\S+)` \\|");
   private static final Map<Pattern, String> KEYS = keys();
 
   private ServerSettings() {}
@@ -77,7 +77,13 @@ final class ServerSettings {
     try {
       Matcher row = ROW.matcher(Files.readString(DOCUMENT));
       while (row.find()) {
-        keys.put(Pattern.compile(row.group(2).replace("_NAME_", "_([A-Z0-9]+)_")), row.group(1));
+        keys.put(
+            Pattern.compile(
+                row.group(1)
+                    .toUpperCase(Locale.ROOT)
+                    .replaceAll("[.-]", "_")
+                    .replace("_NAME_", "_([A-Z0-9]+)_")),
+            row.group(1));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -11,8 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * docs/metrics.md has what the code has. With {@code -Dwhence.docs.write=true} its table is written
- * anew.
+ * docs/metrics.md matches the code. With {@code -Dwhence.docs.write=true} its table is regenerated.
  */
 class MetricsDocTest {
   private static final Path DOCUMENT = Path.of("docs/metrics.md");
@@ -35,7 +34,7 @@ class MetricsDocTest {
       Files.writeString(DOCUMENT, expected);
     }
     assertThat(Files.readString(DOCUMENT))
-        .as("write it anew: mvn test -Dtest=MetricsDocTest -Dwhence.docs.write=true")
+        .as("regenerate: mvn test -Dtest=MetricsDocTest -Dwhence.docs.write=true")
         .isEqualTo(expected);
   }
 
@@ -50,7 +49,7 @@ class MetricsDocTest {
 
   private static List<String> rows() {
     List<String> rows = new ArrayList<>();
-    rows.add("| metric | kind | labels | meaning |");
+    rows.add("| metric | type | labels | description |");
     rows.add("| --- | --- | --- | --- |");
     for (Metric metric : Metric.all()) {
       Metric.Spec spec = metric.spec();

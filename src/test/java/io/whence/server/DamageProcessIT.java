@@ -44,7 +44,7 @@ class DamageProcessIT {
       }
 
       List<String> lines =
-          server.log().lines().filter(line -> line.contains("a reader found damage")).toList();
+          server.log().lines().filter(line -> line.contains("corrupt log segment")).toList();
       assertThat(lines)
           .singleElement()
           .asString()

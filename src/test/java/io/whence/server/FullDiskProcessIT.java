@@ -91,7 +91,7 @@ class FullDiskProcessIT {
       verify(client);
       server.terminate();
       assertThat(server.exitCode()).isZero();
-      assertThat(server.log()).doesNotContain("stopping failed", "could not be closed");
+      assertThat(server.log()).doesNotContain("shutdown step failed", "could not be closed");
     }
     restart();
   }

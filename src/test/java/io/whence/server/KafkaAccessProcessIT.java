@@ -167,7 +167,7 @@ class KafkaAccessProcessIT {
       assertThat(read.getRecords(0).getValue().toStringUtf8()).isEqualTo("v42");
       await()
           .atMost(LIMIT)
-          .until(() -> server.log().contains("following in part: source=prod partitions=3"));
+          .until(() -> server.log().contains("following with errors: source=prod partitions=3"));
       assertThat(server.log()).contains(CLOSED + "-0: ").doesNotContain("reader-secret");
     }
   }

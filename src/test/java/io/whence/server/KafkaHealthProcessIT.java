@@ -68,7 +68,7 @@ class KafkaHealthProcessIT {
         await().atMost(LIMIT).until(() -> pushed.size() == 3);
         assertThat(pushed.get(2)).isEqualTo(ServingStatus.NOT_SERVING);
         assertThat(server.exitCode()).isZero();
-        assertThat(server.log()).containsOnlyOnce(" ready: ").doesNotContain("not ready any more");
+        assertThat(server.log()).containsOnlyOnce(" ready: ").doesNotContain("readiness lost");
       }
     }
   }

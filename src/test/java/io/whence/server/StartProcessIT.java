@@ -64,10 +64,10 @@ class StartProcessIT {
   @Test
   void badValues_allNamedInOneLine() {
     assertRefused(
-        "whence.limits.calls-in-flight: 0 is not positive; whence.workers.queue: 0 is not positive;"
-            + " whence.grpc.host: 0.0.0.0 is reachable from other machines and the connection is"
-            + " not encrypted; set whence.grpc.tls.certificate and whence.grpc.tls.key, or"
-            + " whence.grpc.allow-plaintext=true if that is wanted, or use 127.0.0.1",
+        "whence.limits.calls-in-flight: 0 is not positive; whence.workers.queue: 0 is"
+            + " not positive; whence.grpc.host: 0.0.0.0 is reachable from other machines and"
+            + " the connection is not encrypted; set whence.grpc.tls.certificate and"
+            + " whence.grpc.tls.key, set whence.grpc.allow-plaintext=true, or use 127.0.0.1",
         "whence.limits.calls-in-flight=0",
         "whence.workers.queue=0",
         "whence.grpc.host=0.0.0.0");
@@ -84,8 +84,8 @@ class StartProcessIT {
   @Test
   void nothingToServe_refused() {
     assertRefused(
-        "whence.embedded.enabled: is false and there is neither whence.archive.NAME.dirs nor"
-            + " whence.kafka.NAME.bootstrap, so there would be nothing to ask; give one of them",
+        "whence.embedded.enabled: is false and no other source is configured; set"
+            + " whence.archive.NAME.dirs or whence.kafka.NAME.bootstrap",
         "whence.embedded.enabled=false");
   }
 
@@ -106,7 +106,7 @@ class StartProcessIT {
   void portsTaken_refused() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String rule =
-          ": can't listen on 127.0.0.1:" + taken.getLocalPort() + ": Address already in use";
+          ": cannot listen on 127.0.0.1:" + taken.getLocalPort() + ": Address already in use";
       assertRefused("whence.grpc.port" + rule, "whence.grpc.port=" + taken.getLocalPort());
       assertRefused("whence.http.port" + rule, "whence.http.port=" + taken.getLocalPort());
     }

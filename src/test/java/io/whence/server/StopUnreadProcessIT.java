@@ -74,7 +74,7 @@ class StopUnreadProcessIT {
 
       assertThat(taken).isLessThan(grace.plusSeconds(30));
       assertThat(server.log())
-          .contains("connections cut that were still open: ")
+          .contains("closed remaining connections: ")
           .contains(" stopped")
           .doesNotContain("\tat ");
     }

@@ -133,16 +133,16 @@ class TlsProcessIT {
     try (ServerProcess server = startMutual()) {
       // The certificate has come, its key has not.
       replace(second.certificate(), "server.pem");
-      await(() -> server.log().contains("doesn't fit the certificate in"));
+      await(() -> server.log().contains("does not match the certificate in"));
       assertAnswered(server, showing(ours, client));
       Files.writeString(used.resolve("server.pem"), "nothing");
-      await(() -> server.log().contains("holds no certificate"));
+      await(() -> server.log().contains("contains no certificate"));
       Files.delete(used.resolve("server.pem"));
-      await(() -> server.log().contains("there is no such file"));
+      await(() -> server.log().contains("no such file"));
       assertAnswered(server, showing(ours, client));
       assertRefused(server, trusting(ours));
       assertThat(server.log())
-          .containsOnlyOnce("there is no such file")
+          .containsOnlyOnce("no such file")
           .doesNotContain("certificates reloaded", "\tat ");
       assertThat(server.metric("whence_tls_reload_failures_total")).isGreaterThanOrEqualTo(3);
       assertThat(server.metric("whence_tls_certificate_expires_seconds"))
@@ -162,15 +162,15 @@ class TlsProcessIT {
   @CsvSource(
       delimiter = '|',
       value = {
-        "missing.pem | server.key | ca.pem | certificate: {missing.pem}: there is no such file",
-        "server.key | server.key | ca.pem | certificate: {server.key}: holds no certificate;",
-        "server.pem | missing.pem | ca.pem | key: {missing.pem}: there is no such file",
-        "server.pem | server.pem | ca.pem | key: {server.pem}: holds no private key;",
-        "server.pem | second.key | ca.pem | key: {second.key}: doesn't fit the certificate in",
+        "missing.pem | server.key | ca.pem | certificate: {missing.pem}: no such file",
+        "server.key | server.key | ca.pem | certificate: {server.key}: contains no certificate;",
+        "server.pem | missing.pem | ca.pem | key: {missing.pem}: no such file",
+        "server.pem | server.pem | ca.pem | key: {server.pem}: contains no private key;",
+        "server.pem | second.key | ca.pem | key: {second.key}: does not match the certificate in",
         "expired.pem | expired.key | ca.pem | certificate: {expired.pem}: expired at 20",
-        "server.pem | server.key | server.key | client-ca: {server.key}: holds no certificate;",
-        "server.pem | server.key | old-ca.pem | client-ca: {old-ca.pem}: all its certificates are",
-        "server.pem | server.key | next-ca.pem | client-ca: {next-ca.pem}: no certificate of it is",
+        "server.pem | server.key | server.key | client-ca: {server.key}: contains no certificate;",
+        "server.pem | server.key | old-ca.pem | client-ca: {old-ca.pem}: all its certificates have",
+        "server.pem | server.key | next-ca.pem | client-ca: {next-ca.pem}: none of its certificates",
       })
   void badFile_refusedWithKeyFileAndRule(
       String certificate, String key, String clientCa, String problem) throws Exception {

@@ -115,7 +115,7 @@ class TracesProcessIT {
                 "whence.traces.endpoint=localhost",
                 "whence.traces.ratio=1.5"))
         .contains(
-            "not started: whence.traces.endpoint: 'localhost' is no address such as"
+            "not started: whence.traces.endpoint: 'localhost' must be a URL such as"
                 + " http://localhost:4317; whence.traces.ratio: 1.5 is not between 0 and 1");
   }
 

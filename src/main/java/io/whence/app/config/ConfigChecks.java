@@ -1,6 +1,7 @@
 package io.whence.app.config;
 
 import io.quarkus.runtime.configuration.MemorySize;
+import io.whence.model.Durations;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,7 +110,7 @@ final class ConfigChecks {
                 problems.add(
                     "whence.traces.endpoint: '"
                         + endpoint
-                        + "' is no address such as http://localhost:4317"));
+                        + "' must be a URL such as http://localhost:4317"));
     if (!(traces.ratio() >= 0 && traces.ratio() <= 1)) {
       problems.add("whence.traces.ratio: " + traces.ratio() + " is not between 0 and 1");
     }
@@ -124,7 +125,7 @@ final class ConfigChecks {
     String key = "whence.archive." + name;
     sourceName(key, name);
     if (archive.dirs().isEmpty()) {
-      problems.add(key + ".dirs: give at least one directory");
+      problems.add(key + ".dirs: specify at least one directory");
     }
     pattern(key + ".topics", archive.topics().orElse(""));
   }
@@ -133,7 +134,7 @@ final class ConfigChecks {
     String key = "whence.kafka." + name;
     sourceName(key, name);
     if (kafka.bootstrap().isEmpty()) {
-      problems.add(key + ".bootstrap: give at least one broker, as host:port");
+      problems.add(key + ".bootstrap: specify at least one broker as host:port");
     }
     pattern(key + ".topics", kafka.topics().orElse(""));
     pattern(key + ".exclude", kafka.exclude().orElse(""));
@@ -142,7 +143,7 @@ final class ConfigChecks {
     positive(key + ".refresh", kafka.refresh());
     positive(key + ".request-timeout", kafka.requestTimeout());
     if (kafka.requestTimeout().compareTo(LONGEST_REQUEST) > 0) {
-      problems.add(key + ".request-timeout: must be an hour at the most");
+      problems.add(key + ".request-timeout: must be at most 1h");
     }
     positive(key + ".max-staleness", kafka.maxStaleness());
     notNegative(key + ".lag-interval", kafka.lagInterval());
@@ -161,14 +162,15 @@ final class ConfigChecks {
 
   private void sourceName(String key, String name) {
     if (!SOURCE_NAME.matcher(name).matches() || name.equals("embedded")) {
-      problems.add(key + ": a source needs a name of a-z, 0-9 and -, other than embedded");
+      problems.add(
+          key + ": a source name may contain only a-z, 0-9 and -, and must not be embedded");
     }
   }
 
   private void distinctNames(WhenceConfig config) {
     for (String name : config.kafka().keySet()) {
       if (config.archive().containsKey(name)) {
-        problems.add("whence.kafka." + name + ": there is an archive of that name, too");
+        problems.add("whence.kafka." + name + ": an archive has the same name; rename one of them");
       }
     }
   }
@@ -177,15 +179,15 @@ final class ConfigChecks {
     try {
       Pattern.compile(pattern);
     } catch (PatternSyntaxException e) {
-      problems.add(key + ": no regular expression: " + e.getDescription());
+      problems.add(key + ": invalid regular expression: " + e.getDescription());
     }
   }
 
   private void anySource(WhenceConfig config) {
     if (!config.embedded().enabled() && config.archive().isEmpty() && config.kafka().isEmpty()) {
       problems.add(
-          "whence.embedded.enabled: is false and there is neither whence.archive.NAME.dirs nor"
-              + " whence.kafka.NAME.bootstrap, so there would be nothing to ask; give one of them");
+          "whence.embedded.enabled: is false and no other source is configured; set"
+              + " whence.archive.NAME.dirs or whence.kafka.NAME.bootstrap");
     }
   }
 
@@ -207,20 +209,20 @@ final class ConfigChecks {
 
   private void positive(String key, Duration value) {
     if (value.isNegative() || value.isZero()) {
-      problems.add(key + ": " + value + " is not positive");
+      problems.add(key + ": " + Durations.format(value) + " is not positive");
     }
   }
 
   private void notNegative(String key, Duration value) {
     if (value.isNegative()) {
-      problems.add(key + ": " + value + " is negative");
+      problems.add(key + ": " + Durations.format(value) + " is negative");
     }
   }
 
   private void size(String key, MemorySize size) {
     long bytes = size.asLongValue();
     if (bytes < 1 || bytes > Integer.MAX_VALUE) {
-      problems.add(key + ": " + bytes + " bytes are not between 1 and " + Integer.MAX_VALUE);
+      problems.add(key + ": " + bytes + " bytes is not between 1 and " + Integer.MAX_VALUE);
     }
   }
 }

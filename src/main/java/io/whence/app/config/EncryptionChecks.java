@@ -30,14 +30,14 @@ final class EncryptionChecks {
 
   private void files(TlsConfig tls) {
     if (tls.certificate().isPresent() && tls.key().isEmpty()) {
-      problems.add("whence.grpc.tls.key: is missing; whence.grpc.tls.certificate needs its key");
+      problems.add("whence.grpc.tls.key: is missing; whence.grpc.tls.certificate requires it");
     }
     if (tls.certificate().isEmpty() && tls.key().isPresent()) {
-      problems.add("whence.grpc.tls.certificate: is missing; there is only whence.grpc.tls.key");
+      problems.add("whence.grpc.tls.certificate: is missing; whence.grpc.tls.key requires it");
     }
     if (tls.clientCa().isPresent() && tls.certificate().isEmpty() && tls.key().isEmpty()) {
       problems.add(
-          "whence.grpc.tls.certificate: is missing; whence.grpc.tls.client-ca counts only with TLS");
+          "whence.grpc.tls.certificate: is missing; whence.grpc.tls.client-ca requires it");
     }
   }
 
@@ -48,8 +48,8 @@ final class EncryptionChecks {
           "whence.grpc.host: "
               + grpc.host()
               + " is reachable from other machines and the connection is not encrypted; set"
-              + " whence.grpc.tls.certificate and whence.grpc.tls.key, or"
-              + " whence.grpc.allow-plaintext=true if that is wanted, or use 127.0.0.1");
+              + " whence.grpc.tls.certificate and whence.grpc.tls.key, set"
+              + " whence.grpc.allow-plaintext=true, or use 127.0.0.1");
     }
   }
 
@@ -63,8 +63,8 @@ final class EncryptionChecks {
       problems.add(
           "whence.http.host: "
               + host
-              + " is reachable from other machines, and health and metrics are not encrypted; set"
-              + " whence.http.allow-plaintext=true if that is wanted, or whence.http.host=127.0.0.1");
+              + " is reachable from other machines, and health and metrics are not encrypted;"
+              + " set whence.http.allow-plaintext=true or whence.http.host=127.0.0.1");
     }
   }
 
@@ -76,7 +76,7 @@ final class EncryptionChecks {
     try {
       return !InetAddress.getByName(host).isLoopbackAddress();
     } catch (UnknownHostException e) {
-      String problem = key + ": '" + host + "' is no address of this machine";
+      String problem = key + ": cannot resolve '" + host + "'; use an address of this machine";
       if (key.equals("whence.grpc.host") || http.host().isPresent()) {
         problems.add(problem);
       }

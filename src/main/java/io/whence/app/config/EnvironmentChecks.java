@@ -72,10 +72,11 @@ public final class EnvironmentChecks {
     Matcher named = NAMED.matcher(variable);
     return named.matches()
         ? variable
-            + ": there is no such setting of "
-            + (named.group(1).equals("KAFKA") ? "a cluster" : "an archive")
-            + " that is set; from the environment alone, its name can't have a dash"
-        : variable + ": there is no such setting";
+            + ": unknown setting or unconfigured "
+            + (named.group(1).equals("KAFKA") ? "cluster" : "archive")
+            + "; a source defined only in the environment cannot have a dash in its"
+            + " name"
+        : variable + ": unknown setting";
   }
 
   private static boolean isServiceLink(Map.Entry<String, String> variable) {

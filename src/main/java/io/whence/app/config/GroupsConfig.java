@@ -7,53 +7,46 @@ import java.time.Duration;
 /** The offsets that groups commit, below {@code whence.groups.}. */
 public interface GroupsConfig {
   /**
-   * How long an offset stays that is not committed again, or whose group has no members; above 0.
-   * Default: 7 days.
+   * How long an offset is kept after its last commit or, if the group had members, after they left;
+   * positive.
    */
   @WithDefault("7d")
   Duration retention();
 
-  /** How often offsets that stayed for so long are removed; above 0. Default: 10 minutes. */
+  /** Interval between deletions of expired offsets; positive. */
   @WithDefault("10m")
   Duration expiryInterval();
 
-  /** How many of the latest changes are kept of each offset, 0 to 100. Default: 10. */
+  /** Changes kept per offset for {@code FetchOffset}; 0 to 100. */
   @WithDefault("10")
   int history();
 
-  /**
-   * For how long a request is remembered by its id, so that sending it again does nothing twice;
-   * above 0. Default: 15 minutes.
-   */
+  /** How long retries are deduplicated by request ID; positive. */
   @WithDefault("15m")
   Duration requestWindow();
 
   /**
-   * How many requests are remembered by their id; more are refused until the oldest has had its
-   * time. Above 0. Default: 1000000.
+   * Maximum stored request IDs; positive. New ones get {@code OVERLOADED} until the oldest expires.
    */
   @WithDefault("1000000")
   int maxRequests();
 
-  /** For how long a plan of a reset can be applied; above 0. Default: 10 minutes. */
+  /** Lifetime of a reset plan; positive. */
   @WithDefault("10m")
   Duration planTtl();
 
   /**
-   * How long the metadata of a commit may be, in UTF-16 characters, 0 to 10,922: three bytes each,
-   * that is what Kafka's format takes. Default: 4096.
+   * Maximum commit metadata length in UTF-16 characters; 0 to 10922 (Kafka's format limit at three
+   * bytes each).
    */
   @WithDefault("4096")
   int metadataMaxChars();
 
-  /**
-   * How large a segment of commits may become before another one begins, 1 MiB to 2 GiB. Only
-   * segments that are no longer written are compacted. Default: 8 MiB.
-   */
+  /** Segment size of the offsets log, 1 MiB to 2 GiB. The active segment is not compacted. */
   @WithDefault("8M")
   MemorySize segmentBytes();
 
-  /** How often commits that others replaced are removed from disk; above 0. Default: 1 minute. */
+  /** Interval between compactions of the offsets log; positive. */
   @WithDefault("1m")
   Duration compactionInterval();
 }

@@ -6,58 +6,57 @@ import java.time.Duration;
 
 /** The gRPC server, below {@code whence.grpc.}. */
 public interface GrpcConfig {
-  /** The address to listen on. Default: 127.0.0.1. */
+  /** Listen address. A non-loopback address requires TLS or {@code allow-plaintext}. */
   @WithDefault("127.0.0.1")
   String host();
 
-  /** The port to listen on; 0 for any. Default: 9000. */
+  /** Listen port; 0 picks a free port and logs it. */
   @WithDefault("9000")
   int port();
 
-  /** Allows other than loopback addresses, without encryption. Default: false. */
+  /** Allow a non-loopback address without TLS. */
   @WithDefault("false")
   boolean allowPlaintext();
 
-  /** Encryption. */
   TlsConfig tls();
 
-  /** How large a request may be. Default: 4M. */
+  /** Maximum request size. */
   @WithDefault("4M")
   MemorySize maxInboundMessageSize();
 
-  /** How large the headers of a request may be. Default: 8K. */
+  /** Maximum size of request headers. */
   @WithDefault("8K")
   MemorySize maxInboundMetadataSize();
 
-  /** How much of requests may be on its way, per call and per connection. Default: 8M. */
+  /** HTTP/2 receive window per call and per connection. */
   @WithDefault("8M")
   MemorySize flowControlWindow();
 
-  /** How long a connection may be silent before the server asks whether it lives. Default: 30s. */
+  /** Idle time before the server sends a keepalive ping. */
   @WithDefault("30s")
   Duration keepAliveTime();
 
-  /** How long the server waits for that answer. Default: 20s. */
+  /** Time to wait for the ping acknowledgement. */
   @WithDefault("20s")
   Duration keepAliveTimeout();
 
-  /** How often a client may ask, also without calls; more often cuts it off. Default: 5s. */
+  /** Minimum client ping interval, even without calls. Faster clients are disconnected. */
   @WithDefault("5s")
   Duration permitKeepAliveTime();
 
-  /** How old a connection may get; clients then connect anew, so that load spreads. Default: 5m. */
+  /** Age at which clients must reconnect, which rebalances load. */
   @WithDefault("5m")
   Duration maxConnectionAge();
 
-  /** How long the calls of such a connection may go on. Default: 30s. */
+  /** Time for calls to finish on an expired connection. */
   @WithDefault("30s")
   Duration maxConnectionAgeGrace();
 
-  /** How many calls one connection may have at a time; more wait in the client. Default: 1000. */
+  /** Concurrent calls per connection; further calls queue in the client. */
   @WithDefault("1000")
   int maxConcurrentCallsPerConnection();
 
-  /** How many calls one connection may cancel in 30 s; more cut it off. Default: 10000. */
+  /** Cancellations allowed per 30 seconds before the connection is closed. */
   @WithDefault("10000")
   int maxResetsPerConnection();
 }

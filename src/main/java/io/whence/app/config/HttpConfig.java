@@ -5,16 +5,16 @@ import java.util.Optional;
 
 /** The HTTP server of metrics and health, below {@code whence.http.}. */
 public interface HttpConfig {
-  /** The address to listen on. Default: that of the gRPC server. */
+  /** Address for health and metrics. Default: {@code whence.grpc.host}. */
   Optional<String> host();
 
-  /** The port to listen on; 0 for any. Default: 8080. */
+  /** Port for health and metrics; 0 picks a free port and logs it. */
   @WithDefault("8080")
   int port();
 
   /**
-   * Allows other than loopback addresses; health and metrics are never encrypted. Default: false,
-   * or that of the gRPC server where they have no address of their own.
+   * Allow a non-loopback address; HTTP is never encrypted. If {@code whence.http.host} is unset,
+   * {@code whence.grpc.allow-plaintext} also allows it.
    */
   @WithDefault("false")
   boolean allowPlaintext();

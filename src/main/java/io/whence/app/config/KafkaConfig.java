@@ -9,58 +9,73 @@ import java.util.Optional;
 
 /** A Kafka cluster that is followed. */
 public interface KafkaConfig {
-  /** Some brokers of it, as {@code host:port}. Required. */
+  /** Required. Bootstrap brokers as {@code host:port}. */
   List<String> bootstrap();
 
-  /** Settings of Kafka's clients, by Kafka's names. Default: none. */
+  /** Kafka client properties. */
   Map<String, String> client();
 
-  /** A file of such settings, in the format of Java's properties. Default: none. */
+  /** Kafka client properties file. Keys under {@code client.} override it. */
   Optional<Path> clientProperties();
 
-  /** A regular expression that whole topic names must match. Default: all topics. */
+  /** Regex of topics to follow. Default: all except internal topics. */
   Optional<String> topics();
 
-  /** A regular expression for topics that are left out all the same. Default: none. */
+  /** Regex of topics to skip; overrides {@code topics}. */
   Optional<String> exclude();
 
-  /** Where to begin: {@code earliest}, {@code latest} or how long ago. Default: earliest. */
+  /**
+   * Where to start partitions that existed at first contact: {@code earliest}, {@code latest} or an
+   * age such as {@code 7d}. Existing replicas resume; new partitions start at their first record.
+   * Earlier lookups fall back to the brokers where possible.
+   */
   @WithDefault(StartSetting.EARLIEST)
   String start();
 
-  /** Where its logs are kept. Default: one below {@code <whence.data>-kafka}. */
+  /**
+   * Local replica directory; safe to delete while stopped. Default: {@code
+   * <whence.data>-kafka/NAME}.
+   */
   Optional<Path> dir();
 
-  /** How many connections to each broker fetch. Default: 1. */
+  /** Fetchers that share the partitions, each with one connection per broker; 1 to 64. */
   @WithDefault("1")
   int lanes();
 
-  /** How often the cluster is asked for its topics. Default: 30 seconds. */
+  /** Interval for discovering new, deleted and recreated topics and new partitions; positive. */
   @WithDefault("30s")
   Duration refresh();
 
-  /** How long one question to the cluster may take. Default: 5 seconds. */
+  /**
+   * Kafka request timeout; positive, at most 1h. After a third of it (at least 1s), a pending
+   * connection attempt moves to another broker, and the next request abandons unresponsive brokers.
+   */
   @WithDefault("5s")
   Duration requestTimeout();
 
-  /** How old an answer may be. Default: 30 seconds. */
+  /**
+   * Maximum time since a partition was last in sync with its leader; positive. After that, lookups
+   * fail with the cause.
+   */
   @WithDefault("30s")
   Duration maxStaleness();
 
-  /** How often the lags of groups are looked at, for metrics; 0 for never. Default: 30 seconds. */
+  /** Poll interval for lag metrics; 0 disables them. */
   @WithDefault("30s")
   Duration lagInterval();
 
-  /** A regular expression that whole names of these groups must match. Default: all groups. */
+  /** Regex of groups that get lag metrics. Default: all. */
   Optional<String> lagGroups();
 
-  /** How many pairs of a group and a topic have a lag metric of their own. Default: 1,000. */
+  /**
+   * Maximum group-topic pairs with their own lag series; positive. The rest become {@code _other}.
+   */
   @WithDefault("1000")
   int lagMaxSeries();
 
   /**
-   * How often compacted topics are looked at for records that the cluster has removed. Default: 5
-   * minutes.
+   * Interval between checks for compacted records; positive. Lookups can return a removed record
+   * until the next check completes.
    */
   @WithDefault("5m")
   Duration compactionCheck();

@@ -9,24 +9,19 @@ import java.util.Optional;
 /** The time indexes that are held in memory, below {@code whence.preload.}. */
 public interface PreloadConfig {
   /**
-   * How much memory they may take, for all sources together. Those of segments that are appended to
-   * are always held and count; of the others, the newest are, and lookups elsewhere read the log.
-   * Default: a quarter of the heap.
+   * Time index memory shared by all sources. Active segments are always loaded and count toward it,
+   * then the newest. Default: 25% of the heap.
    */
   Optional<MemorySize> memory();
 
   /**
-   * {@code all} loads all that there is room for, newest first, before the server is ready; {@code
-   * recent} is ready when those are loaded that {@code whence.preload.recent} names, and loads the
-   * rest behind; {@code lazy} loads those that lookups ask for. Default: all.
+   * {@code all}: ready once every index that fits is loaded. {@code recent}: ready after recent
+   * segments; the rest load in the background. {@code lazy}: load after a lookup misses.
    */
   @WithDefault("all")
   Mode mode();
 
-  /**
-   * In mode {@code recent}: how near to the newest record of all the newest record of a segment
-   * must be for the server to wait for it. Default: 1 day.
-   */
+  /** A segment is recent if its newest record is this close to the newest record overall. */
   @WithDefault("1d")
   Duration recent();
 }

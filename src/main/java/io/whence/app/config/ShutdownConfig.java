@@ -6,13 +6,13 @@ import java.time.Duration;
 /** How the server stops, below {@code whence.shutdown.}. */
 public interface ShutdownConfig {
   /**
-   * How long the server goes on taking calls after it has told load balancers not to send any.
-   * Default: 0s; behind a load balancer, some seconds.
+   * How long to accept calls after reporting {@code NOT_SERVING}. Use a few seconds behind a load
+   * balancer.
    */
   @WithDefault("0s")
   Duration delay();
 
-  /** How long calls in work may go on after that. Default: 10s. */
+  /** Time for running calls to finish after the delay. */
   @WithDefault("10s")
   Duration grace();
 }

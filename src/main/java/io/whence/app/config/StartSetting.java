@@ -46,7 +46,7 @@ public final class StartSetting {
   private static String message(String text) {
     return "'"
         + text
-        + "' is neither earliest nor latest nor a span of time above 0, and of 36500 days at the most,"
-        + " such as 7d or 12h for what is no older than that";
+        + "' must be earliest, latest, or a positive duration up to 36500d, such as 7d or"
+        + " 12h";
   }
 }

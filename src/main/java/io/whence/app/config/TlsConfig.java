@@ -7,16 +7,19 @@ import java.util.Optional;
 
 /** Encryption of gRPC, below {@code whence.grpc.tls.}; without a certificate there is none. */
 public interface TlsConfig {
-  /** The certificate of the server in PEM, followed by those that it was issued by. */
+  /** PEM server certificate, followed by its issuers. Enables TLS. */
   Optional<Path> certificate();
 
-  /** Its private key in PEM (PKCS#8). */
+  /** Unencrypted PKCS#8 private key in PEM. */
   Optional<Path> key();
 
-  /** The CAs in PEM that sign certificates of clients; given, every client must show one. */
+  /** PEM CAs. If set, clients need a certificate signed by one of them (mutual TLS). */
   Optional<Path> clientCa();
 
-  /** How often the files are looked at. Default: 1 minute. */
+  /**
+   * Interval between reloads of the TLS files. Changes apply to new connections; invalid files are
+   * logged and ignored.
+   */
   @WithDefault("1m")
   Duration reload();
 }

@@ -6,16 +6,10 @@ import java.util.Optional;
 
 /** The traces of calls, below {@code whence.traces.}. */
 public interface TracesConfig {
-  /**
-   * Where they are sent: the address of an OTLP receiver that speaks gRPC, such as {@code
-   * http://localhost:4317}. Default: nowhere, and none are made.
-   */
+  /** OTLP/gRPC receiver, such as {@code http://localhost:4317}. Enables tracing. */
   Optional<URI> endpoint();
 
-  /**
-   * Which share of the calls that come without a decision of their caller is traced, from 0 to 1.
-   * Default: 1.
-   */
+  /** Sampling ratio, 0 to 1. A client's {@code traceparent} overrides it. */
   @WithDefault("1.0")
   double ratio();
 }

@@ -14,54 +14,43 @@ import java.util.Optional;
  */
 @ConfigMapping(prefix = "whence")
 public interface WhenceConfig {
-  /** The directory of the embedded source's logs. Default: {@code whence-data}. */
+  /** Data directory of the embedded source, created if missing. Servers cannot share it. */
   @WithDefault("whence-data")
   Path data();
 
-  /** The source whose logs this server owns. */
   EmbeddedConfig embedded();
 
-  /** The archives: Kafka data directories that are opened read-only, by the name of the source. */
+  /** Archives by source name. */
   Map<String, ArchiveConfig> archive();
 
-  /** The Kafka clusters that are followed, by the name of the source. */
+  /** Kafka clusters by source name. */
   Map<String, KafkaConfig> kafka();
 
-  /** Index data that is read from files when it is needed. */
   IndexCacheConfig indexCache();
 
-  /** The time indexes that are held in memory. */
   PreloadConfig preload();
 
-  /** The offsets that groups commit. */
   GroupsConfig groups();
 
-  /** What one call may ask for. */
   LimitsConfig limits();
 
-  /** The pools that answer calls. */
   WorkersConfig workers();
 
-  /** How the server stops. */
   ShutdownConfig shutdown();
 
-  /** The gRPC server. */
   GrpcConfig grpc();
 
-  /** The HTTP server of metrics and health. */
   HttpConfig http();
 
-  /** What the server logs. */
   LoggingConfig log();
 
-  /** The traces of calls. */
   TracesConfig traces();
 
   /** Index data that is read from files when it is needed. */
   interface IndexCacheConfig {
     /**
-     * How much memory it may take, for all sources together; 0 for none. A segment of 1 GiB takes
-     * up to 13 MiB. Default: 64 MiB.
+     * Block index cache shared by all sources; 0 disables it. Serves windows, offset lookups, reads
+     * and timestamp lookups that miss memory. 1 GiB of log needs up to 13 MiB.
      */
     @WithDefault("64M")
     MemorySize memory();
@@ -69,40 +58,41 @@ public interface WhenceConfig {
 
   /** The source whose logs this server owns. */
   interface EmbeddedConfig {
-    /** Whether there is one. Default: true. */
+    /** Enable the embedded source. If disabled, another source is required. */
     @WithDefault("true")
     boolean enabled();
 
-    /** How many threads wait for the disk. Default: 4. */
+    /** Threads that fsync, shared by all partitions; positive. */
     @WithDefault("4")
     int flushThreads();
 
-    /** How often segments that are too old or too much are deleted. Default: 5 minutes. */
+    /** Interval between retention checks; positive. */
     @WithDefault("5m")
     Duration retentionInterval();
 
-    /**
-     * How long files of deleted segments stay, for calls that still read them. Default: 1 minute.
-     */
+    /** How long deleted segment files remain for calls still reading them. */
     @WithDefault("1m")
     Duration fileDeleteDelay();
   }
 
   /** A Kafka data directory, or several of one broker. */
   interface ArchiveConfig {
-    /** The directories, those of {@code log.dirs} of the broker. Required. */
+    /** Required. One broker's {@code log.dirs}, opened read-only. */
     List<Path> dirs();
 
-    /** Answers around damage instead of refusing damaged segments. Default: false. */
+    /**
+     * Keep data after a corrupt batch, and fail lookups whose result could be in it. Otherwise the
+     * log ends there, as after a broker restart.
+     */
     @WithDefault("false")
     boolean salvage();
 
-    /** A regular expression that whole topic names must match. Default: all topics. */
+    /** Regex of topics to open. Default: all. */
     Optional<String> topics();
 
     /**
-     * A directory of ours for index data, so that the next start is fast. Default: one below {@code
-     * <whence.data>-cache}.
+     * Index cache that speeds up restarts; must be outside the archive. Default: {@code
+     * <whence.data>-cache/NAME}.
      */
     Optional<Path> cache();
   }

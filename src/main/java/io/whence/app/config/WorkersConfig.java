@@ -7,13 +7,16 @@ import java.util.OptionalInt;
  * The pools that answer calls, one for lookups and one for writes, below {@code whence.workers.}.
  */
 public interface WorkersConfig {
-  /** How many threads answer lookups. Default: twice the processors, at least 4. */
+  /** Lookup threads. Default: twice the CPU count, at least 4. */
   OptionalInt threads();
 
-  /** How many threads do the work of writes. Default: as many as for lookups. */
+  /**
+   * Threads for appends, commits, trims and topic creation or deletion. Default: same as {@code
+   * threads}.
+   */
   OptionalInt writeThreads();
 
-  /** How many calls of each pool may wait for a thread; more are turned away. Default: 1000. */
+  /** Maximum queued calls in each of the lookup and write pools. */
   @WithDefault("1000")
   int queue();
 }

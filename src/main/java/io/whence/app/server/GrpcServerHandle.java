@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The gRPC server that Quarkus started with our builder. Thread safety: thread-safe. */
 @Singleton
 public class GrpcServerHandle {
-  private static final Logger LOG = Logger.getLogger(GrpcServerHandle.class);
+  private static final Logger LOG = Logger.getLogger("io.whence.app.GrpcServerHandle");
   private static final int LAST_WORDS_MS = 250;
   private static final int CUT_LIMIT_MS = 1_000;
 
@@ -28,12 +28,10 @@ public class GrpcServerHandle {
     this.healthWatches = healthWatches;
   }
 
-  /** Remembers the server. */
   void built(Server built) {
     server = built;
   }
 
-  /** Remembers how its connections are kept from strangers. */
   void secured(String mode) {
     security = mode;
   }
@@ -43,7 +41,6 @@ public class GrpcServerHandle {
     return security;
   }
 
-  /** Remembers why there is no server. */
   void failed(Throwable cause) {
     failure = cause;
   }
@@ -55,7 +52,7 @@ public class GrpcServerHandle {
       Throwable root = cause.getCause() == null ? cause : cause.getCause();
       return Optional.of(String.valueOf(root.getMessage()));
     }
-    return port() > 0 ? Optional.empty() : Optional.of("it was not started");
+    return port() > 0 ? Optional.empty() : Optional.of("the server did not start");
   }
 
   /** Returns the port that the server listens on; negative if it doesn't. */
@@ -79,10 +76,10 @@ public class GrpcServerHandle {
     if (listening.shutdownNow().awaitTermination(LAST_WORDS_MS, TimeUnit.MILLISECONDS)) {
       return;
     }
-    LOG.infof("connections cut that were still open: connections=%d", connections.cut());
+    LOG.infof("closed remaining connections: connections=%d", connections.cut());
     // Else Quarkus waits for it on the loop that has connections to close.
     if (!listening.awaitTermination(CUT_LIMIT_MS, TimeUnit.MILLISECONDS)) {
-      LOG.warn("connections are still open; the process ends all the same");
+      LOG.warn("exiting with connections still open");
     }
   }
 }

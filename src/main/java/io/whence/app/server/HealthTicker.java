@@ -65,7 +65,7 @@ public class HealthTicker {
       Look unused = look();
     } catch (RuntimeException e) {
       // Thrown on, it would be the last look.
-      LOG.error("how the sources are could not be seen", e);
+      LOG.error("source health check failed", e);
     }
   }
 
@@ -83,7 +83,7 @@ public class HealthTicker {
     serving = look.ready();
     health.serve(serving);
     if (!serving) {
-      LOG.warnf("not ready any more: sources=%s", states(look));
+      LOG.warnf("readiness lost: sources=%s", states(look));
     } else if (served) {
       LOG.infof("ready again: sources=%s", states(look));
     } else {

@@ -38,7 +38,7 @@ class Tracing {
   }
 
   private static SdkTracerProvider tracers(URI endpoint, double ratio) {
-    LOG.infof("traces are sent: endpoint=%s ratio=%s", endpoint, ratio);
+    LOG.infof("exporting traces: endpoint=%s ratio=%s", endpoint, ratio);
     OtlpGrpcSpanExporter exporter =
         OtlpGrpcSpanExporter.builder().setEndpoint(endpoint.toString()).build();
     return SdkTracerProvider.builder()

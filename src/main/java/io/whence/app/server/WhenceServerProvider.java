@@ -117,7 +117,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
       Map<String, ServerMethodDefinition<?, ?>> methods,
       List<ServerInterceptor> interceptors,
       ShutdownContext shutdown) {
-    throw new IllegalStateException("no reload: every start builds a new server");
+    throw new IllegalStateException("live reload is not supported; restart the server");
   }
 
   @Override
@@ -127,7 +127,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
 
   @Override
   public String serverInfo(String host, int port, GrpcServerConfiguration configuration) {
-    return "gRPC server of Whence";
+    return "Whence gRPC server";
   }
 
   @Override
@@ -143,7 +143,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
   @Override
   public ManagedChannelBuilder<?> createChannelBuilder(
       GrpcClientConfiguration configuration, String target) {
-    throw new IllegalStateException("no channels are made here");
+    throw new IllegalStateException("client channels are not supported");
   }
 
   @Override

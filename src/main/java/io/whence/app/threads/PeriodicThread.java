@@ -32,7 +32,7 @@ public final class PeriodicThread extends ScheduledThreadPoolExecutor {
     try {
       task.run();
     } catch (RuntimeException e) {
-      LOG.errorf(e, "a task failed: thread=%s", Thread.currentThread().getName());
+      LOG.errorf(e, "periodic task failed: thread=%s", Thread.currentThread().getName());
     } catch (Error e) {
       FatalErrors.HANDLER.uncaughtException(Thread.currentThread(), e);
       throw e;

@@ -66,7 +66,6 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     return context;
   }
 
-  /** Returns whether clients must show a certificate. */
   public boolean isMutual() {
     return files.isMutual();
   }
@@ -142,7 +141,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   private void failed(String fault) {
     onFailedReload.run();
     if (!fault.equals(lastFault)) {
-      LOG.warnf("certificates not reloaded, the old ones stay in use: %s", fault);
+      LOG.warnf("certificates not reloaded, keeping the previous ones: %s", fault);
       lastFault = fault;
     }
   }
@@ -164,9 +163,9 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
       }
       return builder.build();
     } catch (GeneralSecurityException e) {
-      throw credentials.key().fault("can't be used: " + e.getMessage(), e);
+      throw credentials.key().fault("cannot be used: " + e.getMessage(), e);
     } catch (SSLException e) {
-      throw credentials.key().fault("can't be used: " + e.getMessage());
+      throw credentials.key().fault("cannot be used: " + e.getMessage());
     }
   }
 }

@@ -37,7 +37,6 @@ record PemFile(String setting, Path path, String text) {
       Pattern.compile("-----BEGIN ((?:RSA|EC|DSA|ENCRYPTED) PRIVATE KEY)-----");
   private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
-  /** Reads the file. */
   static PemFile read(String setting, Path path) throws TlsFault {
     try {
       if (Files.isRegularFile(path) && Files.size(path) > MAX_BYTES) {
@@ -46,9 +45,9 @@ record PemFile(String setting, Path path, String text) {
       // In this charset every byte is a character, so what is no text is told from PEM below.
       return new PemFile(setting, path, Files.readString(path, StandardCharsets.ISO_8859_1));
     } catch (NoSuchFileException e) {
-      throw fault(setting, path, "there is no such file", e);
+      throw fault(setting, path, "no such file", e);
     } catch (IOException e) {
-      throw fault(setting, path, "can't be read: " + e.getMessage(), e);
+      throw fault(setting, path, "cannot be read: " + e.getMessage(), e);
     }
   }
 
@@ -60,7 +59,7 @@ record PemFile(String setting, Path path, String text) {
       certificates.add(certificate(decoded(block.group(1))));
     }
     if (certificates.isEmpty()) {
-      throw fault("holds no certificate; expected PEM (-----BEGIN CERTIFICATE-----)");
+      throw fault("contains no certificate; expected PEM (-----BEGIN CERTIFICATE-----)");
     }
     return List.copyOf(certificates);
   }
@@ -70,22 +69,20 @@ record PemFile(String setting, Path path, String text) {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
       return (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(encoded));
     } catch (CertificateException e) {
-      throw fault(setting, path, "holds a damaged certificate", e);
+      throw fault(setting, path, "contains a malformed certificate", e);
     }
   }
 
-  /** Returns its private key. */
   PrivateKey privateKey() throws TlsFault {
     Matcher block = KEY.matcher(text);
     if (!block.find()) {
       Matcher other = OTHER_KEY.matcher(text);
       throw fault(
           other.find()
-              ? "holds an "
+              ? "contains an "
                   + other.group(1)
-                  + "; expected an unencrypted key in PKCS#8, as from"
-                  + " openssl pkcs8 -topk8 -nocrypt"
-              : "holds no private key; expected PEM in PKCS#8 (-----BEGIN PRIVATE KEY-----)");
+                  + "; convert it to unencrypted PKCS#8 with openssl pkcs8 -topk8 -nocrypt"
+              : "contains no private key; expected PKCS#8 PEM (-----BEGIN PRIVATE" + " KEY-----)");
     }
     PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(decoded(block.group(1)));
     for (String algorithm : KEY_ALGORITHMS) {
@@ -97,23 +94,21 @@ record PemFile(String setting, Path path, String text) {
         throw new IllegalStateException(e);
       }
     }
-    throw fault("holds a key that is damaged or neither RSA nor EC nor Ed25519");
+    throw fault("contains a malformed or unsupported key; use RSA, EC or Ed25519");
   }
 
   private byte[] decoded(String base64) throws TlsFault {
     try {
       return Base64.getMimeDecoder().decode(base64);
     } catch (IllegalArgumentException e) {
-      throw fault(setting, path, "is damaged: no Base64 between BEGIN and END", e);
+      throw fault(setting, path, "contains invalid Base64 between BEGIN and END", e);
     }
   }
 
-  /** Makes a fault of this file. */
   TlsFault fault(String rule) {
     return new TlsFault(setting, path, rule);
   }
 
-  /** Makes a fault of this file that something else has found. */
   TlsFault fault(String rule, GeneralSecurityException cause) {
     return fault(setting, path, rule, cause);
   }

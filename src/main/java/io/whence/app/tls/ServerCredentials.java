@@ -54,7 +54,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
                 + (i + 1)
                 + " is not the issuer of certificate "
                 + i
-                + "; expected the server's own first, and then each with its issuer behind it");
+                + "; put the server certificate first, followed by each issuer in order");
       }
     }
     requireFit(key.privateKey(), chain.get(0).getPublicKey());
@@ -80,7 +80,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
       throw certificate.fault("expired at " + shown.getNotAfter().toInstant());
     }
     if (now.isBefore(shown.getNotBefore().toInstant())) {
-      throw certificate.fault("is valid from " + shown.getNotBefore().toInstant() + " on only");
+      throw certificate.fault("is not valid before " + shown.getNotBefore().toInstant());
     }
   }
 
@@ -97,8 +97,8 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
     }
     throw file.fault(
         next.equals(Instant.MAX)
-            ? "all its certificates are expired, so no client could be let in"
-            : "no certificate of it is valid before " + next + ", so no client could be let in");
+            ? "all its certificates have expired, so no client could connect"
+            : "none of its certificates is valid before " + next + ", so no client could connect");
   }
 
   /** A signature tells, whatever kind of key it is. */
@@ -128,7 +128,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   }
 
   private String misfit() {
-    return "doesn't fit the certificate in " + certificate.path();
+    return "does not match the certificate in " + certificate.path();
   }
 
   /** Returns when the first certificate of the chain expires, and all of it with that. */
@@ -160,7 +160,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
       return store;
     } catch (GeneralSecurityException e) {
       // The chain it is that a store looks at, such as for one that is there twice.
-      throw certificate.fault("can't be used: " + e.getMessage(), e);
+      throw certificate.fault("cannot be used: " + e.getMessage(), e);
     }
   }
 
@@ -177,7 +177,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
       }
       return store;
     } catch (GeneralSecurityException e) {
-      throw clientCa.fault("can't be used: " + e.getMessage(), e);
+      throw clientCa.fault("cannot be used: " + e.getMessage(), e);
     }
   }
 

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param clientCa those who sign certificates of clients; null: clients show none
  */
 public record TlsFiles(Path certificate, Path key, @Nullable Path clientCa) {
-  /** Returns whether clients must show a certificate. */
   public boolean isMutual() {
     return clientCa != null;
   }

@@ -156,7 +156,7 @@ class ConfigTest {
     "certificate=a.pem, whence.grpc.tls.key: is missing",
     "key=a.key, whence.grpc.tls.certificate: is missing",
     "client-ca=a.pem, whence.grpc.tls.certificate: is missing",
-    "reload=0s, whence.grpc.tls.reload: PT0S is not positive",
+    "reload=0s, whence.grpc.tls.reload: 0ms is not positive",
   })
   void tls_whatGoesTogetherNamed(String setting, String problem) {
     String[] parts = setting.split("=", 2);
@@ -231,7 +231,7 @@ class ConfigTest {
             Map.of(name, value), Set.of("old", "very-old"), Set.of("prod", "very-big"));
     assertThat(problems).hasSize(good ? 0 : 1);
     assertThat(problems)
-        .allSatisfy(problem -> assertThat(problem).startsWith(name + ": there is no such setting"));
+        .allSatisfy(problem -> assertThat(problem).startsWith(name + ": unknown setting"));
   }
 
   @ParameterizedTest

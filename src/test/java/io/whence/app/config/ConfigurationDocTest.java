@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -34,25 +33,25 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * docs/configuration.md has what the code has. With {@code -Dwhence.docs.write=true} its tables are
- * written anew; only what the settings mean is kept from the document.
+ * docs/configuration.md matches the code. With {@code -Dwhence.docs.write=true} its tables are
+ * regenerated; only the server setting descriptions are kept from the document.
  */
 class ConfigurationDocTest {
   private static final Path DOCUMENT = Path.of("docs/configuration.md");
   private static final String HINT =
-      "write it anew: mvn test -Dtest=ConfigurationDocTest -Dwhence.docs.write=true";
+      "regenerate: mvn test -Dtest=ConfigurationDocTest -Dwhence.docs.write=true";
   private static final Map<Type, String> TYPES =
       Map.ofEntries(
-          entry(boolean.class, "`true` or `false`"),
-          entry(int.class, "whole number"),
-          entry(OptionalInt.class, "whole number"),
+          entry(boolean.class, "boolean"),
+          entry(int.class, "int"),
+          entry(OptionalInt.class, "int"),
           entry(double.class, "number"),
-          entry(String.class, "text"),
+          entry(String.class, "string"),
           entry(Path.class, "path"),
-          entry(URI.class, "address"),
+          entry(URI.class, "URL"),
           entry(Duration.class, "duration"),
           entry(MemorySize.class, "size"),
-          entry(PreloadOptions.Mode.class, "`all`, `recent` or `lazy`"));
+          entry(PreloadOptions.Mode.class, "enum"));
 
   @Test
   void tables_areThoseOfTheCode() throws IOException {
@@ -66,7 +65,7 @@ class ConfigurationDocTest {
       Files.writeString(DOCUMENT, expected);
     }
     assertThat(Files.readString(DOCUMENT)).as(HINT).isEqualTo(expected);
-    assertThat(expected).as("say what it means, in the last column").doesNotContain("|  |");
+    assertThat(expected).as("describe the setting in the last column").doesNotContain("|  |");
   }
 
   @Test
@@ -119,8 +118,8 @@ class ConfigurationDocTest {
 
   private static List<String> settings(Map<String, String> meanings) {
     List<String> rows = new ArrayList<>();
-    rows.add("| key | in the environment | type | default | meaning |");
-    rows.add("| --- | --- | --- | --- | --- |");
+    rows.add("| key | type | default | description |");
+    rows.add("| --- | --- | --- | --- |");
     properties()
         .forEach(
             (key, property) -> {
@@ -128,7 +127,6 @@ class ConfigurationDocTest {
               rows.add(
                   row(
                       "`" + name + "`",
-                      "`" + name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_") + "`",
                       type(property.getMethod().getGenericReturnType()),
                       property.hasDefaultValue() ? "`" + property.getDefaultValue() + "`" : "–",
                       meanings.getOrDefault(name, "")));
@@ -139,7 +137,7 @@ class ConfigurationDocTest {
   private static String type(Type type) {
     if (type instanceof ParameterizedType generic) {
       String inner = type(generic.getActualTypeArguments()[0]);
-      return generic.getRawType() == Optional.class ? inner : inner + "s, between commas";
+      return generic.getRawType() == Optional.class ? inner : inner + " list";
     }
     assertThat(TYPES).containsKey(type);
     return TYPES.get(type);
@@ -147,7 +145,7 @@ class ConfigurationDocTest {
 
   private static List<String> topicSettings() {
     List<String> rows = new ArrayList<>();
-    rows.add("| setting | default | value | meaning |");
+    rows.add("| setting | default | value | description |");
     rows.add("| --- | --- | --- | --- |");
     Arrays.stream(LogSetting.values())
         .map(

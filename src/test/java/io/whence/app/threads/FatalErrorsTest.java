@@ -16,7 +16,7 @@ class FatalErrorsTest {
   @CsvSource({
     "thread, 3, thread=loop-1",
     "periodic, 3, thread=loop-1",
-    "periodic-exception, 0, a task failed: thread=loop-1",
+    "periodic-exception, 0, periodic task failed: thread=loop-1",
     "call, 0, call-1",
   })
   void errorInTheBackground_endsTheProcess_andNothingElseDoes(

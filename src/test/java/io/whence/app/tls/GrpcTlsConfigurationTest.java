@@ -205,7 +205,7 @@ class GrpcTlsConfigurationTest {
     letIn(later);
     assertThatThrownBy(this::open)
         .isInstanceOf(TlsFault.class)
-        .hasMessageContainingAll("client-ca", "no certificate of it is valid before 20");
+        .hasMessageContainingAll("client-ca", "none of its certificates is valid before 20");
 
     letIn(later, first);
     GrpcTlsConfiguration configuration = open();
@@ -218,6 +218,6 @@ class GrpcTlsConfigurationTest {
     clock.advance(Duration.ofDays(50).toMillis());
     assertThatThrownBy(this::open)
         .isInstanceOf(TlsFault.class)
-        .hasMessageContainingAll("client-ca", "all its certificates are expired");
+        .hasMessageContainingAll("client-ca", "all its certificates have expired");
   }
 }

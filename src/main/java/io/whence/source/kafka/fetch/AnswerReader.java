@@ -113,7 +113,7 @@ final class AnswerReader {
   private void unreadable(Followed followed) {
     ErrorReason reason =
         walk.isOldFormat() ? ErrorReason.UNSUPPORTED_FORMAT : ErrorReason.DAMAGED_LOG;
-    String what = walk.fault().map(BatchFault::toString).orElse("no whole batch");
+    String what = walk.fault().map(BatchFault::toString).orElse("incomplete batch");
     FetchFault fault = new FetchFault(reason, "fetched from " + broker + ": " + what);
     // Without a fault it was the last of a full answer, and is the first of the next one.
     followed.fail(fault, walk.fault().isPresent() ? Pace.SLOWEST : Pace.QUICK, nowMs);
@@ -181,7 +181,6 @@ final class AnswerReader {
     return records;
   }
 
-  /** Returns how many bytes of records there were. */
   long bytes() {
     return bytes;
   }

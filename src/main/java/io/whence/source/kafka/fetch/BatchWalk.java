@@ -66,7 +66,6 @@ final class BatchWalk {
     return end;
   }
 
-  /** Returns how many records the whole batches have. */
   long records() {
     return records;
   }

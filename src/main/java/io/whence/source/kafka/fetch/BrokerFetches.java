@@ -116,13 +116,15 @@ final class BrokerFetches {
     if (refusal.isPresent()) {
       refused(refusal.get(), nowMs);
     } else {
-      fail(ErrorReason.LEADER_UNAVAILABLE, name() + " can't be reached");
+      fail(ErrorReason.LEADER_UNAVAILABLE, name() + " is unreachable");
     }
   }
 
   private void refused(AuthenticationException refusal, long nowMs) {
     notBeforeMs = nowMs + parts.limits().backoff().accessMillis(++refusals);
-    fail(ErrorReason.NOT_AUTHORIZED, name() + " refuses the connection: " + refusal.getMessage());
+    fail(
+        ErrorReason.NOT_AUTHORIZED,
+        name() + " failed to authenticate this server: " + refusal.getMessage());
   }
 
   private void fail(ErrorReason reason, String message) {
@@ -170,7 +172,9 @@ final class BrokerFetches {
     } else if (response.versionMismatch() != null) {
       session.handleError(response.versionMismatch());
       notBeforeMs = nowMs + parts.limits().backoff().access().toMillis();
-      fail(ErrorReason.UNSUPPORTED, name() + " is too old: topic ids came with Kafka 3.1");
+      fail(
+          ErrorReason.UNSUPPORTED,
+          name() + " is too old: fetching by topic ID requires Kafka 3.1 or later");
     } else if (response.wasDisconnected()) {
       disconnected(response, nowMs);
     } else {
@@ -185,9 +189,9 @@ final class BrokerFetches {
     if (response.wasTimedOut() || failures > 1) {
       fail(
           ErrorReason.LEADER_UNAVAILABLE,
-          name() + (response.wasTimedOut() ? " does not answer" : " breaks the connection"));
+          name() + (response.wasTimedOut() ? " timed out" : " disconnected"));
     } else {
-      parts.events().brokerFailed(parts.name(), node.id(), name() + " breaks the connection");
+      parts.events().brokerFailed(parts.name(), node.id(), name() + " disconnected");
     }
   }
 

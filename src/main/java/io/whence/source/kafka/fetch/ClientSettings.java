@@ -53,7 +53,8 @@ final class ClientSettings {
       // A ConsumerConfig would log all of them, for each lane.
       return new AbstractConfig(ConsumerConfig.configDef(), settings, false);
     } catch (ConfigException e) {
-      throw new IllegalArgumentException("settings of the Kafka client: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "invalid Kafka client configuration: " + e.getMessage(), e);
     }
   }
 }

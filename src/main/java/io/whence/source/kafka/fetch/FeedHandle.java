@@ -72,7 +72,6 @@ final class FeedHandle {
     return done;
   }
 
-  /** Asks for the position. */
   void askPosition(int generation) {
     worker.submit(position(generation)::run);
   }
@@ -115,7 +114,8 @@ final class FeedHandle {
       refuse(generation, e);
       tell(fault(e));
     } catch (LinkageError e) {
-      refuse(generation, new IllegalStateException("a class or library can't be loaded: " + e, e));
+      refuse(
+          generation, new IllegalStateException("cannot load a class or native library: " + e, e));
       tell(fault(e));
     }
     return false;
@@ -129,7 +129,7 @@ final class FeedHandle {
 
   private static FetchFault fault(Throwable failure) {
     ErrorReason reason = ErrorReason.INTERNAL;
-    return new FetchFault(reason, "can't be taken: " + failure);
+    return new FetchFault(reason, "cannot store fetched records: " + failure);
   }
 
   private void tell(FetchFault fault) {

@@ -16,14 +16,12 @@ final class FeedWorker implements Runnable {
 
   /** Something to do. */
   interface Task {
-    /** Does it. */
     void run();
 
     /** Is called instead where the worker was stopped before. */
     default void dropped() {}
   }
 
-  /** Adds a task. */
   void submit(Task task) {
     tasks.add(task);
     if (ended) {

@@ -24,7 +24,7 @@ public record FetchBackoff(Duration first, Duration longest, Duration access) {
   public FetchBackoff {
     if (first.toMillis() < 1 || access.toMillis() < 1 || longest.compareTo(first) < 0) {
       throw new IllegalArgumentException(
-          "back-off of " + first + " to " + longest + ", " + access + " for access");
+          "invalid backoff: " + first + " to " + longest + ", access " + access);
     }
   }
 

@@ -28,7 +28,6 @@ public interface FetchEvents {
   /** A broker can't be reached, does not answer or refuses a whole question. */
   default void brokerFailed(String lane, int broker, String failure) {}
 
-  /** A partition can't be fetched. */
   default void partitionFailed(String lane, TopicPartition partition, FetchFault fault) {}
 
   /**

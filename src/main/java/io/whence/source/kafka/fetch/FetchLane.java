@@ -73,7 +73,7 @@ public final class FetchLane implements AutoCloseable {
       throw new IllegalStateException("lane '" + parts.name() + "' is closed");
     }
     if (feeds.putIfAbsent(feed.partition(), handle) != null) {
-      throw new IllegalStateException(feed.partition() + " is followed already");
+      throw new IllegalStateException(feed.partition() + " is already followed");
     }
     parts.inbox().post(() -> loop.roster().follow(handle));
   }

@@ -42,17 +42,16 @@ public record FetchLimits(
   public FetchLimits {
     if (partitionMaxBytes < 1 || maxBytes < partitionMaxBytes || largestBytes < maxBytes) {
       throw new IllegalArgumentException(
-          "limits of "
+          "invalid fetch sizes: partition "
               + partitionMaxBytes
-              + " bytes a partition, "
+              + ", total "
               + maxBytes
-              + " in all, "
-              + largestBytes
-              + " at most");
+              + ", largest "
+              + largestBytes);
     }
     if (maxWait.isNegative() || pause.isNegative() || timeout.toMillis() < 1) {
       throw new IllegalArgumentException(
-          "limits of " + maxWait + " to wait, " + pause + " to pause, " + timeout + " at most");
+          "invalid fetch timing: wait " + maxWait + ", pause " + pause + ", timeout " + timeout);
     }
   }
 

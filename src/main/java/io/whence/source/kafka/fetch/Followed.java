@@ -67,7 +67,6 @@ final class Followed {
     return topicId;
   }
 
-  /** Moves to a leader. */
   void moveTo(BrokerFetches leader, Optional<Integer> leaderEpoch, long nowMs) {
     if (leader.equals(broker) && epoch.equals(leaderEpoch)) {
       return;
@@ -80,7 +79,6 @@ final class Followed {
     notBeforeMs = Math.min(notBeforeMs, nowMs);
   }
 
-  /** Leaves its leader. */
   void leave() {
     if (broker != null) {
       broker.remove(this);
@@ -88,7 +86,6 @@ final class Followed {
     }
   }
 
-  /** Asks the feed where it is. */
   void askPosition() {
     feed.askPosition(expectPosition());
   }
@@ -99,7 +96,6 @@ final class Followed {
     return generation;
   }
 
-  /** Takes the answer of the feed. */
   void positioned(int asked, FetchPosition answer) {
     if (asked == generation) {
       positionAsked = false;
@@ -151,7 +147,6 @@ final class Followed {
     return new Ticket(this, generation, position, epoch.orElse(-1));
   }
 
-  /** Returns the question of a ticket. */
   PartitionData question(Ticket ticket, int maxBytes) {
     int last = ticket.position().lastEpoch();
     return new PartitionData(

@@ -131,7 +131,7 @@ final class LaneMetadata extends Metadata {
 
   private static FetchFault staleTopic(String topic, Uuid followed, Uuid found) {
     String message =
-        "topic '%s' was created anew: followed %s, found %s".formatted(topic, followed, found);
+        "topic '%s' was recreated: its ID changed from %s to %s".formatted(topic, followed, found);
     return new FetchFault(ErrorReason.STALE_TOPIC, message);
   }
 }

@@ -23,7 +23,7 @@ final class LaneRoster {
   private static final long SESSION_CLOSE_POLL_MS = 50;
 
   private static final FetchFault NO_ANSWER =
-      new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "the cluster does not answer");
+      new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "the cluster is not responding");
 
   private final LaneParts parts;
   private final Map<TopicPartition, Followed> followed = new LinkedHashMap<>();
@@ -45,7 +45,6 @@ final class LaneRoster {
     changed = true;
   }
 
-  /** Removes a partition. */
   void unfollow(FeedHandle feed) {
     find(feed)
         .ifPresent(
@@ -66,7 +65,6 @@ final class LaneRoster {
             });
   }
 
-  /** Takes the answer of a feed. */
   void positioned(FeedHandle feed, int generation, FetchPosition position) {
     find(feed).ifPresent(one -> one.positioned(generation, position));
   }

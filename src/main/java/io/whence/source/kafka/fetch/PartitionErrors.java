@@ -65,11 +65,10 @@ final class PartitionErrors {
 
     /** Returns what the feed is told. */
     FetchFault fault(String who, Errors error) {
-      return new FetchFault(reason, who + " answered " + error.name());
+      return new FetchFault(reason, who + " returned " + error.name());
     }
   }
 
-  /** Returns what to do about an error. */
   static Reaction reactionTo(Errors error) {
     return switch (error) {
       case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH -> MOVED;

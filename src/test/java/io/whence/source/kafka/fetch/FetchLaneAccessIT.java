@@ -102,7 +102,9 @@ class FetchLaneAccessIT {
       RecordingFeed feed = lane.follow("secret", 0, id);
 
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.NOT_AUTHORIZED));
-      assertThat(feed.faults().get(0).message()).contains("refuses").doesNotContain("wrong-secret");
+      assertThat(feed.faults().get(0).message())
+          .containsPattern("failed to authenticate|authentication with the cluster failed")
+          .doesNotContain("wrong-secret");
       int before = lane.events.requests();
       await()
           .during(Duration.ofSeconds(3))

@@ -76,7 +76,7 @@ class FetchLaneOutageIT {
       cluster.broker(2).pause();
       topics.produce("alone", 1, 10);
       await().atMost(LIMIT).until(() -> onThree.nextOffset() == 20);
-      await().atMost(LIMIT).until(() -> messages(onTwo).contains("does not answer"));
+      await().atMost(LIMIT).until(() -> messages(onTwo).contains("timed out"));
       // The controller misses it after a while, and the other replica leads.
       topics.produce("both", 0, 10);
       await().atMost(LIMIT).until(() -> onBoth.nextOffset() == 20);
