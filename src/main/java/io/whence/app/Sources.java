@@ -2,7 +2,6 @@ package io.whence.app;
 
 import io.whence.app.threads.NamedThreads;
 import io.whence.commit.GroupOffsets;
-import io.whence.grpc.CatalogAccess;
 import io.whence.grpc.OpenSources;
 import io.whence.log.FoundDamage;
 import io.whence.log.preload.PreloadSource;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * closing is single-writer.
  */
 @Singleton
-class Sources implements CatalogAccess, SourceStates {
+class Sources implements SourceStates {
   private static final Logger LOG = Logger.getLogger(Sources.class);
 
   private final SourcePlan plan;
@@ -51,7 +50,6 @@ class Sources implements CatalogAccess, SourceStates {
     metrics.watchDamages(this::damageCount);
   }
 
-  @Override
   public OpenSources sources() {
     OpenSources open = sources;
     if (open == null) {

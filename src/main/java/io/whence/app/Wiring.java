@@ -8,18 +8,16 @@ import io.whence.app.config.PreloadConfig;
 import io.whence.app.threads.EventLoopExecutor;
 import io.whence.app.threads.Workers;
 import io.whence.commit.reset.PlanLimits;
-import io.whence.commit.reset.ResetPlanner;
 import io.whence.commit.reset.ResetPlans;
-import io.whence.grpc.CallLane;
 import io.whence.grpc.CallLimits;
-import io.whence.grpc.CallRunner;
 import io.whence.grpc.CallThreads;
+import io.whence.grpc.Dispatcher;
 import io.whence.grpc.HealthWatches;
-import io.whence.grpc.LogLookups;
-import io.whence.grpc.PartitionResolver;
+import io.whence.grpc.Operations;
 import io.whence.grpc.TimestampStreams;
 import io.whence.grpc.WatchLimits;
 import io.whence.grpc.Watches;
+import io.whence.grpc.WorkerPool;
 import io.whence.log.index.BlockIndexCache;
 import io.whence.log.index.LogMemory;
 import io.whence.log.preload.Preload;
@@ -27,6 +25,7 @@ import io.whence.log.preload.PreloadOptions;
 import io.whence.ops.CallMetrics;
 import io.whence.ops.PreloadMetrics;
 import io.whence.resolve.LogResolver;
+import io.whence.resolve.PartitionResolver;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.security.SecureRandom;
@@ -53,7 +52,7 @@ class Wiring {
   @Singleton
   @DefaultBean
   PartitionResolver resolver() {
-    return new LogLookups();
+    return new LogResolver();
   }
 
   @Produces
@@ -92,8 +91,9 @@ class Wiring {
 
   @Produces
   @Singleton
-  ResetPlanner resetPlanner(InstantSource clock) {
-    return new ResetPlanner(new LogResolver(), clock);
+  Operations operations(
+      PartitionResolver resolver, Watches watches, ResetPlans plans, InstantSource clock) {
+    return new Operations(resolver, watches, plans, clock);
   }
 
   @Produces
@@ -106,7 +106,7 @@ class Wiring {
 
   @Produces
   @Singleton
-  CallRunner runner(
+  Dispatcher dispatcher(
       Workers workers,
       EventLoopExecutor eventLoops,
       InstantSource clock,
@@ -114,9 +114,9 @@ class Wiring {
       Sources sources,
       CallMetrics metrics) {
     CallThreads threads = new CallThreads(workers, eventLoops, System::nanoTime);
-    CallRunner runner = new CallRunner(threads, clock, limits, sources, new MeteredCalls(metrics));
-    workers.watch(metrics, runner::callsInFlight);
-    return runner;
+    Dispatcher dispatcher = new Dispatcher(threads, clock, limits, sources::sources, metrics);
+    workers.watch(metrics, dispatcher::callsInFlight);
+    return dispatcher;
   }
 
   @Produces
@@ -128,9 +128,10 @@ class Wiring {
   @Produces
   @Singleton
   TimestampStreams timestampStreams(
-      CheckedConfig config, CallRunner runner, PartitionResolver resolver, CallMetrics metrics) {
+      CheckedConfig config, Dispatcher dispatcher, Operations operations, CallMetrics metrics) {
     TimestampStreams streams =
-        new TimestampStreams(runner, resolver, config.values().limits().streamStall());
+        new TimestampStreams(
+            dispatcher, operations.streamResolveTimestamp, config.values().limits().streamStall());
     metrics.watchStreams(streams::openCount);
     return streams;
   }
@@ -142,21 +143,16 @@ class Wiring {
       Workers workers,
       PartitionResolver resolver,
       InstantSource clock,
-      CallLimits limits,
-      Sources sources,
       CallMetrics metrics) {
     LimitsConfig settings = config.values().limits();
     Object owner = new Object(); // All of them are one among the connections.
     Watches watches =
         new Watches(
-            task -> workers.execute(CallLane.LOOKUPS, owner, task),
+            task -> workers.execute(WorkerPool.LOOKUPS, owner, task),
             resolver,
             clock,
-            limits,
             new WatchLimits(
-                settings.watches(), settings.watchedPartitions(), settings.watchStall()),
-            sources,
-            new MeteredCalls(metrics));
+                settings.watches(), settings.watchedPartitions(), settings.watchStall()));
     metrics.watchWatches(watches::watchCount, watches::partitionCount);
     return watches;
   }

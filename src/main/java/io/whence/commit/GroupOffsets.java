@@ -1,7 +1,9 @@
 package io.whence.commit;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
+import io.whence.source.BrokerWait;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,17 @@ public interface GroupOffsets {
 
   /** Returns all groups, in no order; each is as it was at some moment of the call. */
   Collection<Group> groups();
+
+  /** Reads several groups as {@link #group} does, without blocking on a broker. */
+  default Uni<FetchedGroups> fetch(Collection<String> groups, BrokerWait wait) {
+    FetchedGroups local = this::group;
+    return Uni.createFrom().item(local);
+  }
+
+  /** Reads all groups as {@link #groups()} does, without blocking on a broker. */
+  default Uni<Collection<Group>> fetchAll(BrokerWait wait) {
+    return Uni.createFrom().item(groups());
+  }
 
   /**
    * Reads some groups, many at once. One that can't be read leaves the others alone.

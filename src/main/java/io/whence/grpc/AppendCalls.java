@@ -1,5 +1,6 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
@@ -13,14 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Appends batches: all entries at once, results in the order of the request. */
 final class AppendCalls {
   private AppendCalls() {}
 
-  static CompletionStage<AppendResponse> append(AppendRequest request, CallScope scope) {
+  static Uni<AppendResponse> append(AppendRequest request, CallScope scope) {
     List<AppendBatch> batches = AppendBatches.of(request, scope.limits());
     WritableLogSource source = scope.writable(request.getSource());
     scope.listener().onPartitions(scope.rpc(), batches.size());
@@ -29,8 +29,9 @@ final class AppendCalls {
       scope.cancellation().check();
       results.add(entry(request.getEntries(i), batches.get(i), source, scope));
     }
-    return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> response(results));
+    return Uni.createFrom()
+        .completionStage(CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)))
+        .map(done -> response(results));
   }
 
   private static AppendResponse response(List<CompletableFuture<AppendResult>> results) {
@@ -71,10 +72,7 @@ final class AppendCalls {
   }
 
   private static PartitionError error(AppendEntry entry, CallScope scope, Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = CallErrors.unwrap(failure);
     return PartitionGuard.error(scope, entry.getTopic(), entry.getPartition(), cause);
   }
 

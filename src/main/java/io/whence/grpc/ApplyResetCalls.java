@@ -1,5 +1,6 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.reset.AppliedReset;
 import io.whence.commit.reset.FallbackChoice;
@@ -20,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 
 /** Applies plans. Thread safety: thread-safe. */
 final class ApplyResetCalls {
@@ -32,7 +32,7 @@ final class ApplyResetCalls {
     this.applier = new ResetApplier(plans);
   }
 
-  CompletionStage<ApplyResetResponse> apply(ApplyResetRequest request, CallScope scope) {
+  Uni<ApplyResetResponse> apply(ApplyResetRequest request, CallScope scope) {
     check(request, scope.limits());
     FallbackChoice choice = choice(request);
     LogSource source = scope.source(request.getSource());
@@ -42,9 +42,9 @@ final class ApplyResetCalls {
         new FallbackDecision(choice, accepted(request, plan, scope.limits()));
     String writer = request.getWriter().isEmpty() ? scope.caller().name() : request.getWriter();
     scope.listener().onPartitions(scope.rpc(), plan.partitions().size());
-    return applier
-        .apply(plan.id(), decision, writer, offsets, scope.cancellation())
-        .thenApply(applied -> response(plan, applied));
+    return Uni.createFrom()
+        .completionStage(applier.apply(plan.id(), decision, writer, offsets, scope.cancellation()))
+        .map(applied -> response(plan, applied));
   }
 
   private static void check(ApplyResetRequest request, CallLimits limits) {

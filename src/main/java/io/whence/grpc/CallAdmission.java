@@ -9,11 +9,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * safety: thread-safe.
  */
 final class CallAdmission {
-  /** What clients are told of a server that takes no more. */
-  static final String FULL = "more calls are waiting than this server takes";
-
-  /** What clients are told whose deadline would pass before a worker comes to their call. */
-  static final String TOO_LATE = "so many calls wait that the deadline would pass";
 
   private final CallLimits limits;
   private final AtomicInteger lookups = new AtomicInteger();
@@ -24,19 +19,19 @@ final class CallAdmission {
   }
 
   /** Counts a call; returns why there is no room for it, if so. It is to leave in either case. */
-  Optional<String> enter(CallLane lane, Connection connection) {
+  Optional<String> enter(WorkerPool lane, Connection connection) {
     int ofConnection = connection.callsInFlight().incrementAndGet();
     int ofLane = count(lane).incrementAndGet();
     if (ofConnection > limits.callsInFlightPerConnection()) {
       return Optional.of(connectionIsFull());
     }
     return ofLane > limits.callsInFlightPerLane() || callsInFlight() > limits.callsInFlight()
-        ? Optional.of(FULL)
+        ? Optional.of(Overload.FULL)
         : Optional.empty();
   }
 
   /** Counts a call no longer. */
-  void leave(CallLane lane, Connection connection) {
+  void leave(WorkerPool lane, Connection connection) {
     connection.callsInFlight().decrementAndGet();
     count(lane).decrementAndGet();
   }
@@ -66,11 +61,11 @@ final class CallAdmission {
     return lookups.get() + writes.get();
   }
 
-  int callsInFlight(CallLane lane) {
+  int callsInFlight(WorkerPool lane) {
     return count(lane).get();
   }
 
-  private AtomicInteger count(CallLane lane) {
-    return lane == CallLane.WRITES ? writes : lookups;
+  private AtomicInteger count(WorkerPool lane) {
+    return lane == WorkerPool.WRITES ? writes : lookups;
   }
 }

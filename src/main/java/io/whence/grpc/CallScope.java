@@ -1,43 +1,46 @@
 package io.whence.grpc;
 
 import io.whence.commit.GroupOffsets;
+import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
 import io.whence.source.WritableLogSource;
 import java.util.List;
 
 /**
- * What the work of one call may use. Thread safety: immutable.
+ * What the dispatcher gives an operation's handler. Thread safety: immutable.
  *
- * @param rpc the name of the method
- * @param serverTimeMs the clock of the server when the request arrived, in epoch milliseconds
- * @param caller who makes the call
- * @param sources the sources
- * @param cancellation tells when the work should stop
- * @param limits what the call may ask for
- * @param listener is told about answers
+ * @param rpc the method name
+ * @param serverTimeMs the server's clock when the request arrived, in epoch milliseconds
  */
 record CallScope(
     String rpc,
     long serverTimeMs,
-    Caller caller,
+    RequestContext context,
     OpenSources sources,
-    CallCancellation cancellation,
+    BrokerWait brokerWait,
     CallLimits limits,
     CallListener listener) {
+  Caller caller() {
+    return context.caller();
+  }
+
+  Cancellation cancellation() {
+    return context;
+  }
 
   /**
-   * Returns whether the time of a piece of work is over, before its next unit.
-   *
-   * @throws WhenceException if the call itself is over
+   * Counts a unit of work and returns whether the slice is used up. Throws if the call was
+   * cancelled.
    */
-  boolean isOver(TimeSlice slice) {
-    if (!slice.isLookDue()) {
+  boolean shouldYield(TimeSlice slice) {
+    if (!slice.isCheckDue()) {
       return false;
     }
-    cancellation.check();
+    context.check();
     return slice.isOver();
   }
 
@@ -76,7 +79,7 @@ record CallScope(
   }
 
   private <S extends LogSource> S ready(S source) {
-    caller.trace().source(source.name());
+    caller().trace().source(source.name());
     // One that follows others answers for each partition as soon as it can, and else says why not.
     if (!source.isReady() && !source.isFollower()) {
       throw WhenceException.of(

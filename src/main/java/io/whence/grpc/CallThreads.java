@@ -1,15 +1,35 @@
 package io.whence.grpc;
 
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What calls run on. Thread safety: immutable.
+ * The threads that run calls. Thread safety: immutable.
  *
- * @param workers bounded pools that throw {@link java.util.concurrent.RejectedExecutionException}
- *     when full
- * @param currentLoop gives the event loop of the current thread, or any if it is no event loop
- * @param nanoClock a clock that only differences of mean something, in nanoseconds
+ * @param currentLoop returns the calling thread's event loop, or any loop if it has none
+ * @param nanoClock a monotonic clock that measures time slices
  */
 public record CallThreads(
-    CallWorkers workers, Supplier<EventLoop> currentLoop, LongSupplier nanoClock) {}
+    CallWorkers workers, Supplier<EventLoop> currentLoop, LongSupplier nanoClock) {
+  /**
+   * Queues a task, or throws {@link Overload.Rejection} if the queue is full or would outlast the
+   * deadline.
+   */
+  void submit(WorkerPool pool, RequestContext context, Runnable task) {
+    Connection connection = context.caller().connection();
+    if (workers.expectedWaitNanos(pool, connection) > Math.max(0, context.remainingNanos())) {
+      throw new Overload.Rejection(Overload.TOO_LATE);
+    }
+    resume(pool, context, task);
+  }
+
+  /** Queues the next step of a started call, which only a full queue rejects. */
+  void resume(WorkerPool pool, RequestContext context, Runnable task) {
+    try {
+      workers.execute(pool, context.caller().connection(), task);
+    } catch (RejectedExecutionException e) {
+      throw new Overload.Rejection(Overload.FULL);
+    }
+  }
+}

@@ -12,11 +12,11 @@ public interface CallWorkers {
    * @param owner on whose behalf, compared by identity
    * @throws java.util.concurrent.RejectedExecutionException if too many tasks of the lane wait
    */
-  void execute(CallLane lane, Object owner, Runnable task);
+  void execute(WorkerPool lane, Object owner, Runnable task);
 
   /**
    * Returns for how long a task that came now would wait, in nanoseconds, judging by how long tasks
    * took lately; 0 if it would not.
    */
-  long expectedWaitNanos(CallLane lane, Object owner);
+  long expectedWaitNanos(WorkerPool lane, Object owner);
 }

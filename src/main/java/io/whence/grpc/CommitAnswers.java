@@ -98,7 +98,7 @@ final class CommitAnswers {
     }
     WhenceException error = result.error();
     if (error != null) {
-      answer.setError(GrpcErrors.partitionError(error));
+      answer.setError(CallErrors.partitionError(error));
     }
     return answer.build();
   }

@@ -1,5 +1,6 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.ChangeCause;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
@@ -16,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import org.jboss.logging.Logger;
 
 /**
@@ -34,7 +33,7 @@ final class CommitCalls {
           ErrorReason.DEADLINE_EXCEEDED,
           ErrorReason.DRAINING);
 
-  private static final Logger LOG = Logger.getLogger(CommitCalls.class);
+  private static final Logger LOG = Logger.getLogger("io.whence.grpc.CommitCalls");
 
   private final CommitOffsetRequest request;
   private final CallScope scope;
@@ -53,15 +52,14 @@ final class CommitCalls {
     writer = request.getWriter().isEmpty() ? scope.caller().name() : request.getWriter();
   }
 
-  static CompletionStage<CommitOffsetResponse> commit(
-      CommitOffsetRequest request, CallScope scope) {
+  static Uni<CommitOffsetResponse> commit(CommitOffsetRequest request, CallScope scope) {
     CommitBatches batches = CommitBatches.of(request, scope.limits());
     CommitCalls call = new CommitCalls(request, scope, batches);
     scope.listener().onPartitions(scope.rpc(), request.getEntriesCount());
     return call.answer();
   }
 
-  private CompletionStage<CommitOffsetResponse> answer() {
+  private Uni<CommitOffsetResponse> answer() {
     List<GroupAnswer> hoped = new ArrayList<>(batches.all().size());
     List<CompletableFuture<GroupAnswer>> durable = new ArrayList<>(batches.all().size());
     boolean foreseen = true;
@@ -82,16 +80,17 @@ final class CommitCalls {
       }
     }
     if (!foreseen) {
-      return allOf(durable).thenApply(done -> told(durable));
+      return allOf(durable).map(done -> told(durable));
     }
     failIfAllRefused(hoped);
     // Made while the disk works: mostly it is what holds once the disk has answered.
     CommitOffsetResponse response = answers.response(hoped);
-    return allOf(durable).thenApply(done -> held(response, hoped, durable));
+    return allOf(durable).map(done -> held(response, hoped, durable));
   }
 
-  private static CompletableFuture<Void> allOf(List<CompletableFuture<GroupAnswer>> durable) {
-    return CompletableFuture.allOf(durable.toArray(CompletableFuture<?>[]::new));
+  private static Uni<Void> allOf(List<CompletableFuture<GroupAnswer>> durable) {
+    return Uni.createFrom()
+        .completionStage(CompletableFuture.allOf(durable.toArray(CompletableFuture<?>[]::new)));
   }
 
   /** Answers where nothing could be foreseen. */
@@ -157,16 +156,13 @@ final class CommitCalls {
   }
 
   private WhenceException known(CommitBatches.Batch batch, Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = CallErrors.unwrap(failure);
     if (cause instanceof WhenceException known) {
       return known;
     }
     scope.listener().onFault(scope.rpc());
     LOG.errorf(cause, "commit failed: rpc=%s group=%s", scope.rpc(), batch.group());
-    return GrpcErrors.internal();
+    return CallErrors.internal();
   }
 
   /** Fails the call as a whole, so that a client that retries by the status does so. */

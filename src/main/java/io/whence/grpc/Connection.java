@@ -1,7 +1,5 @@
 package io.whence.grpc;
 
-import io.grpc.Attributes;
-import io.grpc.ServerTransportFilter;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -10,7 +8,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * thread-safe.
  */
 public final class Connection {
-  private static final Attributes.Key<Connection> KEY = Attributes.Key.create("whence-connection");
 
   private final UnreadAnswers unread;
   private final HeldRequests held;
@@ -27,24 +24,6 @@ public final class Connection {
   Connection(AtomicLong unreadBytesOfAll, AtomicLong heldBytesOfAll) {
     unread = new UnreadAnswers(unreadBytesOfAll);
     held = new HeldRequests(heldBytesOfAll);
-  }
-
-  /** Returns a filter that gives each connection what {@link #of} finds. */
-  public static ServerTransportFilter filter() {
-    AtomicLong unreadBytes = new AtomicLong();
-    AtomicLong heldBytes = new AtomicLong();
-    return new ServerTransportFilter() {
-      @Override
-      public Attributes transportReady(Attributes attributes) {
-        return attributes.toBuilder().set(KEY, new Connection(unreadBytes, heldBytes)).build();
-      }
-    };
-  }
-
-  /** Returns the connection with these attributes; another one each time if there is no filter. */
-  static Connection of(Attributes attributes) {
-    Connection known = attributes.get(KEY);
-    return known == null ? new Connection() : known;
   }
 
   UnreadAnswers unread() {

@@ -1,10 +1,17 @@
 package io.whence.grpc;
 
+import io.grpc.Drainable;
+import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -55,6 +62,36 @@ final class EncodedResponses {
   }
 
   private static <Q> MethodDescriptor<Q, EncodedMessage> encoded(MethodDescriptor<Q, ?> method) {
-    return method.toBuilder(method.getRequestMarshaller(), EncodedMessage.marshaller()).build();
+    return method.toBuilder(method.getRequestMarshaller(), new Marshaller()).build();
+  }
+
+  /**
+   * gRPC copies a {@link Drainable} during {@code onNext}, so its buffer can be reused afterwards.
+   */
+  static final class Marshaller implements MethodDescriptor.Marshaller<EncodedMessage> {
+    @Override
+    public InputStream stream(EncodedMessage message) {
+      return new DrainableBytes(message.buffer());
+    }
+
+    @Override
+    public EncodedMessage parse(InputStream stream) {
+      throw new IllegalStateException("a server receives no responses");
+    }
+  }
+
+  private static final class DrainableBytes extends ByteArrayInputStream
+      implements Drainable, KnownLength {
+    DrainableBytes(ByteBuffer bytes) {
+      super(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+    }
+
+    @Override
+    public int drainTo(OutputStream target) throws IOException {
+      int drained = count - pos;
+      target.write(buf, pos, drained);
+      pos = count;
+      return drained;
+    }
   }
 }

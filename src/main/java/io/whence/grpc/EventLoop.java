@@ -12,6 +12,15 @@ public interface EventLoop extends Executor {
   @Override
   void execute(Runnable task);
 
+  /** Runs a task immediately if called on this loop, and queues it otherwise. */
+  default void runOrExecute(Runnable task) {
+    if (isCurrent()) {
+      task.run();
+    } else {
+      execute(task);
+    }
+  }
+
   /**
    * Runs a task after a while.
    *

@@ -1,7 +1,8 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
+import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
-import io.whence.commit.GroupOffsets;
 import io.whence.source.LogSource;
 import io.whence.v1.FetchOffsetRequest;
 import io.whence.v1.FetchOffsetResponse;
@@ -25,7 +26,7 @@ final class FetchHandler {
 
   private final FetchOffsetRequest request;
   private final CallScope scope;
-  private final GroupOffsets groups;
+  private final FetchedGroups groups;
   private final OffsetAnswers answers;
 
   /** What is asked for without being listed counts too. */
@@ -33,29 +34,38 @@ final class FetchHandler {
 
   private final PartitionBudget changes;
 
-  private FetchHandler(FetchOffsetRequest request, CallScope scope, LogSource source) {
+  private FetchHandler(
+      FetchOffsetRequest request, CallScope scope, LogSource source, FetchedGroups groups) {
     this.request = request;
     this.scope = scope;
-    groups = scope.groupOffsets(source);
-    answers = new OffsetAnswers(scope, source, groups, request.getHistory());
+    this.groups = groups;
+    answers = new OffsetAnswers(scope, source, scope.groupOffsets(source), request.getHistory());
     partitions = new PartitionBudget(scope.limits().partitions(), "partitions");
     changes =
         new PartitionBudget(Math.min(MAX_CHANGES, scope.limits().offsets()), "changes of offsets");
   }
 
-  static FetchOffsetResponse fetch(FetchOffsetRequest request, CallScope scope) {
+  static Uni<FetchOffsetResponse> fetch(FetchOffsetRequest request, CallScope scope) {
     check(request, scope.limits());
     LogSource source = scope.source(request.getSource());
-    FetchHandler call = new FetchHandler(request, scope, source);
+    return scope
+        .groupOffsets(source)
+        .fetch(
+            request.getQueriesList().stream().map(GroupQuery::getGroup).toList(),
+            scope.brokerWait())
+        .map(groups -> new FetchHandler(request, scope, source, groups).response(source));
+  }
+
+  private FetchOffsetResponse response(LogSource source) {
     FetchOffsetResponse.Builder response =
         FetchOffsetResponse.newBuilder()
             .setSource(source.name())
             .setServerTimeMs(scope.serverTimeMs());
     for (int i = 0; i < request.getQueriesCount(); i++) {
-      response.addResults(call.result(request.getQueries(i), FieldPath.of("queries", i)));
+      response.addResults(result(request.getQueries(i), FieldPath.of("queries", i)));
     }
-    scope.listener().onPartitions(scope.rpc(), call.partitions.taken());
-    call.answers.report();
+    scope.listener().onPartitions(scope.rpc(), partitions.taken());
+    answers.report();
     return response.build();
   }
 

@@ -1,5 +1,6 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.DeletedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
@@ -15,30 +16,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 
 /** Removes committed offsets, and groups. */
 final class GroupDeletions {
   private GroupDeletions() {}
 
-  static CompletionStage<DeleteGroupResponse> deleteGroup(
-      DeleteGroupRequest request, CallScope scope) {
+  static Uni<DeleteGroupResponse> deleteGroup(DeleteGroupRequest request, CallScope scope) {
     GroupChecks.requireGroup(request.getGroup(), FieldPath.of("group"));
-    return scope
-        .groupOffsets(scope.source(request.getSource()))
-        .deleteGroup(request.getGroup(), scope.cancellation())
-        .thenApply(count -> DeleteGroupResponse.newBuilder().setDeletedOffsetCount(count).build());
+    GroupOffsets groups = scope.groupOffsets(scope.source(request.getSource()));
+    return Uni.createFrom()
+        .completionStage(groups.deleteGroup(request.getGroup(), scope.cancellation()))
+        .map(count -> DeleteGroupResponse.newBuilder().setDeletedOffsetCount(count).build());
   }
 
-  static CompletionStage<DeleteOffsetResponse> deleteOffsets(
-      DeleteOffsetRequest request, CallScope scope) {
+  static Uni<DeleteOffsetResponse> deleteOffsets(DeleteOffsetRequest request, CallScope scope) {
     check(request, scope.limits());
     GroupOffsets groups = scope.groupOffsets(scope.source(request.getSource()));
-    Set<TopicPartition> partitions = partitions(request, groups.group(request.getGroup()));
-    scope.listener().onPartitions(scope.rpc(), partitions.size());
+    String group = request.getGroup();
     return groups
-        .deleteOffsets(request.getGroup(), List.copyOf(partitions), scope.cancellation())
-        .thenApply(GroupDeletions::response);
+        .fetch(List.of(group), scope.brokerWait())
+        .map(fetched -> List.copyOf(partitions(request, fetched.group(group))))
+        .invoke(partitions -> scope.listener().onPartitions(scope.rpc(), partitions.size()))
+        .chain(
+            partitions ->
+                Uni.createFrom()
+                    .completionStage(groups.deleteOffsets(group, partitions, scope.cancellation())))
+        .map(GroupDeletions::response);
   }
 
   private static void check(DeleteOffsetRequest request, CallLimits limits) {

@@ -1,5 +1,6 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
@@ -24,7 +25,7 @@ final class GroupListing {
 
   private GroupListing() {}
 
-  static ListGroupsResponse list(ListGroupsRequest request, CallScope scope) {
+  static Uni<ListGroupsResponse> list(ListGroupsRequest request, CallScope scope) {
     int size = request.hasPageSize() ? request.getPageSize() : DEFAULT_PAGE_SIZE;
     QueryChecks.requireBetween1And(MAX_PAGE_SIZE, size, FieldPath.of("page_size"));
     PageToken after =
@@ -33,8 +34,15 @@ final class GroupListing {
             : PageToken.parse(
                 request.getPageToken(), request.getPrefix(), FieldPath.of("page_token"));
     LogSource source = scope.source(request.getSource());
+    return scope
+        .groupOffsets(source)
+        .fetchAll(scope.brokerWait())
+        .map(all -> response(page(all, request.getPrefix(), after, size + 1), size, source, scope));
+  }
+
+  private static ListGroupsResponse response(
+      List<Group> page, int size, LogSource source, CallScope scope) {
     GroupOffsets groups = scope.groupOffsets(source);
-    List<Group> page = page(groups.groups(), request.getPrefix(), after, size + 1);
     ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder().setSource(source.name());
     for (int i = 0; i < Math.min(size, page.size()); i++) {
       scope.cancellation().check();

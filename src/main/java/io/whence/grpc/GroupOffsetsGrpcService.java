@@ -2,10 +2,6 @@ package io.whence.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
-import io.whence.commit.lag.LagReader;
-import io.whence.commit.reset.ResetPlanner;
-import io.whence.commit.reset.ResetPlans;
-import io.whence.resolve.LogResolver;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.CommitOffsetRequest;
@@ -24,73 +20,59 @@ import io.whence.v1.ListGroupsResponse;
 import io.whence.v1.PlanResetRequest;
 import io.whence.v1.PlanResetResponse;
 
-/** The service of what groups have committed. Never blocks. Thread safety: thread-safe. */
+/** Passes GroupOffsetsService calls to the dispatcher. Never blocks. */
 @GrpcService
 class GroupOffsetsGrpcService extends GroupOffsetsServiceGrpc.GroupOffsetsServiceImplBase {
-  private final CallRunner runner;
-  private final LagHandler lag = new LagHandler(new LagReader(new LogResolver()));
-  private final PlanResetHandler planReset;
-  private final ApplyResetCalls applyReset;
+  private final Dispatcher dispatcher;
+  private final Operations operations;
 
-  GroupOffsetsGrpcService(CallRunner runner, ResetPlanner planner, ResetPlans plans) {
-    this.runner = runner;
-    planReset = new PlanResetHandler(planner, plans);
-    applyReset = new ApplyResetCalls(plans);
+  GroupOffsetsGrpcService(Dispatcher dispatcher, Operations operations) {
+    this.dispatcher = dispatcher;
+    this.operations = operations;
   }
 
   @Override
   public void commitOffset(
       CommitOffsetRequest request, StreamObserver<CommitOffsetResponse> observer) {
-    runner.runAsync(
-        "CommitOffset",
-        request,
-        observer,
-        CommitCalls::commit,
-        CommitOffsetResponse::getResultsCount);
+    UnaryCall.run(dispatcher, operations.commitOffset, request, observer);
   }
 
   @Override
   public void fetchOffset(
       FetchOffsetRequest request, StreamObserver<FetchOffsetResponse> observer) {
-    runner.run("FetchOffset", request, observer, FetchHandler::fetch);
+    UnaryCall.run(dispatcher, operations.fetchOffset, request, observer);
   }
 
   @Override
   public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> observer) {
-    runner.run("ListGroups", request, observer, GroupListing::list);
+    UnaryCall.run(dispatcher, operations.listGroups, request, observer);
   }
 
   @Override
   public void deleteOffset(
       DeleteOffsetRequest request, StreamObserver<DeleteOffsetResponse> observer) {
-    runner.runAsync(
-        "DeleteOffset",
-        request,
-        observer,
-        GroupDeletions::deleteOffsets,
-        DeleteOffsetResponse::getResultsCount);
+    UnaryCall.run(dispatcher, operations.deleteOffset, request, observer);
   }
 
   @Override
   public void deleteGroup(
       DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> observer) {
-    runner.runAsync("DeleteGroup", request, observer, GroupDeletions::deleteGroup, answer -> 1);
+    UnaryCall.run(dispatcher, operations.deleteGroup, request, observer);
   }
 
   @Override
   public void getGroupLag(
       GetGroupLagRequest request, StreamObserver<GetGroupLagResponse> observer) {
-    runner.run("GetGroupLag", request, observer, lag);
+    UnaryCall.run(dispatcher, operations.getGroupLag, request, observer);
   }
 
   @Override
   public void planReset(PlanResetRequest request, StreamObserver<PlanResetResponse> observer) {
-    runner.run("PlanReset", request, observer, planReset);
+    UnaryCall.run(dispatcher, operations.planReset, request, observer);
   }
 
   @Override
   public void applyReset(ApplyResetRequest request, StreamObserver<ApplyResetResponse> observer) {
-    runner.runAsync(
-        "ApplyReset", request, observer, applyReset::apply, ApplyResetResponse::getPartitionsCount);
+    UnaryCall.run(dispatcher, operations.applyReset, request, observer);
   }
 }

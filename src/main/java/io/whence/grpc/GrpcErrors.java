@@ -11,7 +11,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
-import io.whence.v1.PartitionError;
 import java.util.Map;
 
 /**
@@ -23,7 +22,6 @@ final class GrpcErrors {
   /** The domain of every {@link ErrorInfo}. */
   static final String DOMAIN = "whence";
 
-  private static final int MAX_MESSAGE_LENGTH = 1000;
   private static final int MAX_VALUE_LENGTH = 200;
   private static final Duration RETRY_OVERLOADED =
       Duration.newBuilder().setNanos(100_000_000).build();
@@ -70,27 +68,9 @@ final class GrpcErrors {
     };
   }
 
-  /** Returns the protobuf value of the same name. */
-  static io.whence.v1.ErrorReason proto(ErrorReason reason) {
-    return io.whence.v1.ErrorReason.valueOf("ERROR_REASON_" + reason.name());
-  }
-
-  /** Returns the failure of one partition, query or entry; there may be very many in a response. */
-  static PartitionError partitionError(WhenceException failure) {
-    PartitionError.Builder error =
-        PartitionError.newBuilder()
-            .setReason(proto(failure.reason()))
-            .setMessage(cut(failure.getMessage(), MAX_MESSAGE_LENGTH))
-            .setRetriable(failure.reason().isRetriable());
-    failure
-        .metadata()
-        .forEach((name, value) -> error.putMetadata(name, cut(value, MAX_MESSAGE_LENGTH)));
-    return error.build();
-  }
-
   /** Returns the failure of a whole call, with its details. */
   static StatusRuntimeException status(WhenceException failure) {
-    String message = cut(failure.getMessage(), MAX_MESSAGE_LENGTH);
+    String message = CallErrors.truncate(failure.getMessage(), CallErrors.MAX_MESSAGE_BYTES);
     com.google.rpc.Status.Builder status =
         com.google.rpc.Status.newBuilder()
             .setCode(code(failure.reason()).value())
@@ -98,7 +78,8 @@ final class GrpcErrors {
             .addDetails(Any.pack(errorInfo(failure)));
     String field = failure.metadata().get("field");
     if (field != null) {
-      status.addDetails(Any.pack(fieldViolation(cut(field, MAX_VALUE_LENGTH), message)));
+      status.addDetails(
+          Any.pack(fieldViolation(CallErrors.truncate(field, MAX_VALUE_LENGTH), message)));
     }
     Duration delay = retryDelay(failure);
     if (!delay.equals(Duration.getDefaultInstance())) {
@@ -107,16 +88,11 @@ final class GrpcErrors {
     return StatusProto.toStatusRuntimeException(status.build());
   }
 
-  /** Returns what a client is told of a fault of the server: nothing but that the log says more. */
-  static WhenceException internal() {
-    return WhenceException.of(ErrorReason.INTERNAL, "the server failed on this; its log says more");
-  }
-
   private static ErrorInfo errorInfo(WhenceException failure) {
     ErrorInfo.Builder info =
         ErrorInfo.newBuilder().setDomain(DOMAIN).setReason(failure.reason().name());
     for (Map.Entry<String, String> fact : failure.metadata().entrySet()) {
-      info.putMetadata(fact.getKey(), cut(fact.getValue(), MAX_VALUE_LENGTH));
+      info.putMetadata(fact.getKey(), CallErrors.truncate(fact.getValue(), MAX_VALUE_LENGTH));
     }
     return info.build();
   }
@@ -138,30 +114,5 @@ final class GrpcErrors {
       case NOT_READY, DRAINING -> RETRY_UNAVAILABLE;
       default -> Duration.getDefaultInstance();
     };
-  }
-
-  /** Cuts text to so many bytes of UTF-8, which is what travels. */
-  private static String cut(String text, int length) {
-    int bytes = 0;
-    int end = 0;
-    while (end < text.length()) {
-      int character = text.codePointAt(end);
-      bytes += utf8Length(character);
-      if (bytes > length) {
-        return text.substring(0, end) + "…";
-      }
-      end += Character.charCount(character);
-    }
-    return text;
-  }
-
-  private static int utf8Length(int character) {
-    if (character < 0x80) {
-      return 1;
-    }
-    if (character < 0x800) {
-      return 2;
-    }
-    return character < 0x10000 ? 3 : 4;
   }
 }

@@ -12,8 +12,8 @@ import jakarta.enterprise.context.ApplicationScoped;
 import org.jboss.logging.Logger;
 
 /**
- * Turns whatever a listener or an interceptor throws into a status of the error contract, so that
- * no class name of the server reaches a client. Thread safety: thread-safe.
+ * CoalescingTask whatever a listener or an interceptor throws into a status of the error contract,
+ * so that no class name of the server reaches a client. Thread safety: thread-safe.
  */
 @ApplicationScoped
 class GrpcExceptionHandlers implements ExceptionHandlerProvider {
@@ -34,7 +34,7 @@ class GrpcExceptionHandlers implements ExceptionHandlerProvider {
       return GrpcErrors.status(known);
     }
     LOG.error("a call failed outside its handler", failure);
-    return GrpcErrors.status(GrpcErrors.internal());
+    return GrpcErrors.status(CallErrors.internal());
   }
 
   private final class ClosingHandler<Q, R> extends ExceptionHandler<Q, R> {

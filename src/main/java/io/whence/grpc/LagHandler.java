@@ -1,8 +1,9 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
+import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
-import io.whence.commit.GroupOffsets;
 import io.whence.commit.lag.LagReader;
 import io.whence.commit.lag.LagStatus;
 import io.whence.commit.lag.LagSum;
@@ -12,6 +13,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.PartitionReads;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupLag;
@@ -20,7 +22,6 @@ import io.whence.v1.PartitionError;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -31,28 +32,23 @@ import org.jspecify.annotations.Nullable;
  * Answers GetGroupLag. A group that can't be read leaves the others alone. Thread safety:
  * thread-safe.
  */
-final class LagHandler implements CallRunner.Work<GetGroupLagRequest, GetGroupLagResponse> {
+final class LagHandler {
   private final LagReader reader;
 
   LagHandler(LagReader reader) {
     this.reader = reader;
   }
 
-  @Override
-  public GetGroupLagResponse answer(GetGroupLagRequest request, CallScope scope) {
+  Uni<GetGroupLagResponse> handle(GetGroupLagRequest request, CallScope scope) {
     GroupChecks.requireQueries(request.getQueriesList(), scope.limits());
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
-    Call call = new Call(scope, new CallLogs(scope.source(request.getSource())), isolation);
-    List<Asked> asked = call.asked(request.getQueriesList());
-    call.catchUp(asked);
-    GetGroupLagResponse.Builder response =
-        GetGroupLagResponse.newBuilder()
-            .setSource(call.logs.source().name())
-            .setServerTimeMs(scope.serverTimeMs());
-    asked.forEach(query -> response.addResults(call.result(query)));
-    call.report();
-    return response.build();
+    Call call = new Call(scope, new PartitionReads(scope.source(request.getSource())), isolation);
+    List<GroupQuery> queries = request.getQueriesList();
+    return scope
+        .groupOffsets(call.logs.source())
+        .fetch(queries.stream().map(GroupQuery::getGroup).toList(), scope.brokerWait())
+        .chain(groups -> call.respond(call.asked(queries, groups)));
   }
 
   /**
@@ -72,12 +68,12 @@ final class LagHandler implements CallRunner.Work<GetGroupLagRequest, GetGroupLa
   /** One call in work. */
   private final class Call {
     private final CallScope scope;
-    private final CallLogs logs;
+    private final PartitionReads logs;
     private final IsolationLevel isolation;
     private final PartitionBudget budget;
     private final EnumMap<LagStatus, Long> tally = new EnumMap<>(LagStatus.class);
 
-    Call(CallScope scope, CallLogs logs, IsolationLevel isolation) {
+    Call(CallScope scope, PartitionReads logs, IsolationLevel isolation) {
       this.scope = scope;
       this.logs = logs;
       this.isolation = isolation;
@@ -88,8 +84,7 @@ final class LagHandler implements CallRunner.Work<GetGroupLagRequest, GetGroupLa
      * Reads all groups, before the first log: logs only grow, so that what was committed before
      * lies in them. Refuses too much before any work.
      */
-    List<Asked> asked(List<GroupQuery> queries) {
-      GroupOffsets offsets = scope.groupOffsets(logs.source());
+    List<Asked> asked(List<GroupQuery> queries, FetchedGroups offsets) {
       LagPartitions partitions = new LagPartitions(logs, budget);
       List<Asked> asked = new ArrayList<>(queries.size());
       for (int i = 0; i < queries.size(); i++) {
@@ -106,15 +101,27 @@ final class LagHandler implements CallRunner.Work<GetGroupLagRequest, GetGroupLa
       return asked;
     }
 
-    /** A copy of a log may lack what was committed. */
-    void catchUp(List<Asked> asked) {
-      Set<TopicPartition> partitions = new LinkedHashSet<>();
-      asked.forEach(query -> partitions.addAll(query.partitions()));
-      logs.catchUp(partitions, scope.cancellation());
+    /** Confirms log ends first, because a replica may not have reached the committed offset. */
+    Uni<GetGroupLagResponse> respond(List<Asked> asked) {
+      return logs.confirm(
+              () ->
+                  asked.stream().flatMap(query -> query.partitions().stream()).distinct().toList(),
+              scope.brokerWait())
+          .replaceWith(() -> response(asked));
+    }
+
+    private GetGroupLagResponse response(List<Asked> asked) {
+      GetGroupLagResponse.Builder response =
+          GetGroupLagResponse.newBuilder()
+              .setSource(logs.source().name())
+              .setServerTimeMs(scope.serverTimeMs());
+      asked.forEach(query -> response.addResults(result(query)));
+      report();
+      return response.build();
     }
 
     private Asked asked(
-        GroupQuery query, GroupOffsets offsets, LagPartitions partitions, FieldPath field) {
+        GroupQuery query, FetchedGroups offsets, LagPartitions partitions, FieldPath field) {
       Optional<Group> group = offsets.group(query.getGroup()).filter(known -> !known.isEmpty());
       return new Asked(query.getGroup(), group, partitions.of(query, group, field), null);
     }
@@ -158,7 +165,8 @@ final class LagHandler implements CallRunner.Work<GetGroupLagRequest, GetGroupLa
     }
 
     private PartitionLag lag(TopicPartition partition, Optional<CommittedOffset> committed) {
-      logs.requireEnd(partition);
+      // Outside the try block: a failed confirmation does not mean that the topic is missing.
+      logs.requireConfirmed(partition);
       LogSnapshot log;
       Optional<TopicId> topicId;
       try {

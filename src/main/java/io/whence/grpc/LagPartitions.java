@@ -4,6 +4,7 @@ import io.whence.commit.Group;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.PartitionReads;
 import io.whence.v1.GroupQuery;
 import io.whence.v1.TopicPartitions;
 import java.util.ArrayList;
@@ -16,10 +17,10 @@ import java.util.Optional;
  * those that an offset is committed for, be the topic there or not. Thread safety: single-writer.
  */
 final class LagPartitions {
-  private final CallLogs logs;
+  private final PartitionReads logs;
   private final PartitionBudget budget;
 
-  LagPartitions(CallLogs logs, PartitionBudget budget) {
+  LagPartitions(PartitionReads logs, PartitionBudget budget) {
     this.logs = logs;
     this.budget = budget;
   }
@@ -64,7 +65,7 @@ final class LagPartitions {
 
   private int partitionCount(String topic) {
     try {
-      return logs.topic(topic).partitionCount();
+      return logs.info(topic).partitionCount();
     } catch (WhenceException e) {
       if (e.reason() == ErrorReason.UNKNOWN_TOPIC) {
         return 0;

@@ -18,51 +18,52 @@ import io.whence.v1.ReadResponse;
 import io.whence.v1.TrimLogRequest;
 import io.whence.v1.TrimLogResponse;
 
-/** The service of the logs themselves. Never blocks. Thread safety: thread-safe. */
+/** Passes LogService calls to the dispatcher. Never blocks. */
 @GrpcService
 class LogGrpcService extends LogServiceGrpc.LogServiceImplBase {
-  private final CallRunner runner;
+  private final Dispatcher dispatcher;
+  private final Operations operations;
 
-  LogGrpcService(CallRunner runner) {
-    this.runner = runner;
+  LogGrpcService(Dispatcher dispatcher, Operations operations) {
+    this.dispatcher = dispatcher;
+    this.operations = operations;
   }
 
   @Override
   public void createTopic(
       CreateTopicRequest request, StreamObserver<CreateTopicResponse> observer) {
-    runner.run("CreateTopic", request, observer, TopicCalls::create);
+    UnaryCall.run(dispatcher, operations.createTopic, request, observer);
   }
 
   @Override
   public void deleteTopic(
       DeleteTopicRequest request, StreamObserver<DeleteTopicResponse> observer) {
-    runner.run("DeleteTopic", request, observer, TopicCalls::delete);
+    UnaryCall.run(dispatcher, operations.deleteTopic, request, observer);
   }
 
   @Override
   public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> observer) {
-    runner.run("ListTopics", request, observer, TopicCalls::list);
+    UnaryCall.run(dispatcher, operations.listTopics, request, observer);
   }
 
   @Override
   public void describeTopic(
       DescribeTopicRequest request, StreamObserver<DescribeTopicResponse> observer) {
-    runner.run("DescribeTopic", request, observer, TopicDescriptions::describe);
+    UnaryCall.run(dispatcher, operations.describeTopic, request, observer);
   }
 
   @Override
   public void append(AppendRequest request, StreamObserver<AppendResponse> observer) {
-    runner.runAsync(
-        "Append", request, observer, AppendCalls::append, AppendResponse::getResultsCount);
+    UnaryCall.run(dispatcher, operations.append, request, observer);
   }
 
   @Override
   public void read(ReadRequest request, StreamObserver<ReadResponse> observer) {
-    runner.run("Read", request, observer, ReadCalls::read);
+    UnaryCall.run(dispatcher, operations.read, request, observer);
   }
 
   @Override
   public void trimLog(TrimLogRequest request, StreamObserver<TrimLogResponse> observer) {
-    runner.run("TrimLog", request, observer, TrimCalls::trim);
+    UnaryCall.run(dispatcher, operations.trimLog, request, observer);
   }
 }

@@ -1,10 +1,13 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
 import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetResolution;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicPartition;
+import io.whence.resolve.PartitionResolver;
+import io.whence.source.PartitionReads;
 import io.whence.v1.OffsetAnswer;
 import io.whence.v1.OffsetQuery;
 import io.whence.v1.OffsetQueryResult;
@@ -18,31 +21,26 @@ import java.util.List;
 import java.util.Set;
 
 /** Answers ResolveOffset. Thread safety: thread-safe. */
-final class OffsetHandler implements CallRunner.Work<ResolveOffsetRequest, ResolveOffsetResponse> {
+final class OffsetHandler {
   private final PartitionResolver resolver;
 
   OffsetHandler(PartitionResolver resolver) {
     this.resolver = resolver;
   }
 
-  @Override
-  public ResolveOffsetResponse answer(ResolveOffsetRequest request, CallScope scope) {
+  Uni<ResolveOffsetResponse> handle(ResolveOffsetRequest request, CallScope scope) {
     check(request, scope.limits());
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
-    Call call = new Call(scope, new CallLogs(scope.source(request.getSource())), isolation);
-    ResolveOffsetResponse.Builder response =
-        ResolveOffsetResponse.newBuilder()
-            .setSource(call.logs.source().name())
-            .setServerTimeMs(scope.serverTimeMs());
-    if (!request.getLocalOnly()) {
-      call.catchUp(request.getQueriesList());
-    }
-    for (int i = 0; i < request.getQueriesCount(); i++) {
-      response.addResults(call.result(i, request.getQueries(i)));
-    }
-    call.tally.report(scope, request.getQueriesCount());
-    return response.build();
+    PartitionReads reads =
+        new PartitionReads(
+            scope.source(request.getSource()),
+            request.getLocalOnly(),
+            PartitionReads.ANY_STALENESS);
+    Call call = new Call(scope, reads, isolation);
+    return reads
+        .confirm(() -> call.partitionsToConfirm(request.getQueriesList()), scope.brokerWait())
+        .replaceWith(() -> call.response(request.getQueriesList()));
   }
 
   private static void check(ResolveOffsetRequest request, CallLimits limits) {
@@ -68,21 +66,18 @@ final class OffsetHandler implements CallRunner.Work<ResolveOffsetRequest, Resol
   /** One call in work. */
   private final class Call {
     private final CallScope scope;
-    private final CallLogs logs;
+    private final PartitionReads logs;
     private final IsolationLevel isolation;
     private final AnswerTally tally = new AnswerTally();
 
-    Call(CallScope scope, CallLogs logs, IsolationLevel isolation) {
+    Call(CallScope scope, PartitionReads logs, IsolationLevel isolation) {
       this.scope = scope;
       this.logs = logs;
       this.isolation = isolation;
     }
 
     /** Offsets at the end or behind it may be there at the leader. */
-    void catchUp(List<OffsetQuery> queries) {
-      if (!logs.source().isFollower()) {
-        return;
-      }
+    Set<TopicPartition> partitionsToConfirm(List<OffsetQuery> queries) {
       Set<TopicPartition> due = new LinkedHashSet<>();
       for (OffsetQuery query : queries) {
         try {
@@ -95,11 +90,24 @@ final class OffsetHandler implements CallRunner.Work<ResolveOffsetRequest, Resol
           // Its answer says so.
         }
       }
-      logs.catchUp(due, scope.cancellation());
+      return due;
+    }
+
+    ResolveOffsetResponse response(List<OffsetQuery> queries) {
+      ResolveOffsetResponse.Builder response =
+          ResolveOffsetResponse.newBuilder()
+              .setSource(logs.source().name())
+              .setServerTimeMs(scope.serverTimeMs());
+      for (int i = 0; i < queries.size(); i++) {
+        response.addResults(result(i, queries.get(i)));
+      }
+      tally.report(scope, queries.size());
+      return response.build();
     }
 
     private boolean needsEnd(LogSnapshot log, long offset) {
-      return resolver.resolveOffset(log, offset, isolation, scope.cancellation()).record() == null;
+      return logs.needsConfirmation(
+          resolver.resolveOffset(log, offset, isolation, scope.cancellation()));
     }
 
     OffsetQueryResult result(int index, OffsetQuery query) {
@@ -145,9 +153,7 @@ final class OffsetHandler implements CallRunner.Work<ResolveOffsetRequest, Resol
     private OffsetAnswer answered(LogSnapshot log, OffsetQuery query, long offset) {
       OffsetResolution resolution =
           resolver.resolveOffset(log, offset, isolation, scope.cancellation());
-      if (resolution.record() == null) {
-        logs.requireEnd(partition(query));
-      }
+      logs.requireFresh(partition(query), resolution);
       return found(offset, resolution)
           .setStalenessMs(logs.source().stalenessMs(partition(query)))
           .build();

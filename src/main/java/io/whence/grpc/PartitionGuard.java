@@ -9,7 +9,7 @@ import org.jboss.logging.Logger;
 
 /** Keeps the failure of one partition or group from its neighbours. Thread safety: immutable. */
 final class PartitionGuard {
-  private static final Logger LOG = Logger.getLogger(PartitionGuard.class);
+  private static final Logger LOG = Logger.getLogger("io.whence.grpc.PartitionGuard");
 
   private PartitionGuard() {}
 
@@ -43,7 +43,7 @@ final class PartitionGuard {
   static PartitionError queryError(WhenceException failure) {
     return switch (failure.reason()) {
       case DEADLINE_EXCEEDED, LIMIT_EXCEEDED, NOT_READY -> throw failure;
-      default -> GrpcErrors.partitionError(failure);
+      default -> CallErrors.partitionError(failure);
     };
   }
 
@@ -61,18 +61,18 @@ final class PartitionGuard {
     } catch (RuntimeException e) {
       scope.listener().onFault(scope.rpc());
       LOG.errorf(e, "group failed: rpc=%s group=%s", scope.rpc(), group);
-      return failed.apply(GrpcErrors.partitionError(GrpcErrors.internal()));
+      return failed.apply(CallErrors.partitionError(CallErrors.internal()));
     }
   }
 
   /** Returns what a client is told; logs what is a fault of the server. */
   static PartitionError error(CallScope scope, String topic, int partition, Throwable failure) {
     if (failure instanceof WhenceException known) {
-      return GrpcErrors.partitionError(known);
+      return CallErrors.partitionError(known);
     }
     scope.listener().onFault(scope.rpc());
     LOG.errorf(
         failure, "partition failed: rpc=%s topic=%s partition=%d", scope.rpc(), topic, partition);
-    return GrpcErrors.partitionError(GrpcErrors.internal());
+    return CallErrors.partitionError(CallErrors.internal());
   }
 }

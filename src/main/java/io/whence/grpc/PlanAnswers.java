@@ -33,7 +33,7 @@ final class PlanAnswers {
     reset.timeDistanceMs().ifPresent(answer::setTimeDistanceMs);
     WhenceException error = reset.error();
     if (error != null) {
-      answer.setError(GrpcErrors.partitionError(error));
+      answer.setError(CallErrors.partitionError(error));
     }
     return answer.build();
   }

@@ -1,7 +1,6 @@
 package io.whence.grpc;
 
-import io.whence.commit.Group;
-import io.whence.commit.GroupOffsets;
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.reset.PlanOutcome;
 import io.whence.commit.reset.PlannedReset;
 import io.whence.commit.reset.ResetPlan;
@@ -9,7 +8,6 @@ import io.whence.commit.reset.ResetPlanner;
 import io.whence.commit.reset.ResetPlans;
 import io.whence.commit.reset.ResetRequest;
 import io.whence.commit.reset.ResetTarget;
-import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -25,7 +23,7 @@ import java.util.Map;
  * Answers PlanReset. What the groups have committed is read before the logs, which only grow.
  * Thread safety: thread-safe.
  */
-final class PlanResetHandler implements CallRunner.Work<PlanResetRequest, PlanResetResponse> {
+final class PlanResetHandler {
   private final ResetPlanner planner;
   private final ResetPlans plans;
 
@@ -34,81 +32,45 @@ final class PlanResetHandler implements CallRunner.Work<PlanResetRequest, PlanRe
     this.plans = plans;
   }
 
-  @Override
-  public PlanResetResponse answer(PlanResetRequest request, CallScope scope) {
+  Uni<PlanResetResponse> handle(PlanResetRequest request, CallScope scope) {
     GroupChecks.requireGroup(request.getGroup(), FieldPath.of("group"));
     ResetPartitions.check(request, scope.limits());
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     TimePoints times = new TimePoints(scope.serverTimeMs(), request.getAllowUnusualTime());
-    ResetTarget target =
-        ResetTargets.of(request.getTarget(), times, new OtherGroups(request, scope));
-    LogSource source = scope.source(request.getSource());
-    Group group = group(request.getGroup(), offsets(request, scope));
-    ResetRequest wanted =
-        new ResetRequest(
-            group,
-            ResetPartitions.of(request, target, group, source, scope.limits()),
-            ResetPartitions.areNamed(request, target),
-            target,
-            isolation);
-    List<PlannedReset> planned =
-        planner.plan(
-            wanted,
+    return ResetTargets.of(request, times, scope)
+        .chain(
+            target -> {
+              LogSource source = scope.source(request.getSource());
+              return ResetTargets.fetchGroup(source, request.getGroup(), scope)
+                  .map(
+                      group ->
+                          new ResetRequest(
+                              group,
+                              ResetPartitions.of(request, target, group, source, scope.limits()),
+                              ResetPartitions.areNamed(request, target),
+                              target,
+                              isolation))
+                  .chain(reset -> plan(reset, source, scope));
+            });
+  }
+
+  private Uni<PlanResetResponse> plan(ResetRequest reset, LogSource source, CallScope scope) {
+    return planner
+        .plan(
+            reset,
             source,
-            scope.cancellation(),
-            (partition, fault) -> internal(scope, partition, fault));
-    report(planned, scope);
-    return response(plans.keep(source.name(), group.name(), planned), target, scope);
-  }
-
-  private static GroupOffsets offsets(PlanResetRequest request, CallScope scope) {
-    return scope.groupOffsets(scope.source(request.getSource()));
-  }
-
-  private static Group group(String name, GroupOffsets offsets) {
-    return offsets.group(name).orElseGet(() -> Group.empty(name));
-  }
-
-  /** Groups to follow. One that isn't there is more likely misspelled than empty. */
-  private record OtherGroups(PlanResetRequest request, CallScope scope)
-      implements ResetTargets.Groups {
-    @Override
-    public Group group(String name) {
-      return known(name, offsets(request, scope), "target.group");
-    }
-
-    @Override
-    public ResetTarget.OfSourceGroup ofSource(String source, String name) {
-      LogSource other = scope.source(source);
-      if (other.name().equals(scope.source(request.getSource()).name())) {
-        throw BadRequests.invalid(
-            FieldPath.of("target").child("source_group").child("source"),
-            source,
-            "is the source of the reset itself; use target.group, which takes offsets as they are");
-      }
-      String named = name.isEmpty() ? request.getGroup() : name;
-      return new ResetTarget.OfSourceGroup(
-          other, known(named, scope.groupOffsets(other), "target.source_group.group"));
-    }
-
-    private static Group known(String name, GroupOffsets offsets, String field) {
-      Group group = PlanResetHandler.group(name, offsets);
-      if (group.isEmpty()) {
-        throw WhenceException.of(
-            ErrorReason.UNKNOWN_GROUP,
-            field + ": group '" + BadRequests.shown(name) + "' has committed nothing",
-            "group",
-            BadRequests.shown(name));
-      }
-      return group;
-    }
+            scope.brokerWait(),
+            (partition, fault) -> internal(scope, partition, fault))
+        .invoke(planned -> report(planned, scope))
+        .map(planned -> plans.keep(source.name(), reset.group().name(), planned))
+        .map(plan -> response(plan, reset.target(), scope));
   }
 
   private static WhenceException internal(
       CallScope scope, TopicPartition partition, RuntimeException fault) {
     var unused = PartitionGuard.error(scope, partition.topic(), partition.partition(), fault);
-    return GrpcErrors.internal();
+    return CallErrors.internal();
   }
 
   private static void report(List<PlannedReset> planned, CallScope scope) {

@@ -1,12 +1,18 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
 import io.whence.commit.reset.ResetTarget;
+import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.LogSource;
 import io.whence.v1.PartitionOffset;
+import io.whence.v1.PlanResetRequest;
 import io.whence.v1.ResetToOffsets;
 import io.whence.v1.ResetToSourceGroup;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Targets of resets from protobuf, checked. */
@@ -15,28 +21,27 @@ final class ResetTargets {
 
   private ResetTargets() {}
 
-  /**
-   * Returns the target of a request.
-   *
-   * @param groups looks up what a target names; not asked for anything else
-   */
-  static ResetTarget of(io.whence.v1.ResetTarget target, TimePoints times, Groups groups) {
+  /** Validates the target, and fetches the group that it names, if any. */
+  static Uni<ResetTarget> of(PlanResetRequest request, TimePoints times, CallScope scope) {
+    io.whence.v1.ResetTarget target = request.getTarget();
     return switch (target.getKindCase()) {
       case AT_OR_AFTER ->
-          new ResetTarget.AtOrAfter(
-              times.epochMs(target.getAtOrAfter(), Rounding.UP, TARGET.child("at_or_after")));
-      case EARLIEST -> new ResetTarget.Earliest();
-      case LATEST -> new ResetTarget.Latest();
-      case MAX_TIMESTAMP -> new ResetTarget.MaxTimestamp();
-      case OFFSET -> offset(target.getOffset());
-      case SHIFT_BY -> shift(target.getShiftBy());
-      case CURRENT -> new ResetTarget.Current();
+          item(
+              new ResetTarget.AtOrAfter(
+                  times.epochMs(target.getAtOrAfter(), Rounding.UP, TARGET.child("at_or_after"))));
+      case EARLIEST -> item(new ResetTarget.Earliest());
+      case LATEST -> item(new ResetTarget.Latest());
+      case MAX_TIMESTAMP -> item(new ResetTarget.MaxTimestamp());
+      case OFFSET -> item(offset(target.getOffset()));
+      case SHIFT_BY -> item(shift(target.getShiftBy()));
+      case CURRENT -> item(new ResetTarget.Current());
       case GROUP -> {
         GroupChecks.requireGroup(target.getGroup(), TARGET.child("group"));
-        yield new ResetTarget.OfGroup(groups.group(target.getGroup()));
+        yield fetchGroup(scope.source(request.getSource()), target.getGroup(), scope)
+            .map(group -> new ResetTarget.OfGroup(requireOffsets(group, "target.group")));
       }
-      case SOURCE_GROUP -> sourceGroup(target.getSourceGroup(), groups);
-      case OFFSETS -> offsets(target.getOffsets());
+      case SOURCE_GROUP -> sourceGroup(request, scope);
+      case OFFSETS -> item(offsets(target.getOffsets()));
       case KIND_NOT_SET ->
           throw BadRequests.missing(
               TARGET,
@@ -45,28 +50,50 @@ final class ResetTargets {
     };
   }
 
-  /** Looks up groups that targets name. */
-  interface Groups {
-    /** Returns another group of the same source. */
-    Group group(String name);
-
-    /**
-     * Returns a group of another source.
-     *
-     * @param group its name; empty for that of the group to reset
-     */
-    ResetTarget.OfSourceGroup ofSource(String source, String group);
+  private static Uni<ResetTarget> item(ResetTarget target) {
+    return Uni.createFrom().item(target);
   }
 
-  private static ResetTarget sourceGroup(ResetToSourceGroup target, Groups groups) {
-    FieldPath field = TARGET.child("source_group");
+  /** Fetches a group. An unknown group is returned without offsets. */
+  static Uni<Group> fetchGroup(LogSource source, String name, CallScope scope) {
+    return scope
+        .groupOffsets(source)
+        .fetch(List.of(name), scope.brokerWait())
+        .map(fetched -> fetched.group(name).orElseGet(() -> Group.empty(name)));
+  }
+
+  /** A group to copy from that has no offsets is most likely misspelled. */
+  private static Group requireOffsets(Group group, String field) {
+    if (group.isEmpty()) {
+      String name = BadRequests.shown(group.name());
+      throw WhenceException.of(
+          ErrorReason.UNKNOWN_GROUP,
+          field + ": group '" + name + "' has committed nothing",
+          "group",
+          name);
+    }
+    return group;
+  }
+
+  private static Uni<ResetTarget> sourceGroup(PlanResetRequest request, CallScope scope) {
+    ResetToSourceGroup target = request.getTarget().getSourceGroup();
+    FieldPath field = TARGET.child("source_group").child("source");
     if (target.getSource().isEmpty()) {
-      throw BadRequests.missing(field.child("source"), "name the other source");
+      throw BadRequests.missing(field, "name the other source");
     }
-    if (!target.getGroup().isEmpty()) {
-      GroupChecks.requireGroup(target.getGroup(), field.child("group"));
+    LogSource other = scope.source(target.getSource());
+    if (other.name().equals(scope.source(request.getSource()).name())) {
+      throw BadRequests.invalid(
+          field,
+          target.getSource(),
+          "is the source of the reset itself; use target.group, which takes offsets as they are");
     }
-    return groups.ofSource(target.getSource(), target.getGroup());
+    String name = target.getGroup().isEmpty() ? request.getGroup() : target.getGroup();
+    return fetchGroup(other, name, scope)
+        .map(
+            group ->
+                new ResetTarget.OfSourceGroup(
+                    other, requireOffsets(group, "target.source_group.group")));
   }
 
   private static ResetTarget offset(long offset) {

@@ -11,25 +11,17 @@ import io.whence.v1.ResolverServiceGrpc;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
 
-/** The service that answers where moments lie. Never blocks. Thread safety: thread-safe. */
+/** Passes ResolverService calls to the dispatcher. Never blocks. */
 @GrpcService
 class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
-  private final CallRunner runner;
-  private final PartitionResolver resolver;
+  private final Dispatcher dispatcher;
+  private final Operations operations;
   private final TimestampStreams streams;
-  private final Workspaces workspaces = new Workspaces();
-  private final WindowHandler windows;
-  private final OffsetHandler offsets;
-  private final Watches watches;
 
-  ResolverGrpcService(
-      CallRunner runner, PartitionResolver resolver, TimestampStreams streams, Watches watches) {
-    this.runner = runner;
+  ResolverGrpcService(Dispatcher dispatcher, Operations operations, TimestampStreams streams) {
+    this.dispatcher = dispatcher;
+    this.operations = operations;
     this.streams = streams;
-    this.resolver = resolver;
-    this.watches = watches;
-    windows = new WindowHandler(resolver);
-    offsets = new OffsetHandler(resolver);
   }
 
   @Override
@@ -38,10 +30,7 @@ class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
         .unary(
             ResolverServiceGrpc.getResolveTimestampMethod(),
             (request, observer) ->
-                runner.runInTurns(
-                    "ResolveTimestamp",
-                    observer,
-                    scope -> new TimestampCall(resolver, request, scope, workspaces)))
+                UnaryCall.run(dispatcher, operations.resolveTimestamp, request, observer))
         .bidiStreaming(ResolverServiceGrpc.getStreamResolveTimestampMethod(), streams::begin)
         .service();
   }
@@ -49,18 +38,18 @@ class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
   @Override
   public void watchTimestamp(
       WatchTimestampRequest request, StreamObserver<WatchTimestampResponse> observer) {
-    watches.begin(request, observer);
+    ServerStreamCall.run(dispatcher, operations.watchTimestamp, request, observer);
   }
 
   @Override
   public void resolveWindow(
       ResolveWindowRequest request, StreamObserver<ResolveWindowResponse> observer) {
-    runner.run("ResolveWindow", request, observer, windows);
+    UnaryCall.run(dispatcher, operations.resolveWindow, request, observer);
   }
 
   @Override
   public void resolveOffset(
       ResolveOffsetRequest request, StreamObserver<ResolveOffsetResponse> observer) {
-    runner.run("ResolveOffset", request, observer, offsets);
+    UnaryCall.run(dispatcher, operations.resolveOffset, request, observer);
   }
 }

@@ -55,7 +55,7 @@ public final class StreamDeadlines implements ServerInterceptor {
         currentLoop
             .get()
             .schedule(
-                () -> endable.end(CallCancellation.deadlinePassed()), untilShortlyBefore(deadline));
+                () -> endable.end(CallErrors.deadlineExceeded()), untilShortlyBefore(deadline));
     return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
       @Override
       public void onCancel() {

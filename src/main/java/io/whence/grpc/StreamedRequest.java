@@ -1,73 +1,59 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.model.WhenceException;
 import io.whence.v1.StreamResolveTimestampRequest;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import io.whence.v1.StreamResolveTimestampResponse;
 
 /**
- * A request of a stream until it is answered or begun. One that there is no room for is kept no
- * longer than its tag. Thread safety: single-writer; one thread after the other.
+ * A stream message that has been admitted but not started. A rejected one keeps only its tag.
+ * Thread safety: one thread at a time.
  */
 final class StreamedRequest {
-  private static final long NOT_COUNTED = -1;
-
-  private final long serverTimeMs;
+  private final Dispatcher.Ticket<StreamResolveTimestampRequest, EncodedMessage> ticket;
+  private final HeldRequests held;
   private StreamResolveTimestampRequest message;
-  private @Nullable WhenceException refusal;
-  private long heldBytes = NOT_COUNTED;
+  private long heldBytes;
 
-  /**
-   * Takes a request that arrived.
-   *
-   * @param serverTimeMs the clock of the server when it did, in epoch milliseconds
-   */
-  StreamedRequest(StreamResolveTimestampRequest message, long serverTimeMs) {
+  StreamedRequest(
+      StreamResolveTimestampRequest message,
+      Dispatcher.Ticket<StreamResolveTimestampRequest, EncodedMessage> ticket,
+      HeldRequests held) {
     this.message = message;
-    this.serverTimeMs = serverTimeMs;
+    this.ticket = ticket;
+    this.held = held;
   }
 
-  /**
-   * Counts the memory of the request once, as it has to wait; returns why there is no room for it,
-   * if so.
-   *
-   * @param held the requests of its connection
-   */
-  Optional<String> hold(HeldRequests held) {
-    if (heldBytes != NOT_COUNTED || refusal != null) {
-      return Optional.empty();
+  /** Charges the connection's memory quota, once, because the request has to wait. */
+  void hold() {
+    if (heldBytes == 0 && !ticket.isRejected()) {
+      long bytes = RequestBytes.of(message.getRequest());
+      held.enter(bytes).ifPresentOrElse(ticket::reject, () -> heldBytes = bytes);
     }
-    long bytes = RequestBytes.of(message.getRequest());
-    Optional<String> full = held.enter(bytes);
-    heldBytes = full.isEmpty() ? bytes : NOT_COUNTED;
-    return full;
+    if (ticket.isRejected()) {
+      message = StreamResolveTimestampRequest.newBuilder().setTag(message.getTag()).build();
+    }
   }
 
-  /** Counts the memory of the request no longer: its turn has come, or never will. */
-  void letGo(HeldRequests held) {
-    if (heldBytes != NOT_COUNTED) {
+  /** Runs the request. A failure becomes an error message, and the stream continues. */
+  Uni<EncodedMessage> run(RequestContext context) {
+    if (heldBytes > 0) {
       held.leave(heldBytes);
-      heldBytes = NOT_COUNTED;
     }
+    return ticket.run(message, context).onFailure().recoverWithItem(this::errorMessage);
   }
 
-  /** Refuses the request: its client is told so when its turn comes. */
-  void refuse(WhenceException failure) {
-    refusal = failure;
-    message = StreamResolveTimestampRequest.newBuilder().setTag(message.getTag()).build();
+  void discard() {
+    held.leave(heldBytes);
+    ticket.release();
   }
 
-  /** Returns the request; where it was refused, its tag alone. */
-  StreamResolveTimestampRequest message() {
-    return message;
-  }
-
-  long serverTimeMs() {
-    return serverTimeMs;
-  }
-
-  /** Returns why it was refused, if so. */
-  Optional<WhenceException> refusal() {
-    return Optional.ofNullable(refusal);
+  private EncodedMessage errorMessage(Throwable failure) {
+    return EncodedMessage.of(
+        StreamResolveTimestampResponse.newBuilder()
+            .setTag(message.getTag())
+            .setError(CallErrors.partitionError((WhenceException) failure))
+            .build()
+            .toByteArray());
   }
 }

@@ -11,8 +11,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Turns the times of one request into epoch milliseconds, once, at the edge. Thread safety:
- * immutable.
+ * CoalescingTask the times of one request into epoch milliseconds, once, at the edge. Thread
+ * safety: immutable.
  *
  * @param serverTimeMs the clock of the server when the request arrived, in epoch milliseconds
  * @param allowUnusual takes epoch milliseconds that look like another unit as they are

@@ -3,37 +3,41 @@ package io.whence.grpc;
 import java.util.function.LongSupplier;
 
 /**
- * How long a piece of work may hold its thread. The clock is read once in {@value #UNITS_PER_LOOK}
- * units of work, as reading it takes as long as a unit. Thread safety: single-writer.
+ * Limits how long a task holds an event loop. Reading the clock costs as much as a lookup, so it is
+ * read every {@value #UNITS_PER_CHECK} units of work. Thread safety: single-writer.
  */
 final class TimeSlice {
-  private static final int UNITS_PER_LOOK = 64;
+  private static final long LENGTH_NANOS = 250_000;
+  private static final int UNITS_PER_CHECK = 64;
 
   private final LongSupplier nanoClock;
   private final long endNanos;
-  private int unitsToLook = UNITS_PER_LOOK;
+  private int unitsUntilCheck = UNITS_PER_CHECK;
 
-  /** Begins a slice. */
-  TimeSlice(LongSupplier nanoClock, long lengthNanos) {
+  TimeSlice(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
-    this.endNanos = nanoClock.getAsLong() + lengthNanos;
+    this.endNanos = nanoClock.getAsLong() + LENGTH_NANOS;
   }
 
-  /** Counts a unit of work that is about to begin; returns whether it is time to look up. */
-  boolean isLookDue() {
-    if (--unitsToLook > 0) {
+  /** Returns a slice that never ends, for a worker thread. */
+  static TimeSlice unlimited() {
+    return new TimeSlice(() -> 0);
+  }
+
+  /** Counts a unit of work and returns whether the clock should be read. */
+  boolean isCheckDue() {
+    if (--unitsUntilCheck > 0) {
       return false;
     }
-    unitsToLook = UNITS_PER_LOOK;
+    unitsUntilCheck = UNITS_PER_CHECK;
     return true;
   }
 
-  /** Lets the next unit look up: the last one took long. */
-  void lookNext() {
-    unitsToLook = 1;
+  /** Forces a check before the next unit, after an expensive one. */
+  void checkNext() {
+    unitsUntilCheck = 1;
   }
 
-  /** Returns whether the time is over. */
   boolean isOver() {
     return nanoClock.getAsLong() - endNanos >= 0;
   }

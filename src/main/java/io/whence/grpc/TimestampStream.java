@@ -1,17 +1,13 @@
 package io.whence.grpc;
 
-import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.v1.StreamResolveTimestampRequest;
-import io.whence.v1.StreamResolveTimestampResponse;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One StreamResolveTimestamp call. Its requests are answered one after the other, in their order;
@@ -23,17 +19,16 @@ import org.jspecify.annotations.Nullable;
  * a worker; what others tell it is noted and seen to there. Thread safety: thread-safe.
  */
 final class TimestampStream implements StreamObserver<StreamResolveTimestampRequest> {
-  private static final String RPC = "StreamResolveTimestamp";
 
   /** How many requests may be here, the one in work included; the connection holds the others. */
   private static final int WINDOW = 2;
 
   private final TimestampStreams streams;
-  private final CallRunner runner;
+  private final Dispatcher dispatcher;
   private final ServerCallStreamObserver<EncodedMessage> client;
   private final EventLoop loop;
-  private final Context context = Context.current();
-  private final Caller caller = Caller.ofCurrentCall();
+  private final RequestContext context = GrpcContexts.current();
+  private final Caller caller = context.caller();
   private final SentAnswers sent;
 
   private final Queue<StreamedRequest> inbox = new ConcurrentLinkedQueue<>();
@@ -51,8 +46,8 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   TimestampStream(TimestampStreams streams, ServerCallStreamObserver<EncodedMessage> client) {
     this.streams = streams;
     this.client = client;
-    runner = streams.runner();
-    loop = runner.threads().currentLoop().get();
+    dispatcher = streams.dispatcher();
+    loop = dispatcher.threads().currentLoop().get();
     UnreadAnswers unread = caller.connection().unread();
     sent = new SentAnswers(client, unread, loop, streams.stall(), this::stalled);
   }
@@ -63,7 +58,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     client.setOnCloseHandler(sent::closed);
     client.setOnReadyHandler(this::wake);
     client.disableAutoRequest();
-    Optional<WhenceException> refusal = runner.enterStream(RPC, caller);
+    Optional<WhenceException> refusal = dispatcher.openStream(streams.operation(), caller);
     if (refusal.isPresent()) {
       fail(refusal.get());
     } else {
@@ -73,12 +68,9 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
 
   @Override
   public void onNext(StreamResolveTimestampRequest message) {
-    StreamedRequest arrived = new StreamedRequest(message, runner.clock().millis());
-    Optional<WhenceException> refusal = runner.enter(RPC, caller);
-    if (refusal.isPresent()) {
-      arrived.refuse(refusal.get());
-    }
-    inbox.add(arrived);
+    inbox.add(
+        new StreamedRequest(
+            message, dispatcher.admit(streams.operation(), caller), caller.connection().held()));
     wake();
   }
 
@@ -106,11 +98,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   }
 
   private void wake() {
-    if (loop.isCurrent()) {
-      turn();
-    } else {
-      loop.execute(this::turn);
-    }
+    loop.runOrExecute(this::turn);
   }
 
   /** Does what can be done now. */
@@ -120,7 +108,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     }
     inTurn = true;
     try {
-      TimeSlice slice = runner.turns().slice();
+      TimeSlice slice = new TimeSlice(dispatcher.threads().nanoClock());
       boolean goesOn = true;
       while (goesOn && !ended && !answering) {
         goesOn = step(slice);
@@ -132,18 +120,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     if (ended || cancelled) {
       dropRequests();
     }
-    if (!inbox.isEmpty()) {
-      holdRequests();
-    }
-  }
-
-  /** Counts the memory of requests that have to wait. */
-  private void holdRequests() {
-    for (StreamedRequest waits : inbox) {
-      waits
-          .hold(caller.connection().held())
-          .ifPresent(full -> waits.refuse(runner.refusal(RPC, caller, full)));
-    }
+    inbox.forEach(StreamedRequest::hold);
   }
 
   /** Asks for requests in place of those that are answered, once the client has read. */
@@ -157,8 +134,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
 
   private void dropRequests() {
     for (StreamedRequest next = inbox.poll(); next != null; next = inbox.poll()) {
-      next.letGo(caller.connection().held());
-      runner.leave(caller);
+      next.discard();
     }
   }
 
@@ -188,40 +164,25 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
 
   private void answer(StreamedRequest arrived) {
     answering = true;
-    arrived.letGo(caller.connection().held());
-    Answer answer = new Answer(arrived.message().getTag());
-    if (arrived.refusal().isPresent()) {
-      answer.failed(arrived.refusal().get());
-      return;
-    }
-    TimestampCall call;
-    try {
-      Duration patience = runner.limits().defaultDeadline();
-      CallScope scope =
-          runner.scope(
-              RPC,
-              arrived.serverTimeMs(),
-              caller,
-              CallCancellation.ofStreamedRequest(context, patience));
-      call = streams.call(arrived.message(), scope);
-    } catch (RuntimeException e) {
-      answer.failed(e);
-      return;
-    }
-    answer.call = call;
-    runner.turns().run(call, runner.turns().slice(), answer, caller.connection());
+    arrived
+        .run(context.within(dispatcher.limits().defaultDeadline()))
+        .emitOn(loop::runOrExecute)
+        .subscribe()
+        .with(this::send);
   }
 
   /** On the event loop: sends an answer, which makes room for another request. */
   private void send(EncodedMessage message) {
     answering = false;
     if (cancelled || ended) {
-      runner.listener().onAbandoned(RPC);
+      dispatcher.abandoned(streams.operation());
     } else {
       client.onNext(message);
       sent.sent(message.length());
       toRequest++;
     }
+    message.close();
+    turn();
   }
 
   /** Lets others have the loop. */
@@ -236,7 +197,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
 
   private void stalled() {
     if (!ended && !answering) {
-      runner.listener().onAbandoned(RPC);
+      dispatcher.abandoned(streams.operation());
       fail(streams.stalled());
     }
   }
@@ -250,60 +211,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     ended = true;
     dropRequests();
     sent.end();
-    runner.leaveStream(caller);
+    dispatcher.closeStream(caller);
     streams.remove(this);
-  }
-
-  /** What becomes of one request; told by the thread that ends its work. */
-  private final class Answer implements TurnWork.Done {
-    private final long tag;
-    private @Nullable TimestampCall call;
-
-    Answer(long tag) {
-      this.tag = tag;
-    }
-
-    @Override
-    public void done() {
-      if (call != null) {
-        settle(call.streamAnswer(tag));
-      }
-    }
-
-    @Override
-    public void failed(Throwable failure) {
-      settle(error(Reply.known(RPC, failure, runner.listener())));
-    }
-
-    @Override
-    public void refused(String reason) {
-      settle(error(runner.refusal(RPC, caller, reason)));
-    }
-
-    private void settle(EncodedMessage message) {
-      if (loop.isCurrent()) {
-        end(message);
-      } else {
-        loop.execute(() -> end(message));
-      }
-    }
-
-    private void end(EncodedMessage message) {
-      runner.leave(caller);
-      send(message);
-      if (call != null) {
-        call.close();
-      }
-      turn();
-    }
-
-    private EncodedMessage error(WhenceException failure) {
-      return EncodedMessage.of(
-          StreamResolveTimestampResponse.newBuilder()
-              .setTag(tag)
-              .setError(GrpcErrors.partitionError(failure))
-              .build()
-              .toByteArray());
-    }
   }
 }

@@ -14,10 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread safety: thread-safe.
  */
 public final class TimestampStreams {
-  private final CallRunner runner;
-  private final PartitionResolver resolver;
+  private final Dispatcher dispatcher;
+  private final Operation<StreamResolveTimestampRequest, EncodedMessage> operation;
   private final Duration stall;
-  private final Workspaces workspaces = new Workspaces();
+
   private final Set<TimestampStream> open = ConcurrentHashMap.newKeySet();
   private volatile boolean draining;
 
@@ -26,12 +26,15 @@ public final class TimestampStreams {
    *
    * @param stall how long a client may leave answers unread, above 0
    */
-  public TimestampStreams(CallRunner runner, PartitionResolver resolver, Duration stall) {
+  public TimestampStreams(
+      Dispatcher dispatcher,
+      Operation<StreamResolveTimestampRequest, EncodedMessage> operation,
+      Duration stall) {
     if (stall.isNegative() || stall.isZero()) {
       throw new IllegalArgumentException("the limit of a stall must be positive");
     }
-    this.runner = runner;
-    this.resolver = resolver;
+    this.dispatcher = dispatcher;
+    this.operation = operation;
     this.stall = stall;
   }
 
@@ -63,16 +66,12 @@ public final class TimestampStreams {
     open.remove(stream);
   }
 
-  /** Begins to answer a request, or refuses it. */
-  TimestampCall call(StreamResolveTimestampRequest message, CallScope scope) {
-    if (!message.hasRequest()) {
-      throw BadRequests.missing(FieldPath.of("request"), "give the request");
-    }
-    return new TimestampCall(resolver, message.getRequest(), scope, workspaces);
+  Operation<StreamResolveTimestampRequest, EncodedMessage> operation() {
+    return operation;
   }
 
-  CallRunner runner() {
-    return runner;
+  Dispatcher dispatcher() {
+    return dispatcher;
   }
 
   /** Returns what ends a stream whose client doesn't read. */

@@ -29,7 +29,7 @@ final class TimestampWatch {
   private final WatchEvents events;
   private final Watches watches;
   private final CallScope scope;
-  private final Turns turns;
+  private final CoalescingTask turns;
   private final Queue<WatchTarget> marked = new ConcurrentLinkedQueue<>();
   private final AtomicInteger heldPartitions = new AtomicInteger();
   private final AtomicBoolean ended = new AtomicBoolean();
@@ -54,7 +54,7 @@ final class TimestampWatch {
     this.events = events;
     this.watches = watches;
     this.scope = scope;
-    this.turns = new Turns(watches.workers(), this::turn);
+    this.turns = new CoalescingTask(watches.workers(), this::turn);
   }
 
   /** Asks for a turn; returns false if there is no room for even the first. */
@@ -83,7 +83,7 @@ final class TimestampWatch {
   /** Ends it with a failure of the whole call. */
   void fail(Throwable failure) {
     if (end()) {
-      events.fail(Reply.status(scope.rpc(), failure, scope.listener()));
+      events.fail(failure);
     }
   }
 
@@ -137,7 +137,7 @@ final class TimestampWatch {
   private WatchPlan plan() {
     WatchPlan made = WatchPlan.of(request, scope);
     int count = made.targets().size();
-    watches.takePartitions(count, connection());
+    watches.takePartitions(count, scope);
     heldPartitions.set(count);
     plan = made;
     if (ended.get()) {

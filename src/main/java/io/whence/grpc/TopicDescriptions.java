@@ -6,6 +6,7 @@ import io.whence.log.file.Damage;
 import io.whence.log.index.TimestampHealth;
 import io.whence.model.TopicPartition;
 import io.whence.source.LogSource;
+import io.whence.source.PartitionReads;
 import io.whence.source.TopicInfo;
 import io.whence.v1.DamagedRange;
 import io.whence.v1.DescribeTopicRequest;
@@ -38,7 +39,7 @@ final class TopicDescriptions {
         DescribeTopicResponse.newBuilder()
             .setTopic(TopicCalls.summary(source, topic))
             .putAllConfig(topic.config());
-    CallLogs logs = new CallLogs(source);
+    PartitionReads logs = new PartitionReads(source);
     TimestampReports reports = new TimestampReports(scope, source, topic);
     for (int number : partitions) {
       TopicPartition partition = new TopicPartition(topic.name(), number);
@@ -50,7 +51,7 @@ final class TopicDescriptions {
   private static PartitionDescription partition(
       DescribeTopicRequest request,
       TopicPartition partition,
-      CallLogs logs,
+      PartitionReads logs,
       TimestampReports reports,
       CallScope scope) {
     scope.cancellation().check();

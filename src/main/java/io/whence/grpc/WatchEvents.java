@@ -1,7 +1,7 @@
 package io.whence.grpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.grpc.stub.ServerCallStreamObserver;
+import io.smallrye.mutiny.subscription.MultiEmitter;
 import io.whence.v1.Outcome;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.WatchDone;
@@ -24,7 +24,7 @@ final class WatchEvents {
   static final long NOT_BLOCKED = -1;
 
   private final Object lock = new Object();
-  private final ServerCallStreamObserver<WatchTimestampResponse> call;
+  private final MultiEmitter<? super WatchTimestampResponse> emitter;
   private final InstantSource clock;
 
   @GuardedBy("lock")
@@ -61,8 +61,8 @@ final class WatchEvents {
   private long sent;
 
   /** Makes the events of a watch that has not begun. */
-  WatchEvents(ServerCallStreamObserver<WatchTimestampResponse> call, InstantSource clock) {
-    this.call = call;
+  WatchEvents(MultiEmitter<? super WatchTimestampResponse> emitter, InstantSource clock) {
+    this.emitter = emitter;
     this.clock = clock;
   }
 
@@ -108,12 +108,12 @@ final class WatchEvents {
    */
   boolean send() {
     synchronized (lock) {
-      while (!isClosed && hasNext() && call.isReady()) {
-        call.onNext(next());
+      while (!isClosed && hasNext() && emitter.requested() > 0) {
+        emitter.emit(next());
         sent++;
         if (isDone) {
           isClosed = true;
-          call.onCompleted();
+          emitter.complete();
         }
       }
       return isClosed;
@@ -186,11 +186,11 @@ final class WatchEvents {
   }
 
   /** Fails the call, unless it is closed. */
-  void fail(RuntimeException status) {
+  void fail(Throwable failure) {
     synchronized (lock) {
       if (!isClosed) {
         isClosed = true;
-        call.onError(status);
+        emitter.fail(failure);
       }
     }
   }
@@ -201,7 +201,7 @@ final class WatchEvents {
    */
   long sentUntilBlocked() {
     synchronized (lock) {
-      return !isClosed && hasNext() && !call.isReady() ? sent : NOT_BLOCKED;
+      return !isClosed && hasNext() && emitter.requested() == 0 ? sent : NOT_BLOCKED;
     }
   }
 }

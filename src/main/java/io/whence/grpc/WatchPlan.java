@@ -7,6 +7,7 @@ import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
+import io.whence.source.PartitionReads;
 import io.whence.source.TopicInfo;
 import io.whence.v1.PositionKind;
 import io.whence.v1.WatchQuery;
@@ -45,7 +46,9 @@ record WatchPlan(
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     long progressNanos = progressNanos(request);
     List<Long> timesMs = timesMs(request, scope.serverTimeMs());
-    CallLogs logs = new CallLogs(scope.source(request.getSource()));
+    PartitionReads logs = new PartitionReads(scope.source(request.getSource()));
+    // Pin topic ids before partition counts, so that a recreated topic fails as stale.
+    request.getQueriesList().forEach(query -> topic(query.getTopic(), logs));
     requireWithinLimit(request.getQueriesList(), logs, scope);
     List<WatchTarget> targets = new ArrayList<>();
     for (int i = 0; i < timesMs.size(); i++) {
@@ -82,43 +85,37 @@ record WatchPlan(
   }
 
   /** Before any work: a call that is refused must not cost what it asked for. */
-  private static void requireWithinLimit(List<WatchQuery> queries, CallLogs logs, CallScope scope) {
+  private static void requireWithinLimit(
+      List<WatchQuery> queries, PartitionReads logs, CallScope scope) {
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     for (int i = 0; i < queries.size(); i++) {
       WatchQuery query = queries.get(i);
       budget.take(
-          logs.count(query.getTopic(), query.getPartitionsList()), FieldPath.of("queries", i));
+          logs.topic(query.getTopic()).cost(query.getPartitionsCount()),
+          FieldPath.of("queries", i));
     }
     scope.listener().onPartitions(scope.rpc(), budget.taken());
   }
 
   private static void addTargets(
-      WatchQuery query, int index, long timeMs, CallLogs logs, List<WatchTarget> targets) {
-    CallLogs.Selection selection =
-        logs.select(
-            query.getTopic(),
-            query.getPartitionsList(),
-            query.hasExpectPartitionCount()
-                ? Optional.of(query.getExpectPartitionCount())
-                : Optional.empty());
+      WatchQuery query, int index, long timeMs, PartitionReads logs, List<WatchTarget> targets) {
+    PartitionReads.Topic selected = logs.topic(query.getTopic());
+    selected.check(
+        query.getPartitionsCount(),
+        query.hasExpectPartitionCount(),
+        query.getExpectPartitionCount());
     Optional<TopicInfo> topic = topic(query.getTopic(), logs);
     Target target =
         new Target(
             PositionKind.POSITION_KIND_AT_OR_AFTER, new Position.AtOrAfter(timeMs), timeMs, true);
-    for (int partition : selection.partitions()) {
-      targets.add(
-          new WatchTarget(
-              targets.size(),
-              index,
-              new TopicPartition(query.getTopic(), partition),
-              target,
-              topic));
+    for (TopicPartition partition : selected.select(query.getPartitionsList())) {
+      targets.add(new WatchTarget(targets.size(), index, partition, target, topic));
     }
   }
 
-  private static Optional<TopicInfo> topic(String name, CallLogs logs) {
+  private static Optional<TopicInfo> topic(String name, PartitionReads logs) {
     try {
-      return Optional.of(logs.topic(name));
+      return Optional.of(logs.info(name));
     } catch (WhenceException e) {
       return Optional.empty(); // Each partition is going to say so itself.
     }

@@ -1,9 +1,11 @@
 package io.whence.grpc;
 
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.subscription.BackPressureStrategy;
+import io.smallrye.mutiny.subscription.MultiEmitter;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
+import io.whence.resolve.PartitionResolver;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
 import java.time.InstantSource;
@@ -19,7 +21,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * thread-safe.
  */
 public final class Watches {
-  private static final String RPC = "WatchTimestamp";
 
   /** Watches end seldom: who is turned away should not come back at once. */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -27,83 +28,60 @@ public final class Watches {
   private final Executor workers;
   private final PartitionResolver resolver;
   private final InstantSource clock;
-  private final CallLimits callLimits;
+
   private final WatchLimits limits;
-  private final CatalogAccess access;
-  private final CallListener listener;
+
   private final Set<TimestampWatch> open = ConcurrentHashMap.newKeySet();
   private final AtomicInteger partitions = new AtomicInteger();
   private volatile boolean draining;
 
-  /** Makes a server's watches, of which there are none. */
   public Watches(
-      Executor workers,
-      PartitionResolver resolver,
-      InstantSource clock,
-      CallLimits callLimits,
-      WatchLimits limits,
-      CatalogAccess access,
-      CallListener listener) {
+      Executor workers, PartitionResolver resolver, InstantSource clock, WatchLimits limits) {
     this.workers = workers;
     this.resolver = resolver;
     this.clock = clock;
-    this.callLimits = callLimits;
     this.limits = limits;
-    this.access = access;
-    this.listener = listener;
   }
 
-  /** Begins a call, on the event loop, inside the method of the service. */
-  void begin(WatchTimestampRequest request, StreamObserver<WatchTimestampResponse> observer) {
-    ServerCallStreamObserver<WatchTimestampResponse> call =
-        (ServerCallStreamObserver<WatchTimestampResponse>) observer;
-    CallScope scope;
-    try {
-      scope = scope();
-    } catch (RuntimeException e) {
-      call.onError(Reply.status(RPC, e, listener));
-      return;
-    }
-    TimestampWatch watch = new TimestampWatch(request, new WatchEvents(call, clock), this, scope);
-    call.setOnCancelHandler(watch::cancelled);
-    call.setOnReadyHandler(watch::ready);
+  /** Starts a watch on subscription. Events are created only on demand, so none are buffered. */
+  Multi<WatchTimestampResponse> watch(WatchTimestampRequest request, CallScope scope) {
+    return Multi.createFrom()
+        .emitter(emitter -> begin(request, scope, emitter), BackPressureStrategy.ERROR);
+  }
+
+  private void begin(
+      WatchTimestampRequest request,
+      CallScope scope,
+      MultiEmitter<? super WatchTimestampResponse> emitter) {
+    TimestampWatch watch =
+        new TimestampWatch(request, new WatchEvents(emitter, clock), this, scope);
     open.add(watch);
     int ofConnection = scope.caller().connection().watches().incrementAndGet();
+    emitter.onCancellation(watch::cancelled).onRequest(count -> watch.ready());
     if (draining) {
       watch.fail(draining());
     } else if (ofConnection > limits.watchesPerConnection()) {
-      listener.onOverload(RPC);
+      scope.listener().onOverload(scope.rpc());
       watch.fail(connectionIsFull(limits.watchesPerConnection() + " watches"));
     } else if (open.size() > limits.watches() || !watch.begin()) {
-      listener.onOverload(RPC);
-      watch.fail(Overload.refusal("there are more watches than this server takes", RETRY_NANOS));
+      scope.listener().onOverload(scope.rpc());
+      watch.fail(Overload.error("there are more watches than this server takes", RETRY_NANOS));
     }
   }
 
-  private CallScope scope() {
-    Caller caller = Caller.ofCurrentCall();
-    return new CallScope(
-        RPC,
-        clock.millis(),
-        caller,
-        access.sources(),
-        CallCancellation.ofCurrentWatch(),
-        callLimits,
-        caller.trace().heard(listener));
-  }
-
   /** Takes partitions, or fails with {@code OVERLOADED}. */
-  void takePartitions(int more, Connection connection) {
+  void takePartitions(int more, CallScope scope) {
+    Connection connection = scope.caller().connection();
     if (connection.watchedPartitions().addAndGet(more) > limits.partitionsPerConnection()) {
       connection.watchedPartitions().addAndGet(-more);
-      listener.onOverload(RPC);
+      scope.listener().onOverload(scope.rpc());
       throw connectionIsFull(limits.partitionsPerConnection() + " watched partitions");
     }
     if (partitions.addAndGet(more) > limits.partitions()) {
       partitions.addAndGet(-more);
       connection.watchedPartitions().addAndGet(-more);
-      listener.onOverload(RPC);
-      throw Overload.refusal("more partitions are watched than this server takes", RETRY_NANOS);
+      scope.listener().onOverload(scope.rpc());
+      throw Overload.error("more partitions are watched than this server takes", RETRY_NANOS);
     }
   }
 
@@ -114,7 +92,7 @@ public final class Watches {
   }
 
   private static WhenceException connectionIsFull(String most) {
-    return Overload.refusal(
+    return Overload.error(
         "a connection may have " + most + " of those that this server takes, and not more",
         RETRY_NANOS);
   }

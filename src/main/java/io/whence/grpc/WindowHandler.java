@@ -1,9 +1,13 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
+import io.whence.log.LogSnapshot;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TimeWindow;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.resolve.PartitionResolver;
+import io.whence.source.PartitionReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.PositionKind;
 import io.whence.v1.ResolveWindowRequest;
@@ -15,37 +19,31 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Answers ResolveWindow. Thread safety: thread-safe. */
-final class WindowHandler implements CallRunner.Work<ResolveWindowRequest, ResolveWindowResponse> {
+final class WindowHandler {
   private final PartitionResolver resolver;
 
   WindowHandler(PartitionResolver resolver) {
     this.resolver = resolver;
   }
 
-  @Override
-  public ResolveWindowResponse answer(ResolveWindowRequest request, CallScope scope) {
+  Uni<ResolveWindowResponse> handle(ResolveWindowRequest request, CallScope scope) {
     QueryChecks.requireSome(request.getQueriesList(), "queries");
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     List<TimeWindow> windows = windows(request, scope.serverTimeMs());
-    Call call = new Call(scope, new CallLogs(scope.source(request.getSource())), isolation);
-    ResolveWindowResponse.Builder response =
-        ResolveWindowResponse.newBuilder()
-            .setSource(call.logs.source().name())
-            .setServerTimeMs(scope.serverTimeMs());
+    PartitionReads reads =
+        new PartitionReads(
+            scope.source(request.getSource()),
+            request.getLocalOnly(),
+            PartitionReads.ANY_STALENESS);
+    Call call = new Call(scope, reads, isolation);
     call.requireWithinLimit(request.getQueriesList());
-    if (!request.getLocalOnly()) {
-      call.catchUp(request.getQueriesList());
-    }
-    for (int i = 0; i < windows.size(); i++) {
-      response.addResults(call.result(i, request.getQueries(i), windows.get(i)));
-    }
-    call.tally.report(scope, call.budget.taken());
-    return response.build();
+    return reads
+        .confirm(() -> call.partitions(request.getQueriesList()), scope.brokerWait())
+        .replaceWith(() -> call.response(request.getQueriesList(), windows));
   }
 
   private static List<TimeWindow> windows(ResolveWindowRequest request, long serverTimeMs) {
@@ -76,12 +74,12 @@ final class WindowHandler implements CallRunner.Work<ResolveWindowRequest, Resol
   /** One call in work. */
   private final class Call {
     private final CallScope scope;
-    private final CallLogs logs;
+    private final PartitionReads logs;
     private final IsolationLevel isolation;
     private final AnswerTally tally = new AnswerTally();
     private final PartitionBudget budget;
 
-    Call(CallScope scope, CallLogs logs, IsolationLevel isolation) {
+    Call(CallScope scope, PartitionReads logs, IsolationLevel isolation) {
       this.scope = scope;
       this.logs = logs;
       this.isolation = isolation;
@@ -92,23 +90,30 @@ final class WindowHandler implements CallRunner.Work<ResolveWindowRequest, Resol
     void requireWithinLimit(List<WindowQuery> queries) {
       for (int i = 0; i < queries.size(); i++) {
         WindowQuery query = queries.get(i);
-        int count = logs.count(query.getTopic(), query.getPartitionsList());
+        int count = logs.topic(query.getTopic()).cost(query.getPartitionsCount());
         budget.take(count, FieldPath.of("queries", i));
       }
     }
 
-    /** A record of a window may be the next one that comes. */
-    void catchUp(List<WindowQuery> queries) {
+    /** Lists every partition, because the next record appended could fall within the window. */
+    Set<TopicPartition> partitions(List<WindowQuery> queries) {
       Set<TopicPartition> partitions = new LinkedHashSet<>();
       for (WindowQuery query : queries) {
-        int count = query.getPartitionsCount();
-        int shown = count == 0 ? logs.count(query.getTopic(), List.of()) : count;
-        for (int i = 0; i < shown; i++) {
-          int number = count == 0 ? i : query.getPartitions(i);
-          partitions.add(new TopicPartition(query.getTopic(), number));
-        }
+        partitions.addAll(logs.topic(query.getTopic()).select(query.getPartitionsList()));
       }
-      logs.catchUp(partitions, scope.cancellation());
+      return partitions;
+    }
+
+    ResolveWindowResponse response(List<WindowQuery> queries, List<TimeWindow> windows) {
+      ResolveWindowResponse.Builder response =
+          ResolveWindowResponse.newBuilder()
+              .setSource(logs.source().name())
+              .setServerTimeMs(scope.serverTimeMs());
+      for (int i = 0; i < windows.size(); i++) {
+        response.addResults(result(i, queries.get(i), windows.get(i)));
+      }
+      tally.report(scope, budget.taken());
+      return response.build();
     }
 
     WindowQueryResult result(int index, WindowQuery query, TimeWindow window) {
@@ -129,37 +134,36 @@ final class WindowHandler implements CallRunner.Work<ResolveWindowRequest, Resol
 
     private void addAnswers(
         WindowQuery query, TimeWindow window, WindowQueryResult.Builder result) {
-      CallLogs.Selection selection =
-          logs.select(
-              query.getTopic(),
-              query.getPartitionsList(),
-              query.hasExpectPartitionCount()
-                  ? Optional.of(query.getExpectPartitionCount())
-                  : Optional.empty());
-      selection.partitionCount().ifPresent(result::setPartitionCount);
-      for (int partition : selection.partitions()) {
-        WindowAnswer answer = answer(query.getTopic(), partition, window);
+      PartitionReads.Topic topic = logs.topic(query.getTopic());
+      topic
+          .check(
+              query.getPartitionsCount(),
+              query.hasExpectPartitionCount(),
+              query.getExpectPartitionCount())
+          .ifPresent(result::setPartitionCount);
+      for (TopicPartition partition : topic.select(query.getPartitionsList())) {
+        WindowAnswer answer = answer(partition, window);
         tally.count(
             PositionKind.POSITION_KIND_UNSPECIFIED, answer.getOutcome(), answer.getOrigin());
         result.addAnswers(answer);
       }
     }
 
-    private WindowAnswer answer(String topic, int partition, TimeWindow window) {
+    private WindowAnswer answer(TopicPartition partition, TimeWindow window) {
       scope.cancellation().check();
       return PartitionGuard.answer(
           scope,
-          topic,
-          partition,
-          () -> found(new TopicPartition(topic, partition), window),
-          (PartitionError error) -> WindowAnswers.failed(partition, error));
+          partition.topic(),
+          partition.partition(),
+          () -> found(partition, window),
+          (PartitionError error) -> WindowAnswers.failed(partition.partition(), error));
     }
 
     private WindowAnswer found(TopicPartition partition, TimeWindow window) {
-      logs.requireEnd(partition);
+      LogSnapshot log = logs.confirmedSnapshot(partition);
       return WindowAnswers.answer(
           partition.partition(),
-          resolver.resolveWindow(logs.snapshot(partition), window, isolation, scope.cancellation()),
+          resolver.resolveWindow(log, window, isolation, scope.cancellation()),
           logs.source().stalenessMs(partition));
     }
   }

@@ -2,6 +2,7 @@ package io.whence.grpc;
 
 import io.whence.resolve.LookAhead;
 import io.whence.resolve.PositionAnswer;
+import io.whence.source.SnapshotTable;
 
 /**
  * The memory in which a lookup of timestamps works, for one after the other. Thread safety:

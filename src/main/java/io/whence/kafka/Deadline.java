@@ -30,6 +30,10 @@ public record Deadline(long endNanos) {
     return (int) Math.max(1, Math.min(Integer.MAX_VALUE, left));
   }
 
+  public Duration remaining() {
+    return Duration.ofMillis(remainingMs());
+  }
+
   /** Waits, but not beyond the deadline. */
   public void pause(long nanos) {
     LockSupport.parkNanos(Math.max(0, Math.min(nanos, endNanos - System.nanoTime())));

@@ -21,4 +21,13 @@ public interface Cancellation {
   default long remainingNanos() {
     return Long.MAX_VALUE;
   }
+
+  /**
+   * Runs a non-blocking action when the client cancels, or immediately if it already has.
+   *
+   * @return unregisters the action
+   */
+  default Runnable onCancel(Runnable action) {
+    return () -> {};
+  }
 }

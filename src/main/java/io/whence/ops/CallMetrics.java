@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.whence.grpc.CallListener;
 import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.function.IntSupplier;
 
 /** The metrics of the services; docs/metrics.md lists them. Thread safety: thread-safe. */
 @Singleton
-public class CallMetrics {
+public class CallMetrics implements CallListener {
   /** Methods that are not ours, or not there: clients could name any. */
   static final String OTHER = "other";
 
@@ -109,66 +110,43 @@ public class CallMetrics {
     of(rpc).ended(status, nanos);
   }
 
-  /**
-   * Counts answers.
-   *
-   * @param rpc the name of the method
-   * @param position the kind of position; {@code none} where the method has none
-   * @param outcome what they came to
-   * @param count how many
-   */
-  public void answers(String rpc, String position, String outcome, long count) {
+  @Override
+  public void onAnswers(String rpc, String position, String outcome, long count) {
     of(rpc).answers(position, outcome, count);
   }
 
-  /**
-   * Counts answers by where they came from.
-   *
-   * @param rpc the name of the method
-   * @param path where they came from
-   * @param count how many
-   */
-  public void lookups(String rpc, String path, long count) {
+  @Override
+  public void onLookups(String rpc, String path, long count) {
     of(rpc).lookups(path, count);
   }
 
-  /** Notes how many partitions a call asked about. */
-  public void partitions(String rpc, int count) {
+  @Override
+  public void onPartitions(String rpc, int count) {
     of(rpc).partitions(count);
   }
 
-  /**
-   * Counts commits.
-   *
-   * @param result what they came to
-   * @param count how many
-   */
-  public void commits(String result, int count) {
+  @Override
+  public void onCommits(String result, int count) {
     commits.computeIfAbsent(result, this::commitCounter).increment(count);
   }
 
-  /**
-   * Counts entries of appends.
-   *
-   * @param result what they came to
-   * @param count how many
-   */
-  public void appends(String result, int count) {
+  @Override
+  public void onAppends(String result, int count) {
     appends.computeIfAbsent(result, this::appendCounter).increment(count);
   }
 
-  /** Counts a call that was turned away. */
-  public void overload(String rpc) {
+  @Override
+  public void onOverload(String rpc) {
     of(rpc).overload();
   }
 
-  /** Counts a call that was given up before it was answered. */
-  public void abandoned(String rpc) {
+  @Override
+  public void onAbandoned(String rpc) {
     of(rpc).abandoned();
   }
 
-  /** Counts a fault of the server. */
-  public void fault(String rpc) {
+  @Override
+  public void onFault(String rpc) {
     of(rpc).fault();
   }
 

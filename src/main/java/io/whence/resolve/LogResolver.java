@@ -19,7 +19,7 @@ import io.whence.model.WindowResolution;
  * DAMAGED_LOG}, {@code STORAGE_ERROR}, or {@code DEADLINE_EXCEEDED} from the cancellation. Reads
  * files where nothing else is said; not for an event loop then. Thread safety: thread-safe.
  */
-public final class LogResolver {
+public final class LogResolver implements PartitionResolver {
   /** Answers which offset a position stands for. */
   public Resolution resolve(
       LogSnapshot log, Position position, IsolationLevel isolation, Cancellation cancellation) {
@@ -29,35 +29,25 @@ public final class LogResolver {
         : resolveFromLog(log, position, isolation, cancellation);
   }
 
-  /** Answers as {@link #resolve} does, without a look at memory, which has no answer or may not. */
+  @Override
   public Resolution resolveFromLog(
       LogSnapshot log, Position position, IsolationLevel isolation, Cancellation cancellation) {
     return new PositionResolver(new RecordSearch(log, isolation, cancellation)).resolve(position);
   }
 
-  /**
-   * Answers which offset a position stands for, if that takes no file: reads nothing, waits for
-   * nothing and makes no garbage, so an event loop may call it.
-   *
-   * @param answer gets the answer; what is in it afterwards has no meaning if there is none
-   * @return whether there is an answer; if not, {@link #resolveFromLog} has it
-   */
+  @Override
   public boolean resolveFromMemory(
       LogSnapshot log, Position position, IsolationLevel isolation, PositionAnswer answer) {
     return answer.resolver().resolve(log, position, isolation, answer);
   }
 
-  /** Answers which offsets hold the records of a window. */
+  @Override
   public WindowResolution resolveWindow(
       LogSnapshot log, TimeWindow window, IsolationLevel isolation, Cancellation cancellation) {
     return new WindowResolver(new RecordSearch(log, isolation, cancellation), window).resolve();
   }
 
-  /**
-   * Answers which record lies at an offset, or next after it.
-   *
-   * @param offset 0 or above
-   */
+  @Override
   public OffsetResolution resolveOffset(
       LogSnapshot log, long offset, IsolationLevel isolation, Cancellation cancellation) {
     return new OffsetResolver(new RecordSearch(log, isolation, cancellation)).resolve(offset);

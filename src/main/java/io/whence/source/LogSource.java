@@ -1,5 +1,6 @@
 package io.whence.source;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.log.StoredRecord;
@@ -68,14 +69,14 @@ public interface LogSource {
   }
 
   /**
-   * Waits until logs have what the logs that they follow had when this was called. Not for an event
-   * loop.
+   * Emits once the replicas contain everything their leaders had at this call. Use it through
+   * {@link PartitionReads#confirm}, on a worker.
    *
-   * @return why that could not be reached, by partition; nothing of those where it was
+   * @return the partitions that did not catch up, with the reason
    */
-  default Map<TopicPartition, WhenceException> catchUp(
-      Collection<TopicPartition> partitions, Cancellation cancellation) {
-    return Map.of();
+  default Uni<Map<TopicPartition, WhenceException>> catchUp(
+      Collection<TopicPartition> partitions, BrokerWait wait) {
+    return Uni.createFrom().item(Map.of());
   }
 
   /**
@@ -85,8 +86,8 @@ public interface LogSource {
    * @param questions any number; the same more than once, too
    * @return an answer for each question, in that order
    */
-  default List<ClusterAnswer> askCluster(
-      List<ClusterQuestion> questions, IsolationLevel isolation, Cancellation cancellation) {
+  default Uni<List<ClusterAnswer>> askCluster(
+      List<ClusterQuestion> questions, IsolationLevel isolation, BrokerWait wait) {
     throw new UnsupportedOperationException("source '" + name() + "' is not a Kafka source");
   }
 

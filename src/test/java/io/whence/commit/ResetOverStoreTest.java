@@ -22,6 +22,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.resolve.LogResolver;
+import io.whence.testkit.BrokerWaits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -86,10 +87,12 @@ class ResetOverStoreTest {
             .plan(
                 request,
                 dir.source,
-                Cancellation.NONE,
+                BrokerWaits.inline(Cancellation.NONE),
                 (partition, failure) -> {
                   throw failure;
-                }));
+                })
+            .await()
+            .indefinitely());
   }
 
   private List<AppliedReset> apply(ResetPlan plan) {

@@ -76,7 +76,7 @@ class AppendCallsTest {
               .setPartition(i)
               .addRecords(RecordData.newBuilder().setTimestampMs(1)));
     }
-    return AppendCalls.append(request.build(), scope(disk)).toCompletableFuture();
+    return AppendCalls.append(request.build(), scope(disk)).subscribeAsCompletionStage();
   }
 
   private CallScope scope(Function<TopicPartition, CompletionStage<OffsetRange>> disk) {
@@ -88,12 +88,10 @@ class AppendCallsTest {
           }
         };
     CallLimits limits = new CallLimits(100, 100, 100, 1, 1, Duration.ofSeconds(10));
-    return new CallScope(
+    return GrpcCalls.scope(
         "Append",
         1,
-        Caller.ofCurrentCall(),
         new OpenSources(new SourceCatalog(List.of(source(disk))), Map.of()),
-        CallCancellation.ofCurrentCall(limits.defaultDeadline()),
         limits,
         counting);
   }

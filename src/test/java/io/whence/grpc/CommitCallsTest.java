@@ -185,7 +185,7 @@ class CommitCallsTest {
         CommitCalls.commit(
                 twoGroups().toBuilder().setRequestId("r").setWriter("w").build(),
                 groups.scope("CommitOffset", CallListener.NOOP))
-            .toCompletableFuture();
+            .subscribeAsCompletionStage();
     assertThat(groups.requests).extracting(CommitRequest::group).containsExactly("a", "b");
     assertThat(groups.requests).extracting(CommitRequest::requestId).containsOnly("r");
     assertThat(groups.requests).extracting(CommitRequest::writer).containsOnly("w");
@@ -213,7 +213,7 @@ class CommitCallsTest {
           }
         };
     return CommitCalls.commit(request, groups.scope("CommitOffset", counting))
-        .toCompletableFuture();
+        .subscribeAsCompletionStage();
   }
 
   private CommitReply taken(CommitRequest request) {

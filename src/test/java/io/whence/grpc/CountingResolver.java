@@ -13,6 +13,7 @@ import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
 import io.whence.model.TimestampType;
 import io.whence.model.WindowResolution;
+import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.PositionAnswer;
 import java.util.HashSet;
 import java.util.Set;

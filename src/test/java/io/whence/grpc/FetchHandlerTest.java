@@ -30,7 +30,10 @@ class FetchHandlerTest {
     groups.damage("a");
 
     List<GroupOffsetsResult> results =
-        FetchHandler.fetch(request("a", "b", "c").build(), scope()).getResultsList();
+        FetchHandler.fetch(request("a", "b", "c").build(), scope())
+            .await()
+            .indefinitely()
+            .getResultsList();
 
     assertThat(results).extracting(GroupOffsetsResult::getGroup).containsExactly("a", "b", "c");
     assertThat(results)
@@ -49,7 +52,9 @@ class FetchHandlerTest {
     FetchOffsetRequest request = request("c", "b").setHistory(51).build();
 
     WhenceException failure =
-        catchThrowableOfType(WhenceException.class, () -> FetchHandler.fetch(request, scope()));
+        catchThrowableOfType(
+            WhenceException.class,
+            () -> FetchHandler.fetch(request, scope()).await().indefinitely());
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.LIMIT_EXCEEDED);
     assertThat(failure.metadata()).containsEntry("field", "history");

@@ -73,7 +73,9 @@ class GroupListingTest {
   }
 
   private static ListGroupsResponse list(ScriptedGroups groups, ListGroupsRequest request) {
-    return GroupListing.list(request, groups.scope("ListGroups", CallListener.NOOP));
+    return GroupListing.list(request, groups.scope("ListGroups", CallListener.NOOP))
+        .await()
+        .indefinitely();
   }
 
   private static ScriptedGroups groups(int count) {

@@ -29,7 +29,7 @@ class GrpcErrorsTest {
             .map(Enum::name)
             .filter(name -> !name.equals("UNRECOGNIZED") && !name.endsWith("_UNSPECIFIED"))
             .toList();
-    assertThat(Arrays.stream(ErrorReason.values()).map(r -> GrpcErrors.proto(r).name()))
+    assertThat(Arrays.stream(ErrorReason.values()).map(r -> CallErrors.proto(r).name()))
         .containsExactlyElementsOf(proto);
   }
 

@@ -22,12 +22,12 @@ final class HandLoop implements EventLoop, CallWorkers {
   }
 
   @Override
-  public long expectedWaitNanos(CallLane lane, Object owner) {
+  public long expectedWaitNanos(WorkerPool lane, Object owner) {
     return expectedWaitNanos;
   }
 
   @Override
-  public void execute(CallLane lane, Object owner, Runnable task) {
+  public void execute(WorkerPool lane, Object owner, Runnable task) {
     if (workersAreFull) {
       throw new RejectedExecutionException("full");
     }

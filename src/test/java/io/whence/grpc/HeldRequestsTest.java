@@ -170,16 +170,18 @@ class HeldRequestsTest extends TimestampCallFixture {
   private KeptAnswers ask(Connection connection, ResolveTimestampRequest request) {
     KeptAnswers answer = new KeptAnswers();
     Context.current()
-        .withValue(Caller.KEY, new Caller(null, connection))
-        .run(() -> many.runInTurns("Test", answer, scope -> call(request, scope)));
+        .withValue(GrpcCalls.CALLER, new Caller(null, connection))
+        .run(() -> GrpcCalls.sliced(many, answer, scope -> call(request, scope)));
     return answer;
   }
 
   private StreamObserver<StreamResolveTimestampRequest> begin() {
-    TimestampStreams streams = new TimestampStreams(many, resolver, Duration.ofSeconds(30));
+    TimestampStreams streams =
+        new TimestampStreams(
+            many, GrpcCalls.operations(resolver).streamResolveTimestamp, Duration.ofSeconds(30));
     List<StreamObserver<StreamResolveTimestampRequest>> begun = new ArrayList<>();
     Context.current()
-        .withValue(Caller.KEY, new Caller(null, greedy))
+        .withValue(GrpcCalls.CALLER, new Caller(null, greedy))
         .run(() -> begun.add(streams.begin(answers)));
     return begun.get(0);
   }

@@ -32,7 +32,7 @@ final class KeptAnswers extends FakeCall<EncodedMessage> {
       throw new IllegalStateException("the call has ended: " + status());
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (InputStream stream = EncodedMessage.marshaller().stream(message)) {
+    try (InputStream stream = GrpcCalls.bytes(message)) {
       ((Drainable) stream).drainTo(bytes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -219,8 +219,10 @@ class LagHandlerTest {
 
     List<GroupLag> lags =
         handler
-            .answer(
+            .handle(
                 request(query("damaged"), query("g"), query("broken", topic("orders"))), scope(100))
+            .await()
+            .indefinitely()
             .getResultsList();
 
     assertThat(lags).extracting(GroupLag::getGroup).containsExactly("damaged", "g", "broken");
@@ -244,8 +246,11 @@ class LagHandlerTest {
     groups.probe(reads::add);
     source.probe(partition -> reads.add(partition.toString()));
 
-    handler.answer(
-        request(query("a", topic("orders", 0)), query("b", topic("orders", 0, 1))), scope(100));
+    handler
+        .handle(
+            request(query("a", topic("orders", 0)), query("b", topic("orders", 0, 1))), scope(100))
+        .await()
+        .indefinitely();
 
     assertThat(reads).containsExactly("a", "b", "orders-0", "orders-1");
   }
@@ -291,7 +296,9 @@ class LagHandlerTest {
     WhenceException failure =
         catchThrowableOfType(
             WhenceException.class,
-            () -> call.run(() -> handler.answer(request(query("g")), scope(100))));
+            () ->
+                call.run(
+                    () -> handler.handle(request(query("g")), scope(100)).await().indefinitely()));
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.DEADLINE_EXCEEDED);
     assertThat(looked).containsExactly(new TopicPartition("orders", 0));
@@ -308,7 +315,11 @@ class LagHandlerTest {
     WhenceException failure =
         catchThrowableOfType(
             WhenceException.class,
-            () -> handler.answer(request(query("g"), query("g", topic("events"))), scope(3)));
+            () ->
+                handler
+                    .handle(request(query("g"), query("g", topic("events"))), scope(3))
+                    .await()
+                    .indefinitely());
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.LIMIT_EXCEEDED);
     assertThat(failure.metadata()).containsEntry("field", "queries[1].topics[0]");
@@ -330,7 +341,9 @@ class LagHandlerTest {
   @MethodSource("badRequests")
   void badRequest_failure_namesTheField(GetGroupLagRequest request, String field) {
     WhenceException failure =
-        catchThrowableOfType(WhenceException.class, () -> handler.answer(request, scope(100)));
+        catchThrowableOfType(
+            WhenceException.class,
+            () -> handler.handle(request, scope(100)).await().indefinitely());
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
     assertThat(failure.metadata()).containsEntry("field", field);
@@ -341,16 +354,14 @@ class LagHandlerTest {
   }
 
   private GroupLag ask(GroupQuery query, CallScope scope) {
-    return handler.answer(request(query), scope).getResults(0);
+    return handler.handle(request(query), scope).await().indefinitely().getResults(0);
   }
 
   private CallScope scope(int partitionLimit) {
-    return new CallScope(
+    return GrpcCalls.scope(
         "GetGroupLag",
         NOW_MS,
-        Caller.ofCurrentCall(),
         new OpenSources(new SourceCatalog(List.of(source)), Map.of(source.name(), groups)),
-        CallCancellation.ofCurrentCall(PATIENCE),
         new CallLimits(partitionLimit, 1, 1, 1, 1, PATIENCE),
         CallListener.NOOP);
   }

@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 
 /** Workers that work when a test says so. Thread safety: single-writer. */
 final class ManualWorkers implements CallWorkers {
-  private final Map<CallLane, Deque<Runnable>> queues = new EnumMap<>(CallLane.class);
+  private final Map<WorkerPool, Deque<Runnable>> queues = new EnumMap<>(WorkerPool.class);
   private boolean isFull;
   private long waitNanos;
 
@@ -23,7 +23,7 @@ final class ManualWorkers implements CallWorkers {
   }
 
   @Override
-  public void execute(CallLane lane, Object owner, Runnable task) {
+  public void execute(WorkerPool lane, Object owner, Runnable task) {
     if (isFull) {
       throw new RejectedExecutionException("full");
     }
@@ -31,29 +31,29 @@ final class ManualWorkers implements CallWorkers {
   }
 
   @Override
-  public long expectedWaitNanos(CallLane lane, Object owner) {
+  public long expectedWaitNanos(WorkerPool lane, Object owner) {
     return waitNanos;
   }
 
-  int waiting(CallLane lane) {
+  int waiting(WorkerPool lane) {
     return queue(lane).size();
   }
 
   /** Does all that waits in all lanes. */
   void work() {
-    for (CallLane lane : CallLane.values()) {
+    for (WorkerPool lane : WorkerPool.values()) {
       work(lane);
     }
   }
 
   /** Does all that waits in a lane. */
-  void work(CallLane lane) {
+  void work(WorkerPool lane) {
     for (Runnable task = queue(lane).poll(); task != null; task = queue(lane).poll()) {
       task.run();
     }
   }
 
-  private Deque<Runnable> queue(CallLane lane) {
+  private Deque<Runnable> queue(WorkerPool lane) {
     return queues.computeIfAbsent(lane, key -> new ArrayDeque<>());
   }
 }

@@ -29,14 +29,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /** A real source that tells when a log is looked at. Thread safety: thread-safe. */
-final class ProbedSource implements LogSource, AutoCloseable {
+public final class ProbedSource implements LogSource, AutoCloseable {
   private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(1);
   private final EmbeddedSource real;
   private final Map<String, TopicInfo> narrowByWide = new ConcurrentHashMap<>();
   private volatile Consumer<TopicPartition> probe = partition -> {};
   private volatile boolean follower;
 
-  ProbedSource(Path directory, long nowMs) throws IOException {
+  public ProbedSource(Path directory, long nowMs) throws IOException {
     real =
         EmbeddedSource.open(
             "local",
@@ -80,7 +80,7 @@ final class ProbedSource implements LogSource, AutoCloseable {
             narrow.name(), partition.partition() % real.topic(narrow.name()).partitionCount());
   }
 
-  void createTopic(String topic, int partitionCount) {
+  public void createTopic(String topic, int partitionCount) {
     real.createTopic(topic, partitionCount, Map.of());
   }
 

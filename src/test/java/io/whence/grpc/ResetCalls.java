@@ -142,12 +142,10 @@ final class ResetCalls implements AutoCloseable {
   }
 
   CallScope scope(String rpc, int partitionLimit) {
-    return new CallScope(
+    return GrpcCalls.scope(
         rpc,
         NOW_MS,
-        Caller.ofCurrentCall(),
         new OpenSources(new SourceCatalog(List.of(source)), Map.of(source.name(), offsets)),
-        CallCancellation.ofCurrentCall(PATIENCE),
         new CallLimits(partitionLimit, 1, 1, 1, 1, PATIENCE),
         CallListener.NOOP);
   }
@@ -160,14 +158,20 @@ final class ResetCalls implements AutoCloseable {
   }
 
   PlanResetResponse plan(ResetTarget target, TopicPartitions... topics) {
-    return planner.answer(request(target, topics).build(), scope("PlanReset", 100));
+    return planner
+        .handle(request(target, topics).build(), scope("PlanReset", 100))
+        .await()
+        .indefinitely();
   }
 
   ApplyResetResponse apply(String planId, Consumer<ApplyResetRequest.Builder> decision) {
     ApplyResetRequest.Builder request =
         ApplyResetRequest.newBuilder().setPlanId(planId).setWriter("on-call");
     decision.accept(request);
-    return applier.apply(request.build(), scope("ApplyReset", 100)).toCompletableFuture().join();
+    return applier
+        .apply(request.build(), scope("ApplyReset", 100))
+        .subscribeAsCompletionStage()
+        .join();
   }
 
   WhenceException refusal(String planId, Consumer<ApplyResetRequest.Builder> decision) {

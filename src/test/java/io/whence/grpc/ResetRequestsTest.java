@@ -57,7 +57,9 @@ class ResetRequestsTest {
             request(LATEST, topic("orders", 0), topic("orders", 1)).build(),
             request(offsets(offset(0, 1), offset(1, 1))).build())) {
       WhenceException failure =
-          catchThrowableOfType(WhenceException.class, () -> calls.planner.answer(request, scope));
+          catchThrowableOfType(
+              WhenceException.class,
+              () -> calls.planner.handle(request, scope).await().indefinitely());
       assertThat(failure.reason()).isEqualTo(ErrorReason.LIMIT_EXCEEDED);
     }
   }
@@ -100,7 +102,12 @@ class ResetRequestsTest {
     WhenceException failure =
         catchThrowableOfType(
             WhenceException.class,
-            () -> calls.planner.answer(request.build(), calls.scope("PlanReset", 100)));
+            () ->
+                calls
+                    .planner
+                    .handle(request.build(), calls.scope("PlanReset", 100))
+                    .await()
+                    .indefinitely());
 
     assertThat(failure.reason()).isIn(ErrorReason.INVALID_ARGUMENT, ErrorReason.INVALID_TIME);
     assertThat(failure.metadata()).containsEntry("field", field);

@@ -48,12 +48,10 @@ final class ScriptedGroups implements GroupOffsets {
   /** Returns what a call of a server may use whose only source has these groups. */
   CallScope scope(String rpc, CallListener listener) {
     CallLimits limits = new CallLimits(100, 100, 1, 1, 1, Duration.ofSeconds(10));
-    return new CallScope(
+    return GrpcCalls.scope(
         rpc,
         NOW_MS,
-        Caller.ofCurrentCall(),
         new OpenSources(new SourceCatalog(List.of(new NoLogs())), Map.of("only", this)),
-        CallCancellation.ofCurrentCall(limits.defaultDeadline()),
         limits,
         listener);
   }

@@ -1,11 +1,12 @@
 package io.whence.grpc;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
-import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import io.whence.source.ClusterAnswer;
 import io.whence.source.ClusterQuestion;
 import io.whence.source.PartitionLogs;
@@ -60,9 +61,9 @@ final class SharedLogs extends GivenSource {
   }
 
   @Override
-  public List<ClusterAnswer> askCluster(
-      List<ClusterQuestion> questions, IsolationLevel isolation, Cancellation cancellation) {
-    return questions.stream().map(cluster).toList();
+  public Uni<List<ClusterAnswer>> askCluster(
+      List<ClusterQuestion> questions, IsolationLevel isolation, BrokerWait wait) {
+    return Uni.createFrom().item(questions.stream().map(cluster).toList());
   }
 
   @Override
@@ -71,9 +72,9 @@ final class SharedLogs extends GivenSource {
   }
 
   @Override
-  public Map<TopicPartition, WhenceException> catchUp(
-      Collection<TopicPartition> partitions, Cancellation cancellation) {
-    return Objects.requireNonNull(leaders).follow(partitions);
+  public Uni<Map<TopicPartition, WhenceException>> catchUp(
+      Collection<TopicPartition> partitions, BrokerWait wait) {
+    return Uni.createFrom().item(Objects.requireNonNull(leaders).follow(partitions));
   }
 
   /** Puts a topic there. */

@@ -43,26 +43,27 @@ class SourceGroupCallsTest {
 
   private PlanResetResponse plan(String source, String group) {
     CallScope scope =
-        new CallScope(
+        GrpcCalls.scope(
             "PlanReset",
             ResetCalls.NOW_MS,
-            Caller.ofCurrentCall(),
             new OpenSources(
                 new SourceCatalog(List.of(old.source, now.source)),
                 Map.of("old", old.offsets, "now", now.offsets)),
-            CallCancellation.ofCurrentCall(Duration.ofMinutes(2)),
             new CallLimits(100, 1, 1, 1, 1, Duration.ofMinutes(2)),
             CallListener.NOOP);
-    return now.planner.answer(
-        PlanResetRequest.newBuilder()
-            .setSource("now")
-            .setGroup("g")
-            .setTarget(
-                ResetTarget.newBuilder()
-                    .setSourceGroup(
-                        ResetToSourceGroup.newBuilder().setSource(source).setGroup(group)))
-            .build(),
-        scope);
+    return now.planner
+        .handle(
+            PlanResetRequest.newBuilder()
+                .setSource("now")
+                .setGroup("g")
+                .setTarget(
+                    ResetTarget.newBuilder()
+                        .setSourceGroup(
+                            ResetToSourceGroup.newBuilder().setSource(source).setGroup(group)))
+                .build(),
+            scope)
+        .await()
+        .indefinitely();
   }
 
   private WhenceException refusal(String source, String group) {

@@ -37,8 +37,8 @@ abstract class TimestampCallFixture {
 
   final List<String> told = new ArrayList<>();
 
-  final CallRunner runner =
-      new CallRunner(
+  final Dispatcher runner =
+      new Dispatcher(
           loop.threads(),
           () -> Instant.ofEpochMilli(1_700_000_000_000L),
           new CallLimits(LIMIT, 1, 1, 2, 2, Duration.ofMinutes(1)),
@@ -59,8 +59,8 @@ abstract class TimestampCallFixture {
               told.add("abandoned");
             }
           });
-  final CallRunner many =
-      new CallRunner(
+  final Dispatcher many =
+      new Dispatcher(
           loop.threads(),
           () -> Instant.ofEpochMilli(1_700_000_000_000L),
           new CallLimits(LIMIT, 1, 1, 100, 100, Duration.ofMinutes(1)),
@@ -92,11 +92,11 @@ abstract class TimestampCallFixture {
 
   void ask(TimestampQuery... queries) {
     ResolveTimestampRequest request = request(queries);
-    runner.runInTurns("Test", answers, scope -> call(request, scope));
+    GrpcCalls.sliced(runner, answers, scope -> call(request, scope));
   }
 
-  TimestampCall call(ResolveTimestampRequest request, CallScope scope) {
-    return new TimestampCall(resolver, request, scope, workspaces);
+  TimestampLookup call(ResolveTimestampRequest request, CallScope scope) {
+    return new TimestampLookup(resolver, request, scope, workspaces);
   }
 
   static ResolveTimestampRequest request(TimestampQuery... queries) {

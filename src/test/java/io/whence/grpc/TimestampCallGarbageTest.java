@@ -36,8 +36,8 @@ class TimestampCallGarbageTest {
   private final SharedLogs logs = new SharedLogs();
   private final Workspaces workspaces = new Workspaces();
   private final HandLoop loop = new HandLoop();
-  private final CallRunner runner =
-      new CallRunner(
+  private final Dispatcher runner =
+      new Dispatcher(
           loop.threads(),
           () -> Instant.EPOCH,
           new CallLimits(PARTITIONS, 1, 1, 1, 1, Duration.ofMinutes(1)),
@@ -70,8 +70,8 @@ class TimestampCallGarbageTest {
 
   private void answer(ResolveTimestampRequest request) {
     Nowhere client = new Nowhere();
-    runner.runInTurns(
-        "Test", client, scope -> new TimestampCall(resolver, request, scope, workspaces));
+    GrpcCalls.sliced(
+        runner, client, scope -> new TimestampLookup(resolver, request, scope, workspaces));
     loop.runTurns();
     assertThat(client.sentBytes).isGreaterThan(PARTITIONS);
   }
@@ -95,7 +95,7 @@ class TimestampCallGarbageTest {
 
     @Override
     public void onNext(EncodedMessage message) {
-      try (InputStream stream = EncodedMessage.marshaller().stream(message)) {
+      try (InputStream stream = GrpcCalls.bytes(message)) {
         sentBytes += ((io.grpc.Drainable) stream).drainTo(OutputStream.nullOutputStream());
       } catch (IOException e) {
         throw new UncheckedIOException(e);

@@ -78,7 +78,7 @@ class TimestampCallTest extends TimestampCallFixture {
     for (int i = 0; i < 50; i++) {
       KeptAnswers answer = new KeptAnswers();
       large.add(answer);
-      many.runInTurns("Test", answer, scope -> call(request(query("memory")), scope));
+      GrpcCalls.sliced(many, answer, scope -> call(request(query("memory")), scope));
     }
     assertThat(resolver.fromMemory).isZero();
 
@@ -90,7 +90,7 @@ class TimestampCallTest extends TimestampCallFixture {
       assertThat(resolver.fromMemory).isBetween(done * 10_000, (done + 1) * 10_000);
       if (turn % 100 == 0) {
         KeptAnswers small = new KeptAnswers();
-        many.runInTurns("Test", small, scope -> call(request(query("memory", 1)), scope));
+        GrpcCalls.sliced(many, small, scope -> call(request(query("memory", 1)), scope));
         assertThat(small.status()).isEqualTo("OK");
         resolver.fromMemory--;
       }
@@ -107,10 +107,10 @@ class TimestampCallTest extends TimestampCallFixture {
     for (int i = 0; i < 20; i++) {
       KeptAnswers answer = new KeptAnswers();
       large.add(answer);
-      many.runInTurns("Test", answer, scope -> call(request(query("files")), scope));
+      GrpcCalls.sliced(many, answer, scope -> call(request(query("files")), scope));
     }
     loop.runTurns();
-    assertThat(loop.work).hasSize(LongWork.MAX_AT_WORKERS);
+    assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
 
     loop.runAll();
 
@@ -123,15 +123,15 @@ class TimestampCallTest extends TimestampCallFixture {
     logs.put("files", 300, partition -> onDisk);
     loop.workersAreFull = true;
     List<KeptAnswers> large = new ArrayList<>();
-    for (int i = 0; i < 2 * LongWork.MAX_AT_WORKERS; i++) {
+    for (int i = 0; i < 2 * LoopQueue.MAX_AT_WORKERS; i++) {
       KeptAnswers answer = new KeptAnswers();
       large.add(answer);
-      many.runInTurns("Test", answer, scope -> call(request(query("files")), scope));
+      GrpcCalls.sliced(many, answer, scope -> call(request(query("files")), scope));
     }
     loop.runAll();
     assertThat(large).extracting(KeptAnswers::status).containsOnly("RESOURCE_EXHAUSTED");
 
-    many.runInTurns("Test", answers, scope -> call(request(query("memory")), scope));
+    GrpcCalls.sliced(many, answers, scope -> call(request(query("memory")), scope));
     loop.runAll();
 
     assertThat(answers.status()).isEqualTo("OK");
@@ -148,10 +148,9 @@ class TimestampCallTest extends TimestampCallFixture {
       KeptAnswers answer = new KeptAnswers();
       all.add(answer);
       Context.current()
-          .withValue(Caller.KEY, caller)
+          .withValue(GrpcCalls.CALLER, caller)
           .run(
-              () ->
-                  many.runInTurns("Test", answer, scope -> call(request(query("memory")), scope)));
+              () -> GrpcCalls.sliced(many, answer, scope -> call(request(query("memory")), scope)));
     }
     while (!loop.turns.isEmpty()) {
       loop.turns.remove().run();

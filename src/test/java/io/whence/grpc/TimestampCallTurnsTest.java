@@ -44,15 +44,15 @@ class TimestampCallTurnsTest extends TimestampCallFixture {
     }
     CallThreads ticking =
         new CallThreads(loop.threads().workers(), () -> loop, () -> loop.nanos += 200_000);
-    CallRunner slow =
-        new CallRunner(
+    Dispatcher slow =
+        new Dispatcher(
             ticking,
             () -> Instant.EPOCH,
             new CallLimits(LIMIT, 1, 1, 1, 1, Duration.ofMinutes(1)),
             () -> new OpenSources(new SourceCatalog(List.of(logs)), Map.of()),
             CallListener.NOOP);
 
-    slow.runInTurns("Test", answers, scope -> call(request.build(), scope));
+    GrpcCalls.sliced(slow, answers, scope -> call(request.build(), scope));
 
     assertThat(logs.topicLookups).isZero();
     loop.runAll();
@@ -143,7 +143,7 @@ class TimestampCallTurnsTest extends TimestampCallFixture {
     ask(query("mixed"));
     KeptAnswers third = new KeptAnswers();
 
-    runner.runInTurns("Test", third, scope -> call(request(query("memory", 1)), scope));
+    GrpcCalls.sliced(runner, third, scope -> call(request(query("memory", 1)), scope));
 
     assertThat(third.status()).isEqualTo("RESOURCE_EXHAUSTED");
     assertThat(runner.callsInFlight()).isEqualTo(2);
@@ -156,8 +156,8 @@ class TimestampCallTurnsTest extends TimestampCallFixture {
     byte[] first = answers.messages.get(0);
     KeptAnswers second = new KeptAnswers();
 
-    runner.runInTurns(
-        "Test",
+    GrpcCalls.sliced(
+        runner,
         second,
         scope -> call(request(query("memory"), query("gone", 1), query("mixed", 1, 2)), scope));
     loop.runTurns();

@@ -245,7 +245,7 @@ class TimestampEncoderTest {
   }
 
   private static PartitionError error(Random random) {
-    return GrpcErrors.partitionError(
+    return CallErrors.partitionError(
         WhenceException.of(
             ErrorReason.values()[random.nextInt(ErrorReason.values().length)],
             "what: " + text(random),
@@ -269,7 +269,7 @@ class TimestampEncoderTest {
 
   private static byte[] bytes(EncodedMessage message) throws IOException {
     ByteArrayOutputStream target = new ByteArrayOutputStream();
-    try (InputStream stream = EncodedMessage.marshaller().stream(message)) {
+    try (InputStream stream = GrpcCalls.bytes(message)) {
       int announced = stream.available();
       int drained = ((io.grpc.Drainable) stream).drainTo(target);
       assertThat(drained).isEqualTo(announced);

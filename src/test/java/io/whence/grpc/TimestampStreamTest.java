@@ -37,8 +37,8 @@ class TimestampStreamTest {
   private final SharedLogs logs = new SharedLogs();
   private final KeptAnswers client = new KeptAnswers();
   private final List<String> told = new ArrayList<>();
-  private final CallRunner runner =
-      new CallRunner(
+  private final Dispatcher runner =
+      new Dispatcher(
           loop.threads(),
           () -> Instant.ofEpochMilli(1_700_000_000_000L),
           new CallLimits(20_000, 1, 1, 20, 14, Duration.ofMinutes(1)),
@@ -54,7 +54,8 @@ class TimestampStreamTest {
               told.add("overload");
             }
           });
-  private final TimestampStreams streams = new TimestampStreams(runner, resolver, STALL);
+  private final TimestampStreams streams =
+      new TimestampStreams(runner, GrpcCalls.operations(resolver).streamResolveTimestamp, STALL);
   @TempDir Path directory;
   private ProbedSource real;
 
@@ -304,7 +305,7 @@ class TimestampStreamTest {
     for (int i = 0; i < 15; i++) {
       KeptAnswers each = new KeptAnswers();
       clients.add(each);
-      Context.current().withValue(Caller.KEY, caller).run(() -> streams.begin(each));
+      Context.current().withValue(GrpcCalls.CALLER, caller).run(() -> streams.begin(each));
     }
 
     assertThat(clients.get(13).status()).isNull();
@@ -332,14 +333,14 @@ class TimestampStreamTest {
 
   @Test
   void fullServer_requestIsRefused_streamGoesOn() {
+    List<Dispatcher.Ticket<?, ?>> others = new ArrayList<>();
     for (int i = 0; i < 15; i++) {
-      assertThat(runner.enter("Test", Caller.ofCurrentCall())).isEmpty();
+      others.add(runner.admit(streams.operation(), new Caller(null, new Connection())));
+      assertThat(others.get(i).isRejected()).isFalse();
     }
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     stream.onNext(request(1, "memory"));
-    for (int i = 0; i < 15; i++) {
-      runner.leave(Caller.ofCurrentCall());
-    }
+    others.forEach(Dispatcher.Ticket::release);
     stream.onNext(request(2, "memory"));
     loop.workersAreFull = true;
     stream.onNext(request(3, "disk"));

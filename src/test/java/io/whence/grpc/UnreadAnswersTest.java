@@ -2,6 +2,8 @@ package io.whence.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Context;
+import io.smallrye.mutiny.Uni;
 import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.SourceInfo;
 import java.util.concurrent.atomic.AtomicLong;
@@ -9,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class UnreadAnswersTest {
   private final AtomicLong ofAll = new AtomicLong();
-  private final UnreadAnswers unread = new UnreadAnswers(ofAll);
+  private final Connection connection = new Connection(ofAll, new AtomicLong());
+  private final UnreadAnswers unread = connection.unread();
 
   @Test
   void clientThatReadsNothing_getsNoFurtherLargeAnswers_untilItReads() {
@@ -39,12 +42,21 @@ class UnreadAnswersTest {
   void reply_countsUntilItIsTakenOrCancelled() {
     for (boolean cancelled : new boolean[] {false, true}) {
       RecordingCall<ListTopicsResponse> call = new RecordingCall<>();
-      Reply<ListTopicsResponse> reply =
-          new Reply<>("ListTopics", call, CallListener.NOOP, unread, () -> {});
+      HandLoop loop = new HandLoop();
+      Dispatcher dispatcher = GrpcCalls.dispatcher(loop, new SharedLogs());
       ListTopicsResponse answer =
           ListTopicsResponse.newBuilder().addSources(SourceInfo.newBuilder().setName("x")).build();
 
-      reply.answer(answer);
+      Operation<String, ListTopicsResponse> operation =
+          new Operation.Pooled<>(
+              "ListTopics",
+              WorkerPool.LOOKUPS,
+              (request, scope) -> Uni.createFrom().item(answer),
+              response -> 1);
+      Context.current()
+          .withValue(GrpcCalls.CALLER, new Caller(null, connection))
+          .run(() -> UnaryCall.run(dispatcher, operation, "request", call));
+      loop.runAll();
 
       assertThat(unread.bytes()).isEqualTo(answer.getSerializedSize()).isPositive();
       if (cancelled) {

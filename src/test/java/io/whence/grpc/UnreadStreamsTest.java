@@ -21,14 +21,15 @@ class UnreadStreamsTest extends TimestampCallFixture {
   private static final Duration STALL = Duration.ofSeconds(30);
 
   private final Connection connection = new Connection();
-  private final CallRunner roomy =
-      new CallRunner(
+  private final Dispatcher roomy =
+      new Dispatcher(
           loop.threads(),
           () -> Instant.EPOCH,
           new CallLimits(LIMIT, 1, 1, 500, 500, Duration.ofMinutes(1)),
           () -> new OpenSources(new SourceCatalog(List.of(logs)), Map.of()),
           CallListener.NOOP);
-  private final TimestampStreams streams = new TimestampStreams(roomy, resolver, STALL);
+  private final TimestampStreams streams =
+      new TimestampStreams(roomy, GrpcCalls.operations(resolver).streamResolveTimestamp, STALL);
 
   @Test
   void answerNotRead_countsAndTimeRuns_untilItIsRead() {
@@ -130,7 +131,7 @@ class UnreadStreamsTest extends TimestampCallFixture {
   private StreamObserver<StreamResolveTimestampRequest> begin(KeptAnswers client) {
     List<StreamObserver<StreamResolveTimestampRequest>> begun = new ArrayList<>();
     Context.current()
-        .withValue(Caller.KEY, new Caller(null, connection))
+        .withValue(GrpcCalls.CALLER, new Caller(null, connection))
         .run(() -> begun.add(streams.begin(client)));
     return begun.get(0);
   }

@@ -2,7 +2,7 @@ package io.whence.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.source.SourceCatalog;
+import io.whence.resolve.LogResolver;
 import io.whence.testkit.Directories;
 import io.whence.v1.TimePoint;
 import io.whence.v1.WatchQuery;
@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Watches of a real source with topic "t" of three partitions, whose workers work when a test says
@@ -21,8 +20,6 @@ import java.util.Map;
  */
 final class WatchHarness implements AutoCloseable {
   static final long NOW = 1_717_200_000_000L;
-  private static final CallLimits LIMITS =
-      new CallLimits(20_000, 1, 1, 1, 1, Duration.ofMinutes(2));
 
   final ManualWorkers workers = new ManualWorkers();
   final RecordingCall<WatchTimestampResponse> call = new RecordingCall<>();
@@ -39,13 +36,10 @@ final class WatchHarness implements AutoCloseable {
     source.createTopic("t", 3);
     watches =
         new Watches(
-            task -> workers.execute(CallLane.LOOKUPS, this, task),
-            new LogLookups(),
+            task -> workers.execute(WorkerPool.LOOKUPS, this, task),
+            new LogResolver(),
             () -> Instant.ofEpochMilli(NOW),
-            LIMITS,
-            new WatchLimits(8, 40_000, Duration.ofSeconds(30)),
-            () -> new OpenSources(new SourceCatalog(List.of(source)), Map.of()),
-            CallListener.NOOP);
+            new WatchLimits(8, 40_000, Duration.ofSeconds(30)));
   }
 
   /** Begins the watch. */
@@ -55,7 +49,7 @@ final class WatchHarness implements AutoCloseable {
 
   /** Begins a watch. */
   void begin(WatchTimestampRequest request, RecordingCall<WatchTimestampResponse> other) {
-    watches.begin(request, other);
+    GrpcCalls.watch(watches, source, request, other);
     workers.work();
   }
 

@@ -14,9 +14,9 @@ import io.whence.log.index.LogMemory;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.resolve.LogResolver;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
-import io.whence.source.SourceCatalog;
 import io.whence.testkit.GivenSource;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.TimestampAnswer;
@@ -27,8 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,8 +110,10 @@ class WatchIsolationTest {
   }
 
   private void watchBoth() {
-    watches.begin(WatchHarness.request(WatchHarness.query(NOW)), uncommitted);
-    watches.begin(
+    GrpcCalls.watch(watches, source, WatchHarness.request(WatchHarness.query(NOW)), uncommitted);
+    GrpcCalls.watch(
+        watches,
+        source,
         WatchHarness.request(WatchHarness.query(NOW)).toBuilder()
             .setIsolationLevel(IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED)
             .build(),
@@ -140,12 +140,9 @@ class WatchIsolationTest {
   private static Watches watches(LogSource source) {
     return new Watches(
         Runnable::run,
-        new LogLookups(),
+        new LogResolver(),
         () -> Instant.ofEpochMilli(NOW),
-        new CallLimits(100, 1, 1, 1, 1, Duration.ofMinutes(2)),
-        new WatchLimits(40, 400, Duration.ofSeconds(30)),
-        () -> new OpenSources(new SourceCatalog(List.of(source)), Map.of()),
-        CallListener.NOOP);
+        new WatchLimits(40, 400, Duration.ofSeconds(30)));
   }
 
   /** One log that becomes what a test says. Thread safety: single-writer. */

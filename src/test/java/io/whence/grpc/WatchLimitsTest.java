@@ -67,7 +67,7 @@ class WatchLimitsTest {
 
   @Test
   void cancelledBeforeItsFirstTurn_nothingIsLeft() {
-    harness.watches.begin(request(query(NOW)), harness.call);
+    GrpcCalls.watch(harness.watches, harness.source, request(query(NOW)), harness.call);
     harness.call.cancel();
     harness.workers.work();
 
@@ -184,7 +184,11 @@ class WatchLimitsTest {
     assertThat(harness.call.failureCode()).contains(Status.Code.NOT_FOUND);
 
     RecordingCall<WatchTimestampResponse> other = new RecordingCall<>();
-    harness.watches.begin(request(unknown.toBuilder().addPartitions(3).build()), other);
+    GrpcCalls.watch(
+        harness.watches,
+        harness.source,
+        request(unknown.toBuilder().addPartitions(3).build()),
+        other);
     harness.workers.work();
 
     assertThat(other.messages().get(1).getPartition().getAnswer().getError().getReason())
@@ -200,7 +204,11 @@ class WatchLimitsTest {
         .hasMessageContaining("queries: give at least one");
 
     RecordingCall<WatchTimestampResponse> other = new RecordingCall<>();
-    harness.watches.begin(request(WatchQuery.newBuilder().setTopic("t").build()), other);
+    GrpcCalls.watch(
+        harness.watches,
+        harness.source,
+        request(WatchQuery.newBuilder().setTopic("t").build()),
+        other);
     harness.workers.work();
     assertThat(other.failure().orElseThrow()).hasMessageContaining("queries[0].time: ");
     harness.assertNothingIsLeft();
@@ -208,7 +216,7 @@ class WatchLimitsTest {
 
   @Test
   void moreOfAConnectionThanItsShare_turnedAway_othersAreNot() throws Exception {
-    Context one = Context.current().withValue(Caller.KEY, new Caller(null, new Connection()));
+    Context one = Context.current().withValue(GrpcCalls.CALLER, new Caller(null, new Connection()));
     harness.source.widen("wide", "t", 9_998);
     one.call(() -> begun(query(NOW)));
     RecordingCall<WatchTimestampResponse> wide = one.call(() -> begun(queryOf("wide", NOW)));
@@ -240,7 +248,7 @@ class WatchLimitsTest {
     }
     RecordingCall<WatchTimestampResponse> third = new RecordingCall<>();
 
-    harness.watches.begin(request(query(NOW)), third);
+    GrpcCalls.watch(harness.watches, harness.source, request(query(NOW)), third);
 
     assertThat(third.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(harness.watches.watchCount()).isEqualTo(8);
@@ -254,7 +262,7 @@ class WatchLimitsTest {
     }
     RecordingCall<WatchTimestampResponse> second = new RecordingCall<>();
 
-    harness.watches.begin(request(queryOf("wide", NOW)), second);
+    GrpcCalls.watch(harness.watches, harness.source, request(queryOf("wide", NOW)), second);
     harness.workers.work();
 
     assertThat(second.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
@@ -266,7 +274,7 @@ class WatchLimitsTest {
   void workersFullAtTheBegin_turnedAway() {
     harness.workers.fill(true);
 
-    harness.watches.begin(request(query(NOW)), harness.call);
+    GrpcCalls.watch(harness.watches, harness.source, request(query(NOW)), harness.call);
 
     assertThat(harness.call.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
     harness.assertNothingIsLeft();
@@ -296,7 +304,7 @@ class WatchLimitsTest {
     assertThat(harness.call.failureCode()).contains(Status.Code.UNAVAILABLE);
     assertThat(harness.call.failure().orElseThrow()).hasMessageContaining("the server stops");
     RecordingCall<WatchTimestampResponse> late = new RecordingCall<>();
-    harness.watches.begin(request(query(NOW)), late);
+    GrpcCalls.watch(harness.watches, harness.source, request(query(NOW)), late);
     assertThat(late.failureCode()).contains(Status.Code.UNAVAILABLE);
     harness.assertNothingIsLeft();
   }

@@ -2,7 +2,7 @@ package io.whence.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.source.SourceCatalog;
+import io.whence.resolve.LogResolver;
 import io.whence.testkit.Directories;
 import io.whence.v1.WatchTimestampResponse;
 import java.io.IOException;
@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,12 +41,9 @@ class WatchRacesTest {
     watches =
         new Watches(
             workers,
-            new LogLookups(),
+            new LogResolver(),
             () -> Instant.ofEpochMilli(NOW),
-            new CallLimits(100, 1, 1, 1, 1, Duration.ofMinutes(2)),
-            new WatchLimits(400, 4_000, Duration.ofSeconds(30)),
-            () -> new OpenSources(new SourceCatalog(List.of(source)), Map.of()),
-            CallListener.NOOP);
+            new WatchLimits(400, 4_000, Duration.ofSeconds(30)));
   }
 
   @AfterEach
@@ -100,7 +96,8 @@ class WatchRacesTest {
                 source.deleteTopic(topic);
               });
       RecordingCall<WatchTimestampResponse> call = new RecordingCall<>();
-      watches.begin(WatchHarness.request(WatchHarness.queryOf(topic, NOW)), call);
+      GrpcCalls.watch(
+          watches, source, WatchHarness.request(WatchHarness.queryOf(topic, NOW)), call);
       deletion.get(20, TimeUnit.SECONDS);
       Awaitility.await("round " + round + " of seed " + seed)
           .pollInterval(Duration.ofMillis(1))
@@ -122,7 +119,7 @@ class WatchRacesTest {
 
   private RecordingCall<WatchTimestampResponse> begin(long time) {
     RecordingCall<WatchTimestampResponse> call = new RecordingCall<>();
-    watches.begin(WatchHarness.request(WatchHarness.query(time)), call);
+    GrpcCalls.watch(watches, source, WatchHarness.request(WatchHarness.query(time)), call);
     return call;
   }
 

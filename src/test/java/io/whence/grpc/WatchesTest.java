@@ -60,7 +60,7 @@ class WatchesTest {
     assertThat(harness.source.watchCount()).isEqualTo(3);
 
     harness.append(2, NOW - 1);
-    assertThat(harness.workers.waiting(CallLane.LOOKUPS)).isZero();
+    assertThat(harness.workers.waiting(WorkerPool.LOOKUPS)).isZero();
     harness.append(2, NOW);
     harness.append(0, NOW + 1);
     assertThat(harness.call.messages()).hasSize(3);
@@ -109,7 +109,7 @@ class WatchesTest {
     for (int i = 0; i < 100; i++) {
       harness.source.append("t", 0, NOW + i);
     }
-    assertThat(harness.workers.waiting(CallLane.LOOKUPS)).isEqualTo(1);
+    assertThat(harness.workers.waiting(WorkerPool.LOOKUPS)).isEqualTo(1);
     harness.workers.work();
 
     assertThat(looks[0]).isEqualTo(1);

@@ -21,9 +21,9 @@ class CallMetricsTest {
     assertThat(appends("appended")).isZero();
     assertThat(appends("storage_full")).isZero();
 
-    metrics.appends("appended", 3);
-    metrics.appends("storage_full", 2);
-    metrics.appends("conflict", 1);
+    metrics.onAppends("appended", 3);
+    metrics.onAppends("storage_full", 2);
+    metrics.onAppends("conflict", 1);
 
     assertThat(appends("appended")).isEqualTo(3);
     assertThat(appends("storage_full")).isEqualTo(2);

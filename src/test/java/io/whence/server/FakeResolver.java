@@ -1,7 +1,5 @@
 package io.whence.server;
 
-import io.whence.grpc.LogLookups;
-import io.whence.grpc.PartitionResolver;
 import io.whence.log.LogSnapshot;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
@@ -10,6 +8,8 @@ import io.whence.model.Position;
 import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
+import io.whence.resolve.LogResolver;
+import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.PositionAnswer;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
@@ -26,7 +26,7 @@ class FakeResolver implements PartitionResolver {
   final Gate gate = new Gate();
   final AtomicInteger waiting = new AtomicInteger();
   final AtomicInteger stopped = new AtomicInteger();
-  private final LogLookups real = new LogLookups();
+  private final LogResolver real = new LogResolver();
 
   @Override
   public Resolution resolveFromLog(

@@ -11,8 +11,8 @@ import io.grpc.StatusRuntimeException;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
-import io.whence.grpc.CallLane;
-import io.whence.grpc.CallRunner;
+import io.whence.grpc.Dispatcher;
+import io.whence.grpc.WorkerPool;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.CommitEntry;
@@ -44,7 +44,7 @@ class LanesTest {
 
   @Inject GrpcServerHandle server;
   @Inject FakeResolver resolver;
-  @Inject CallRunner runner;
+  @Inject Dispatcher runner;
 
   private Client greedy;
   private Client second;
@@ -78,7 +78,7 @@ class LanesTest {
     for (int i = 0; i < ROOM; i++) {
       calls.add(ResolverServiceGrpc.newFutureStub(either(i).channel).resolveTimestamp(gated()));
       int waiting = i + 1;
-      await(() -> runner.callsInFlight(CallLane.LOOKUPS) == waiting);
+      await(() -> runner.callsInFlight(WorkerPool.LOOKUPS) == waiting);
       int busy = Math.min(waiting, ServerTestProfile.THREADS);
       await(() -> resolver.waiting.get() == busy);
     }
@@ -109,7 +109,7 @@ class LanesTest {
     for (int i = 0; i < ROOM; i++) {
       calls.add(LogServiceGrpc.newFutureStub(either(i).channel).trimLog(trim()));
       int waiting = i + 1;
-      await(() -> runner.callsInFlight(CallLane.WRITES) == waiting);
+      await(() -> runner.callsInFlight(WorkerPool.WRITES) == waiting);
       int busy = Math.min(waiting, ServerTestProfile.THREADS);
       await(() -> FakeSource.TRIMS_WAITING.get() == busy);
     }

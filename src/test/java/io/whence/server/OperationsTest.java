@@ -150,12 +150,12 @@ class OperationsTest {
   @Test
   void documentedMetrics_areTheRegisteredOnes() throws Exception {
     metrics.ended("ResolveTimestamp", "OK", 1);
-    metrics.lookups("ResolveTimestamp", "memory", 1);
-    metrics.answers("ResolveTimestamp", "none", "found", 1);
-    metrics.partitions("ResolveTimestamp", 1);
-    metrics.overload("ResolveTimestamp");
-    metrics.abandoned("ResolveTimestamp");
-    metrics.fault("ResolveTimestamp");
+    metrics.onLookups("ResolveTimestamp", "memory", 1);
+    metrics.onAnswers("ResolveTimestamp", "none", "found", 1);
+    metrics.onPartitions("ResolveTimestamp", 1);
+    metrics.onOverload("ResolveTimestamp");
+    metrics.onAbandoned("ResolveTimestamp");
+    metrics.onFault("ResolveTimestamp");
     logMetrics.flushed(PARTITION, 1, 1);
     logMetrics.rolled(PARTITION, 0);
     logMetrics.trimmed(PARTITION, 1, "trim");

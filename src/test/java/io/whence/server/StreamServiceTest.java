@@ -14,7 +14,7 @@ import io.grpc.Status;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
-import io.whence.grpc.CallRunner;
+import io.whence.grpc.Dispatcher;
 import io.whence.grpc.TimestampStreams;
 import io.whence.v1.ErrorReason;
 import io.whence.v1.ListTopicsRequest;
@@ -45,7 +45,7 @@ class StreamServiceTest {
 
   @Inject GrpcServerHandle server;
   @Inject FakeResolver resolver;
-  @Inject CallRunner runner;
+  @Inject Dispatcher runner;
   @Inject TimestampStreams streams;
 
   private Client client;

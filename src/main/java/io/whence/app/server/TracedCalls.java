@@ -15,7 +15,7 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.propagation.TextMapGetter;
-import io.whence.grpc.CallTrace;
+import io.whence.grpc.GrpcContexts;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ final class TracedCalls {
       return next.startCall(call, headers);
     }
     CallSpan span = new CallSpan(start(method, headers));
-    Context context = CallTrace.noted(span, Context.current());
+    Context context = Context.current().withValue(GrpcContexts.TRACE, span);
     return new TracedListener<>(
         Contexts.interceptCall(context, new TracedCall<>(call, span), headers, next), span);
   }

@@ -18,8 +18,7 @@ import io.vertx.core.impl.VertxInternal;
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.GrpcConfig;
 import io.whence.app.threads.EventLoopExecutor;
-import io.whence.grpc.Caller;
-import io.whence.grpc.Connection;
+import io.whence.grpc.GrpcContexts;
 import io.whence.grpc.HealthWatches;
 import io.whence.grpc.StreamDeadlines;
 import io.whence.ops.CallMetrics;
@@ -54,12 +53,12 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
       limit(builder, grpc);
       keepAlive(builder, grpc);
       builder
-          .addTransportFilter(Connection.filter())
+          .addTransportFilter(GrpcContexts.connectionFilter())
           .addStreamTracerFactory(
               new CallStatuses(Arc.container().instance(CallMetrics.class).get()))
           .intercept(Arc.container().instance(HealthWatches.class).get())
           .intercept(new StreamDeadlines(Arc.container().instance(EventLoopExecutor.class).get()))
-          .intercept(Caller.interceptor());
+          .intercept(GrpcContexts::recordCaller);
       // The last one is the first to see a call.
       Arc.container().instance(Tracing.class).get().interceptor().ifPresent(builder::intercept);
       GrpcTls tls = Arc.container().instance(GrpcTls.class).get();

@@ -2,8 +2,8 @@ package io.whence.app.threads;
 
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.WorkersConfig;
-import io.whence.grpc.CallLane;
 import io.whence.grpc.CallWorkers;
+import io.whence.grpc.WorkerPool;
 import io.whence.ops.CallMetrics;
 import jakarta.inject.Singleton;
 import java.time.Duration;
@@ -28,22 +28,22 @@ public class Workers implements CallWorkers {
   }
 
   @Override
-  public void execute(CallLane lane, Object owner, Runnable task) {
+  public void execute(WorkerPool lane, Object owner, Runnable task) {
     pool(lane).execute(owner, task);
   }
 
   @Override
-  public long expectedWaitNanos(CallLane lane, Object owner) {
+  public long expectedWaitNanos(WorkerPool lane, Object owner) {
     return pool(lane).expectedWaitNanos(owner);
   }
 
-  private FairPool pool(CallLane lane) {
-    return lane == CallLane.WRITES ? writes : lookups;
+  private FairPool pool(WorkerPool lane) {
+    return lane == WorkerPool.WRITES ? writes : lookups;
   }
 
   /** Shows the state of the pools. */
-  public void watch(CallMetrics metrics, ToIntFunction<CallLane> callsInFlight) {
-    for (CallLane lane : CallLane.values()) {
+  public void watch(CallMetrics metrics, ToIntFunction<WorkerPool> callsInFlight) {
+    for (WorkerPool lane : WorkerPool.values()) {
       metrics.watchWorkers(
           lane.name().toLowerCase(Locale.ROOT),
           pool(lane)::waiting,

@@ -1,5 +1,6 @@
 package io.whence.commit.kafka;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
 import io.whence.commit.GroupState;
@@ -8,7 +9,7 @@ import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
-import java.time.Duration;
+import io.whence.source.BrokerWait;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,17 +17,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListGroupsResult;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
 
 /**
  * Reads groups of a cluster. Invariant: none is left out because it could not be read without that
- * being said. Those that the cluster does not show to this server are not there. Waits for answers.
- * Thread safety: thread-safe.
+ * being said. Those that the cluster does not show to this server are not there. Thread safety:
+ * thread-safe.
  */
 final class GroupDirectory {
   /** One request to each coordinator; many groups at once cost little more than one. */
@@ -44,41 +49,72 @@ final class GroupDirectory {
     this.leaders = leaders;
   }
 
-  /** Returns all groups; those without offsets, too. */
-  Collection<Group> groups(Deadline deadline) {
-    GroupsRead read = groups(name -> true, deadline);
-    if (!read.failures().isEmpty()) {
-      throw read.failures().get(0);
-    }
-    return read.groups();
+  /** Emits all groups, including those without offsets. Fails if any cannot be read. */
+  Uni<Collection<Group>> groups(Deadline deadline, BrokerWait wait) {
+    return groups(name -> true, deadline, wait)
+        .map(
+            read -> {
+              if (!read.failures().isEmpty()) {
+                throw read.failures().get(0);
+              }
+              return read.groups();
+            });
   }
 
-  /** Returns some groups, and what kept others from being read; throws that if there are none. */
-  GroupsRead groups(Predicate<String> wanted, Deadline deadline) {
-    // A broker that doesn't answer takes all the time there is: some is left for the others.
-    Deadline half = deadline.within(Duration.ofMillis(deadline.remainingMs() / 2));
-    ListGroupsResult listing =
-        admin.client().listGroups(new ListGroupsOptions().timeoutMs(half.remainingMs()));
+  /** Emits the readable groups and the failures of the others. Fails if none is readable. */
+  Uni<GroupsRead> groups(Predicate<String> wanted, Deadline deadline, BrokerWait wait) {
+    // An unresponsive broker uses the whole timeout, so half is reserved for OffsetFetch.
+    Deadline half = deadline.within(deadline.remaining().dividedBy(2));
     List<WhenceException> failed = new ArrayList<>();
-    leaders.ask(half).failure().ifPresent(failed::add);
-    AdminCalls.await(listing.errors(), half)
+    return AdminCalls.send(wait, half, () -> list(half), Listing::responses)
+        .map(listing -> listed(listing, wanted, failed))
+        .chain(
+            listed ->
+                AdminCalls.send(
+                    wait,
+                    deadline,
+                    () -> asked(listed, deadline),
+                    batches -> batches.stream().flatMap(Batch::responses)))
+        .map(
+            batches -> {
+              List<Group> groups = new ArrayList<>();
+              batches.forEach(batch -> read(batch, groups, failed));
+              if (groups.isEmpty() && !failed.isEmpty()) {
+                throw failed.get(0);
+              }
+              return new GroupsRead(groups, failed);
+            })
+        .onFailure(KafkaException.class)
+        .transform(failures::ofCluster);
+  }
+
+  private record Listing(ListGroupsResult groups, KafkaFuture<TopicDescription> offsetsTopic) {
+    Stream<KafkaFuture<?>> responses() {
+      return Stream.of(groups.valid(), groups.errors(), offsetsTopic);
+    }
+  }
+
+  private Listing list(Deadline deadline) {
+    ListGroupsOptions options = new ListGroupsOptions().timeoutMs(deadline.remainingMs());
+    return new Listing(admin.client().listGroups(options), leaders.describe(deadline));
+  }
+
+  private List<GroupListing> listed(
+      Listing listing, Predicate<String> wanted, List<WhenceException> failed) {
+    leaders.failure(listing.offsetsTopic()).ifPresent(failed::add);
+    AdminCalls.result(listing.groups().errors())
         .forEach(error -> failed.add(failures.ofCluster(error)));
-    List<GroupListing> listed =
-        AdminCalls.await(listing.valid(), half).stream()
-            .filter(group -> keepsOffsets(group) && wanted.test(group.groupId()))
-            .toList();
-    List<Group> groups = new ArrayList<>(listed.size());
-    for (Batch batch : asked(listed, deadline)) {
-      read(batch, deadline, groups, failed);
-    }
-    if (groups.isEmpty() && !failed.isEmpty()) {
-      throw failed.get(0);
-    }
-    return new GroupsRead(groups, failed);
+    return AdminCalls.result(listing.groups().valid()).stream()
+        .filter(group -> keepsOffsets(group) && wanted.test(group.groupId()))
+        .toList();
   }
 
   /** Groups that were asked for together, and what is answered. */
-  private record Batch(List<GroupListing> listed, ListConsumerGroupOffsetsResult result) {}
+  private record Batch(List<GroupListing> listed, ListConsumerGroupOffsetsResult result) {
+    Stream<KafkaFuture<?>> responses() {
+      return listed.stream().map(group -> result.partitionsToOffsetAndMetadata(group.groupId()));
+    }
+  }
 
   private List<Batch> asked(List<GroupListing> listed, Deadline deadline) {
     List<Batch> batches = new ArrayList<>();
@@ -107,25 +143,23 @@ final class GroupDirectory {
     };
   }
 
-  private void read(
-      Batch batch, Deadline deadline, List<Group> groups, List<WhenceException> failed) {
+  private void read(Batch batch, List<Group> groups, List<WhenceException> failed) {
     for (GroupListing group : batch.listed()) {
       try {
-        read(group, batch.result(), deadline).ifPresent(groups::add);
+        read(group, batch.result()).ifPresent(groups::add);
       } catch (WhenceException e) {
         failed.add(e);
       }
     }
   }
 
-  private Optional<Group> read(
-      GroupListing listed, ListConsumerGroupOffsetsResult result, Deadline deadline) {
+  private Optional<Group> read(GroupListing listed, ListConsumerGroupOffsetsResult result) {
     try {
       return Optional.of(
           OffsetReads.group(
               listed.groupId(),
               state(listed),
-              AdminCalls.await(result.partitionsToOffsetAndMetadata(listed.groupId()), deadline)));
+              AdminCalls.result(result.partitionsToOffsetAndMetadata(listed.groupId()))));
     } catch (RuntimeException e) {
       WhenceException failure = failures.ofGroup(e, listed.groupId());
       // Gone since it was listed, or no longer shown to this server.

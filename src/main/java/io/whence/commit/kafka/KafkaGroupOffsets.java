@@ -1,10 +1,12 @@
 package io.whence.commit.kafka;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
+import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.GroupsRead;
@@ -16,10 +18,12 @@ import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -51,7 +55,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private final GroupLanes lanes;
   private final AnsweredRequests answered;
   private final ClusterFailures failures;
-  private final OffsetReads reads;
+
   private final GroupDirectory directory;
   private final GroupProducers producers;
   private final TransactionRight right;
@@ -67,7 +71,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     lanes = new GroupLanes(options.executor());
     answered = new AnsweredRequests(options.requests(), options.clock());
     failures = new ClusterFailures(options.source());
-    reads = new OffsetReads(readAdmin);
+
     directory =
         new GroupDirectory(
             readAdmin, failures, new OffsetsLeaders(readAdmin, failures, options.source()));
@@ -124,10 +128,28 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   @Override
   public Optional<Group> group(String group) {
     try (ClusterWait unused = ClusterWait.begin()) {
-      return Optional.of(reads.all(group, deadline())).filter(found -> !found.isEmpty());
-    } catch (KafkaException e) {
-      throw failures.ofGroup(e, group);
+      return BrokerWait.block(Cancellation.NONE, wait -> fetch(List.of(group), wait)).group(group);
     }
+  }
+
+  @Override
+  public Uni<FetchedGroups> fetch(Collection<String> groups, BrokerWait wait) {
+    return new GroupFetch(readAdmin, deadline(), wait)
+        .run(Set.copyOf(groups))
+        .map(
+            fetched ->
+                name -> {
+                  try {
+                    return Optional.of(fetched.group(name)).filter(group -> !group.isEmpty());
+                  } catch (KafkaException e) {
+                    throw failures.ofGroup(e, name);
+                  }
+                });
+  }
+
+  @Override
+  public Uni<Collection<Group>> fetchAll(BrokerWait wait) {
+    return directory.groups(deadline(), wait);
   }
 
   /**
@@ -138,11 +160,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    */
   @Override
   public Collection<Group> groups() {
-    try (ClusterWait unused = ClusterWait.begin()) {
-      return directory.groups(deadline());
-    } catch (KafkaException e) {
-      throw failures.ofCluster(e);
-    }
+    return BrokerWait.block(Cancellation.NONE, this::fetchAll);
   }
 
   /**
@@ -153,11 +171,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    */
   @Override
   public GroupsRead groups(Predicate<String> wanted) {
-    try (ClusterWait unused = ClusterWait.begin()) {
-      return directory.groups(wanted, deadline());
-    } catch (KafkaException e) {
-      throw failures.ofCluster(e);
-    }
+    return BrokerWait.block(Cancellation.NONE, wait -> directory.groups(wanted, deadline(), wait));
   }
 
   /** Returns nothing: the cluster doesn't tell. */

@@ -5,11 +5,12 @@ import io.whence.commit.Group;
 import io.whence.commit.GroupState;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
+import io.whence.source.BrokerWait;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -27,9 +28,9 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  */
 final class OffsetReads {
   /** A transaction that takes longer than this to end may take minutes. */
-  private static final Duration SETTLING = Duration.ofMillis(250);
+  static final Duration SETTLING = Duration.ofMillis(250);
 
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** Nothing is known of the members: that would be another question, and a slow one. */
   private static final GroupState UNTOLD = new GroupState(GroupState.SIMPLE.kind(), -1, -1);
@@ -40,22 +41,11 @@ final class OffsetReads {
     this.admin = admin;
   }
 
-  /** Returns all that is committed; what transactions have yet to decide is as it was before. */
+  /** Reads all offsets of a group as {@link GroupFetch} does, on the calling thread. */
   Group all(String group, Deadline deadline) {
-    Deadline settling = deadline.within(SETTLING);
-    while (true) {
-      KafkaFuture<Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata>> stable =
-          ask(group, List.of(), true, deadline);
-      Group latest = group(group, answer(ask(group, List.of(), false, deadline), deadline));
-      Group decided = group(group, answer(stable, deadline));
-      if (decided.partitions().containsAll(latest.partitions())) {
-        return decided;
-      }
-      if (settling.isOver()) {
-        return latest;
-      }
-      settling.pause(PAUSE_NANOS);
-    }
+    return BrokerWait.block(
+            Cancellation.NONE, wait -> new GroupFetch(admin, deadline, wait).run(Set.of(group)))
+        .group(group);
   }
 
   /** Reads some partitions; what transactions have yet to decide is undecided. */
@@ -116,7 +106,7 @@ final class OffsetReads {
     }
   }
 
-  private static Group group(
+  static Group group(
       String name, Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets) {
     return group(name, UNTOLD, offsets);
   }

@@ -29,43 +29,27 @@ final class OffsetsLeaders {
     this.source = source;
   }
 
-  /** A question that is under way. */
-  final class Question {
-    private final KafkaFuture<TopicDescription> answer;
-    private final Deadline deadline;
-
-    private Question(KafkaFuture<TopicDescription> answer, Deadline deadline) {
-      this.answer = answer;
-      this.deadline = deadline;
-    }
-
-    /**
-     * Returns why some groups are on no list; empty if all are, or if this server may not see the
-     * topic.
-     */
-    Optional<WhenceException> failure() {
-      try {
-        return missing(AdminCalls.await(answer, deadline));
-      } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
-        return Optional.empty(); // Nobody has committed anything yet; or it can't be told.
-      } catch (RuntimeException e) {
-        return Optional.of(failures.ofCluster(e));
-      }
+  /** Returns why some groups cannot be listed, given the response to {@link #describe}. */
+  Optional<WhenceException> failure(KafkaFuture<TopicDescription> response) {
+    try {
+      return missing(AdminCalls.result(response));
+    } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
+      return Optional.empty(); // No group has committed yet, or the Describe ACL is missing.
+    } catch (RuntimeException e) {
+      return Optional.of(failures.ofCluster(e));
     }
   }
 
   /** Asks which partitions have a leader now. */
-  Question ask(Deadline deadline) {
+  KafkaFuture<TopicDescription> describe(Deadline deadline) {
     var options = new DescribeTopicsOptions().timeoutMs(deadline.remainingMs());
-    return new Question(
-        Objects.requireNonNull(
-            admin
-                .client()
-                .describeTopics(List.of(OffsetsHistory.TOPIC), options)
-                .topicNameValues()
-                .get(OffsetsHistory.TOPIC),
-            "what was asked for"),
-        deadline);
+    return Objects.requireNonNull(
+        admin
+            .client()
+            .describeTopics(List.of(OffsetsHistory.TOPIC), options)
+            .topicNameValues()
+            .get(OffsetsHistory.TOPIC),
+        "what was asked for");
   }
 
   private Optional<WhenceException> missing(TopicDescription topic) {

@@ -10,7 +10,9 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
+import io.whence.source.PartitionReads;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,7 +60,9 @@ public final class LagSurvey {
     GroupsRead read = groups.get();
     Set<TopicPartition> partitions = new LinkedHashSet<>();
     read.groups().forEach(group -> partitions.addAll(group.partitions()));
-    Look look = new Look(source.catchUp(partitions, cancellation), cancellation);
+    PartitionReads reads = new PartitionReads(source);
+    BrokerWait.block(cancellation, wait -> reads.confirm(() -> partitions, wait));
+    Look look = new Look(reads, cancellation);
     read.groups().stream().sorted(Comparator.comparing(Group::name)).forEach(look::add);
     String problem =
         read.failures().isEmpty()
@@ -69,14 +73,14 @@ public final class LagSurvey {
 
   /** One look. */
   private final class Look {
-    private final Map<TopicPartition, WhenceException> behind;
+    private final PartitionReads reads;
     private final Cancellation cancellation;
     private final List<TopicLag> lags = new ArrayList<>();
     private int unknown;
     private String problem = "";
 
-    Look(Map<TopicPartition, WhenceException> behind, Cancellation cancellation) {
-      this.behind = behind;
+    Look(PartitionReads reads, Cancellation cancellation) {
+      this.reads = reads;
       this.cancellation = cancellation;
     }
 
@@ -99,10 +103,8 @@ public final class LagSurvey {
     /** Returns nothing of a partition that isn't there, or that fails: which is counted. */
     private Optional<PartitionLag> lag(TopicPartition partition, CommittedOffset offset) {
       try {
-        WhenceException failure = behind.get(partition);
-        if (failure != null) {
-          throw failure;
-        }
+        reads.requireConfirmed(partition);
+        // A new snapshot, because a long survey can outlive the segment files of an older one.
         LogSnapshot log = source.snapshot(partition);
         // As it is after the log was read: the topic could have been made anew.
         Optional<TopicId> id = source.topic(partition.topic()).topicId();

@@ -7,13 +7,11 @@ import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.LogSource;
+import io.whence.source.PartitionReads;
 import io.whence.source.TopicInfo;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,33 +22,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionPlanner {
   private final ResetRequest request;
-  private final LogSource source;
+  private final PartitionReads reads;
   private final PartitionSnapshots snapshots;
-  private final Map<TopicPartition, WhenceException> behind;
+
   private final TargetFinder targets;
   private final EffectCounter effects;
   private final long nowMs;
-  private final Map<String, TopicInfo> topics = new HashMap<>();
 
-  /**
-   * Makes a planner.
-   *
-   * @param snapshots gives the logs of the source
-   * @param behind logs that may lack records, and why
-   * @param nowMs the clock, in epoch milliseconds
-   */
   PartitionPlanner(
       ResetRequest request,
-      LogSource source,
+      PartitionReads reads,
       PartitionSnapshots snapshots,
-      Map<TopicPartition, WhenceException> behind,
       TargetFinder targets,
       EffectCounter effects,
       long nowMs) {
     this.request = request;
-    this.source = source;
+    this.reads = reads;
     this.snapshots = snapshots;
-    this.behind = behind;
+
     this.targets = targets;
     this.effects = effects;
     this.nowMs = nowMs;
@@ -60,10 +49,9 @@ final class PartitionPlanner {
     CommittedOffset stored = request.group().offset(partition).orElse(null);
     ResetStart start = new ResetStart(partition, null, stored);
     try {
-      TopicInfo topic = topics.computeIfAbsent(partition.topic(), source::topic);
+      TopicInfo topic = reads.info(partition.topic());
       start = new ResetStart(partition, topic.id(), stored);
-      WhenceException failure = behind.get(partition);
-      return failure == null ? planned(start, snapshots.of(partition)) : notPlanned(start, failure);
+      return planned(start, snapshots.of(partition));
     } catch (WhenceException e) {
       return notPlanned(start, e);
     } catch (RuntimeException e) {
@@ -85,7 +73,7 @@ final class PartitionPlanner {
   private String missing(ErrorReason reason) {
     if (request.target() instanceof ResetTarget.OfSourceGroup) {
       return reason == ErrorReason.UNKNOWN_TOPIC
-          ? "source '" + source.name() + "' has no such topic"
+          ? "source '" + reads.source().name() + "' has no such topic"
           : "the topic has no such partition";
     }
     return gone(reason);

@@ -2,7 +2,7 @@ package io.whence.commit.reset;
 
 import io.whence.log.LogSnapshot;
 import io.whence.model.TopicPartition;
-import io.whence.source.LogSource;
+import io.whence.source.PartitionReads;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +15,13 @@ interface PartitionSnapshots {
   LogSnapshot of(TopicPartition partition);
 
   /** Takes all logs now; what can't be taken fails when it is asked for. */
-  static PartitionSnapshots taken(LogSource source, List<TopicPartition> partitions) {
+  static PartitionSnapshots taken(PartitionReads reads, List<TopicPartition> partitions) {
     Map<TopicPartition, LogSnapshot> logs = new HashMap<>();
     Map<TopicPartition, RuntimeException> failures = new HashMap<>();
     for (TopicPartition partition : partitions) {
       try {
-        logs.put(partition, source.snapshot(partition));
+        reads.info(partition.topic()); // Pins the topic id before its logs are read.
+        logs.put(partition, reads.confirmedSnapshot(partition));
       } catch (RuntimeException e) {
         failures.put(partition, e);
       }

@@ -1,14 +1,15 @@
 package io.whence.commit.reset;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.model.Cancellation;
-import io.whence.model.TopicPartition;
-import io.whence.model.WhenceException;
 import io.whence.resolve.LogResolver;
+import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
+import io.whence.source.PartitionReads;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Works out what resets would do, and changes nothing. A partition that can't be planned doesn't
@@ -32,24 +33,40 @@ public final class ResetPlanner {
    * Plans a reset.
    *
    * @return one element for each partition of the request, in that order
-   * @throws io.whence.model.WhenceException only {@code DEADLINE_EXCEEDED}, from the cancellation
    */
-  public List<PlannedReset> plan(
-      ResetRequest request, LogSource source, Cancellation cancellation, PartitionFaults faults) {
-    // A copy of a log that lacks records would lead the group to a place before its end.
-    Map<TopicPartition, WhenceException> behind =
-        source.catchUp(request.partitions(), cancellation);
-    PartitionSnapshots snapshots = source::snapshot;
-    SourceGroupFinder elsewhere = null;
-    if (request.target() instanceof ResetTarget.OfSourceGroup other) {
-      // Before the other logs: whatever comes from them into these was there then.
-      snapshots = PartitionSnapshots.taken(source, request.partitions());
-      elsewhere = SourceGroupFinder.open(resolver, request, source, other, cancellation);
+  public Uni<List<PlannedReset>> plan(
+      ResetRequest request, LogSource source, BrokerWait wait, PartitionFaults faults) {
+    Cancellation cancellation = wait.cancellation();
+    PartitionReads reads = new PartitionReads(source);
+    // A replica that lacks records would place the group before the real log end.
+    Uni<Void> confirmed = reads.confirm(request::partitions, wait);
+    if (!(request.target() instanceof ResetTarget.OfSourceGroup other)) {
+      return confirmed.replaceWith(
+          () -> planAll(request, reads, reads::confirmedSnapshot, null, cancellation, faults));
     }
+    // Snapshot these logs first, so that every record mirrored into them is also in the other
+    // source's snapshot.
+    return confirmed
+        .replaceWith(() -> PartitionSnapshots.taken(reads, request.partitions()))
+        .chain(
+            snapshots ->
+                SourceGroupFinder.open(resolver, request, source, other, wait)
+                    .map(
+                        finder ->
+                            planAll(request, reads, snapshots, finder, cancellation, faults)));
+  }
+
+  private List<PlannedReset> planAll(
+      ResetRequest request,
+      PartitionReads reads,
+      PartitionSnapshots snapshots,
+      @Nullable SourceGroupFinder elsewhere,
+      Cancellation cancellation,
+      PartitionFaults faults) {
     TargetFinder targets = new TargetFinder(resolver, request, elsewhere, cancellation);
     EffectCounter effects = new EffectCounter(resolver, request.isolation(), cancellation);
     PartitionPlanner partitions =
-        new PartitionPlanner(request, source, snapshots, behind, targets, effects, clock.millis());
+        new PartitionPlanner(request, reads, snapshots, targets, effects, clock.millis());
     List<PlannedReset> planned = new ArrayList<>(request.partitions().size());
     for (var partition : request.partitions()) {
       cancellation.check();

@@ -1,5 +1,6 @@
 package io.whence.commit.reset;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.log.LogSnapshot;
@@ -17,10 +18,11 @@ import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.resolve.LogResolver;
+import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
+import io.whence.source.PartitionReads;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -36,7 +38,7 @@ final class SourceGroupFinder {
   private final LogSource there;
   private final Group group;
   private final IsolationLevel isolation;
-  private final Map<TopicPartition, WhenceException> behind;
+  private final PartitionReads reads;
   private final Cancellation cancellation;
 
   private SourceGroupFinder(
@@ -44,35 +46,34 @@ final class SourceGroupFinder {
       ResetRequest request,
       LogSource here,
       ResetTarget.OfSourceGroup other,
-      Map<TopicPartition, WhenceException> behind,
+      PartitionReads reads,
       Cancellation cancellation) {
     this.resolver = resolver;
     this.here = here;
     this.there = other.source();
     this.group = other.group();
     this.isolation = request.isolation();
-    this.behind = behind;
+    this.reads = reads;
     this.cancellation = cancellation;
   }
 
   /** Makes a finder; waits until the other logs have all that was there when this was called. */
-  static SourceGroupFinder open(
+  static Uni<SourceGroupFinder> open(
       LogResolver resolver,
       ResetRequest request,
       LogSource here,
       ResetTarget.OfSourceGroup other,
-      Cancellation cancellation) {
+      BrokerWait wait) {
     List<TopicPartition> committed =
         request.partitions().stream()
             .filter(partition -> other.group().offset(partition).isPresent())
             .toList();
-    return new SourceGroupFinder(
-        resolver,
-        request,
-        here,
-        other,
-        other.source().catchUp(committed, cancellation),
-        cancellation);
+    PartitionReads reads = new PartitionReads(other.source());
+    return reads
+        .confirm(() -> committed, wait)
+        .replaceWith(
+            () ->
+                new SourceGroupFinder(resolver, request, here, other, reads, wait.cancellation()));
   }
 
   /**
@@ -87,13 +88,10 @@ final class SourceGroupFinder {
     if (committed.isEmpty()) {
       return Aim.nowhere(name() + " has no committed offset for this partition");
     }
-    WhenceException failure = behind.get(partition);
-    if (failure != null) {
-      throw failure;
-    }
+    reads.requireConfirmed(partition);
     LogSnapshot other;
     try {
-      other = there.snapshot(partition);
+      other = reads.snapshot(partition);
       requireSamePartitions(partition.topic());
     } catch (WhenceException e) {
       if (e.reason() == ErrorReason.UNKNOWN_TOPIC) {

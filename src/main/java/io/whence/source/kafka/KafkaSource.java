@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.log.StoredRecord;
@@ -16,6 +17,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import io.whence.source.ClusterAnswer;
 import io.whence.source.ClusterQuestion;
 import io.whence.source.LogSource;
@@ -33,7 +35,7 @@ import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.HeadProofs;
 import io.whence.source.kafka.replica.Lanes;
-import io.whence.source.kafka.replica.LeaderWait;
+import io.whence.source.kafka.replica.LeaderResponses;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
 import io.whence.source.kafka.replica.Starts;
@@ -42,10 +44,8 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
@@ -279,10 +279,12 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private void requireSameTopic(FollowedPartition partition, Cancellation cancellation) {
     String topic = partition.partition().topic();
-    new LeaderWait(limit(cancellation), cancellation)
-        .awaitSameTopic(
-            partition,
-            Objects.requireNonNull(admin.ids(List.of(topic)).get(topic), "an id or a failure"));
+    Duration timeout = limit(cancellation);
+    LeaderResponses.requireSameTopic(
+        partition,
+        BrokerWait.block(
+            cancellation,
+            wait -> wait.await(timeout, () -> admin.ids(List.of(topic)), Map::values)));
   }
 
   @Override
@@ -291,9 +293,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
-  public Map<TopicPartition, WhenceException> catchUp(
-      Collection<TopicPartition> partitions, Cancellation cancellation) {
-    CatchUp catchUp = new CatchUp(admin, limit(cancellation), cancellation);
+  public Uni<Map<TopicPartition, WhenceException>> catchUp(
+      Collection<TopicPartition> partitions, BrokerWait wait) {
+    CatchUp catchUp = new CatchUp(admin, limit(wait.cancellation()), wait);
     for (TopicPartition partition : partitions) {
       topics
           .find(partition.topic())
@@ -301,7 +303,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
           .map(topic -> topic.partition(partition.partition()))
           .ifPresent(catchUp::add);
     }
-    return catchUp.await();
+    return catchUp.confirm();
   }
 
   /** Leaves a caller time for the answer, in which what did not come in time fails alone. */
@@ -313,15 +315,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
-  public List<ClusterAnswer> askCluster(
-      List<ClusterQuestion> questions, IsolationLevel isolation, Cancellation cancellation) {
-    try (ClusterWait unused = ClusterWait.begin()) {
-      return new BrokerAnswers(admin, limit(cancellation), isolation, cancellation, tasks)
-          .answer(questions, this::existing);
-    } catch (WhenceException e) {
-      cancellation.check();
-      return Collections.nCopies(questions.size(), ClusterAnswer.failed(e)); // No room to wait.
-    }
+  public Uni<List<ClusterAnswer>> askCluster(
+      List<ClusterQuestion> questions, IsolationLevel isolation, BrokerWait wait) {
+    return new BrokerAnswers(admin, limit(wait.cancellation()), isolation, wait, tasks)
+        .answer(questions, this::existing);
   }
 
   private FollowedPartition existing(TopicPartition partition) {

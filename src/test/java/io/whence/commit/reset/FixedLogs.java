@@ -1,11 +1,12 @@
 package io.whence.commit.reset;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
-import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
 import io.whence.testkit.GivenSource;
@@ -77,9 +78,14 @@ public class FixedLogs extends GivenSource {
   }
 
   @Override
-  public Map<TopicPartition, WhenceException> catchUp(
-      Collection<TopicPartition> partitions, Cancellation cancellation) {
-    return Map.copyOf(behind);
+  public Uni<Map<TopicPartition, WhenceException>> catchUp(
+      Collection<TopicPartition> partitions, BrokerWait wait) {
+    return Uni.createFrom().item(Map.copyOf(behind));
+  }
+
+  @Override
+  public boolean isFollower() {
+    return true;
   }
 
   private LogSnapshot log(TopicPartition partition) {

@@ -12,6 +12,7 @@ import io.whence.model.TopicPartition;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.RandomLog;
 import io.whence.resolve.WrittenLog;
+import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.Directories;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
@@ -120,10 +121,12 @@ final class MirroredLog implements AutoCloseable {
             .plan(
                 new ResetRequest(Group.empty("g"), List.of(PARTITION), true, target, isolation),
                 here,
-                Cancellation.NONE,
+                BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> {
                   throw fault;
                 })
+            .await()
+            .indefinitely()
             .get(0);
     List<OracleRecord> unread = unread(committed);
     String what = committed + " " + isolation + " " + plan;

@@ -11,6 +11,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.WrittenLog;
+import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.Directories;
 import io.whence.testkit.ManualClock;
 import java.nio.file.Path;
@@ -64,11 +65,14 @@ final class PlannerLogs implements AutoCloseable {
     ResetRequest request =
         new ResetRequest(
             group(GROUP), List.of(partitions), named, target, IsolationLevel.READ_UNCOMMITTED);
-    return planner.plan(
-        request,
-        source,
-        Cancellation.NONE,
-        (partition, fault) -> WhenceException.of(ErrorReason.INTERNAL, "the server failed"));
+    return planner
+        .plan(
+            request,
+            source,
+            BrokerWaits.inline(Cancellation.NONE),
+            (partition, fault) -> WhenceException.of(ErrorReason.INTERNAL, "the server failed"))
+        .await()
+        .indefinitely();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.RandomLog;
+import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
 import java.math.BigInteger;
@@ -118,10 +119,12 @@ final class RandomResets {
             .plan(
                 new ResetRequest(group, List.of(PARTITION), true, target, isolation),
                 source,
-                Cancellation.NONE,
+                BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> {
                   throw fault;
                 })
+            .await()
+            .indefinitely()
             .get(0);
     Expected found = Expected.of(answer, clock.millis());
     Expected expected = expected(target, stale ? OptionalLong.empty() : before);

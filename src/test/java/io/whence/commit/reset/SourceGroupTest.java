@@ -2,6 +2,7 @@ package io.whence.commit.reset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
 import io.whence.log.TestLogs;
 import io.whence.model.Cancellation;
@@ -11,7 +12,9 @@ import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.resolve.WrittenLog;
+import io.whence.source.BrokerWait;
 import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.Directories;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -241,10 +244,10 @@ class SourceGroupTest {
     FixedLogs growing =
         new FixedLogs() {
           @Override
-          public Map<TopicPartition, WhenceException> catchUp(
-              Collection<TopicPartition> partitions, Cancellation cancellation) {
+          public Uni<Map<TopicPartition, WhenceException>> catchUp(
+              Collection<TopicPartition> partitions, BrokerWait wait) {
             here.log(0, 0, "0:100 1:200 2:300");
-            return Map.of();
+            return Uni.createFrom().item(Map.of());
           }
         };
     growing.put(ORDERS, there.source.snapshot(ORDERS), PlannerLogs.NEW_ID);
@@ -260,8 +263,10 @@ class SourceGroupTest {
                     new ResetTarget.OfSourceGroup(growing, group),
                     IsolationLevel.READ_UNCOMMITTED),
                 here.source,
-                Cancellation.NONE,
+                BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> WhenceException.of(ErrorReason.INTERNAL, "failed"))
+            .await()
+            .indefinitely()
             .get(0);
 
     assertThat(plan.bounds().endOffset()).isEqualTo(2);

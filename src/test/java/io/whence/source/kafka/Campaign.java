@@ -11,6 +11,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.KafkaCluster;
 import io.whence.testkit.OracleRecord;
 import java.io.IOException;
@@ -164,7 +165,12 @@ final class Campaign implements AutoCloseable {
     long end = traffic.acknowledgedEnd(partition);
     long stableEnd = stableEnd(partition);
     for (WhenceException failure :
-        followed.source().catchUp(List.of(partition), Cancellation.NONE).values()) {
+        followed
+            .source()
+            .catchUp(List.of(partition), BrokerWaits.inline(Cancellation.NONE))
+            .await()
+            .indefinitely()
+            .values()) {
       throw failure;
     }
     LogSnapshot log = followed.source().snapshot(partition);
@@ -306,7 +312,12 @@ final class Campaign implements AutoCloseable {
             () -> {
               assertThatThrownBy(() -> followed.source().snapshot(away))
                   .isInstanceOfSatisfying(WhenceException.class, Campaign::assertUnavailable);
-              assertThat(followed.source().catchUp(List.of(answered, away), Cancellation.NONE))
+              assertThat(
+                      followed
+                          .source()
+                          .catchUp(List.of(answered, away), BrokerWaits.inline(Cancellation.NONE))
+                          .await()
+                          .indefinitely())
                   .containsOnlyKeys(away)
                   .hasEntrySatisfying(away, Campaign::assertUnavailable);
               assertThat(followed.source().snapshot(answered).highWatermark()).isZero();

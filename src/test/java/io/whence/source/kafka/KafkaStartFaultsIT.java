@@ -14,6 +14,7 @@ import io.whence.model.WhenceException;
 import io.whence.source.ClusterAnswer;
 import io.whence.source.ClusterQuestion;
 import io.whence.source.kafka.replica.StartPoint;
+import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCluster;
 import io.whence.testkit.KafkaProducers;
@@ -78,7 +79,9 @@ class KafkaStartFaultsIT {
                 .map(each -> new ClusterQuestion(each, new Position.AtOrAfter(ms)))
                 .toList(),
             IsolationLevel.READ_UNCOMMITTED,
-            Cancellation.NONE);
+            BrokerWaits.inline(Cancellation.NONE))
+        .await()
+        .indefinitely();
   }
 
   private static ErrorReason reason(ClusterAnswer answer) {

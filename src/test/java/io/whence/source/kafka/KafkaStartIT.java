@@ -19,6 +19,7 @@ import io.whence.source.ClusterAnswer;
 import io.whence.source.ClusterQuestion;
 import io.whence.source.kafka.replica.StartPoint;
 import io.whence.testkit.BrokerComparison;
+import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
@@ -300,7 +301,11 @@ class KafkaStartIT {
       questions.add(new ClusterQuestion(orders(i), new Position.Latest()));
     }
     List<ClusterAnswer> answers =
-        cluster.source().askCluster(questions, isolation, Cancellation.NONE);
+        cluster
+            .source()
+            .askCluster(questions, isolation, BrokerWaits.inline(Cancellation.NONE))
+            .await()
+            .indefinitely();
     assertThat(answers).hasSameSizeAs(questions);
     IntStream.range(0, answers.size())
         .forEach(i -> check(questions.get(i), answers.get(i), isolation));

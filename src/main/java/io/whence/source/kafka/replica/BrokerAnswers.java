@@ -1,8 +1,8 @@
 package io.whence.source.kafka.replica;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
 import io.whence.log.UnfollowedHead;
-import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -12,13 +12,14 @@ import io.whence.model.Resolution;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import io.whence.source.ClusterAnswer;
 import io.whence.source.ClusterQuestion;
 import io.whence.source.kafka.fetch.FetchFault;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +60,7 @@ public final class BrokerAnswers {
   private final Leaders leaders;
   private final Duration stepLimit;
   private final IsolationLevel isolation;
-  private final Cancellation cancellation;
+  private final BrokerWait wait;
   private final Executor executor;
   private final Map<TopicPartition, FollowedPartition> partitions = new LinkedHashMap<>();
 
@@ -90,72 +92,69 @@ public final class BrokerAnswers {
       Leaders leaders,
       Duration limit,
       IsolationLevel isolation,
-      Cancellation cancellation,
+      BrokerWait wait,
       Executor executor) {
     this.leaders = leaders;
     this.stepLimit = limit.dividedBy(STEPS);
     this.isolation = isolation;
-    this.cancellation = cancellation;
+    this.wait = wait;
     this.executor = executor;
   }
 
-  /**
-   * Answers each question, in this order.
-   *
-   * @param find finds a partition, or fails
-   * @throws WhenceException only if nobody waits any more
-   */
-  public List<ClusterAnswer> answer(
+  /** Emits one result per lookup, in order. {@code find} returns a partition or throws. */
+  public Uni<List<ClusterAnswer>> answer(
       List<ClusterQuestion> questions, Function<TopicPartition, FollowedPartition> find) {
-    for (TopicPartition name : new HashSet<>(questions.stream().map(q -> q.partition()).toList())) {
-      add(name, find);
-    }
-    askBounds(questions);
-    lookAtCopies();
-    askPositions(questions);
-    LeaderWait waiting = new LeaderWait(stepLimit, cancellation);
+    questions.stream().map(ClusterQuestion::partition).distinct().forEach(name -> add(name, find));
+    return wait.await(stepLimit, () -> askBounds(questions), BoundsResponses::all)
+        .invoke(this::readBounds)
+        .invoke(this::lookAtCopies)
+        .chain(() -> wait.await(stepLimit, () -> askPositions(questions), Map::values))
+        .chain(() -> results(questions))
+        .onFailure(BrokerWait::isOverloaded)
+        .recoverWithItem(
+            overload ->
+                Collections.nCopies(
+                    questions.size(), ClusterAnswer.failed((WhenceException) overload)));
+  }
+
+  private Uni<List<ClusterAnswer>> results(List<ClusterQuestion> questions) {
     List<ClusterAnswer> answers = new ArrayList<>(questions.size());
     Set<TopicPartition> answered = new LinkedHashSet<>();
     for (ClusterQuestion question : questions) {
       try {
-        answers.add(ClusterAnswer.of(resolution(question, waiting)));
+        answers.add(ClusterAnswer.of(resolution(question)));
         answered.add(question.partition());
       } catch (WhenceException e) {
-        cancellation.check(); // Then it is nobody's any more.
         answers.add(ClusterAnswer.failed(e));
       }
     }
-    Map<TopicPartition, WhenceException> others = others(answered);
-    for (int i = 0; i < answers.size(); i++) {
-      WhenceException other = others.get(questions.get(i).partition());
-      if (other != null) {
-        answers.set(i, ClusterAnswer.failed(other));
-      }
+    if (answered.isEmpty()) {
+      return Uni.createFrom().item(answers);
     }
-    proofs.removeIf(proof -> others.containsKey(proof.partition()));
-    proofs.forEach(this::prove);
-    return answers;
+    Set<String> topics = answered.stream().map(this::topic).collect(Collectors.toSet());
+    return wait.await(stepLimit, () -> leaders.ids(topics), Map::values)
+        .invoke(ids -> verifyTopics(questions, answered, ids, answers))
+        .replaceWith(answers);
   }
 
-  /** Leaders are asked by names: returns whose answers may be those of another topic. */
-  private Map<TopicPartition, WhenceException> others(Set<TopicPartition> answered) {
-    Map<TopicPartition, WhenceException> others = new HashMap<>();
-    if (answered.isEmpty()) {
-      return others;
-    }
-    Map<String, CompletableFuture<TopicId>> ids =
-        leaders.ids(answered.stream().map(this::topic).collect(Collectors.toSet()));
-    LeaderWait waiting = new LeaderWait(stepLimit, cancellation);
-    for (TopicPartition name : answered) {
+  /** ListOffsets addresses topics by name, so results may belong to a recreated topic. */
+  private void verifyTopics(
+      List<ClusterQuestion> questions,
+      Set<TopicPartition> answered,
+      Map<String, CompletableFuture<TopicId>> ids,
+      List<ClusterAnswer> answers) {
+    for (int i = 0; i < answers.size(); i++) {
+      TopicPartition name = questions.get(i).partition();
       try {
-        waiting.awaitSameTopic(
-            partition(name), Objects.requireNonNull(ids.get(topic(name)), "an id or a failure"));
+        if (answered.contains(name)) {
+          LeaderResponses.requireSameTopic(partition(name), ids);
+        }
       } catch (WhenceException e) {
-        cancellation.check();
-        others.put(name, e);
+        answers.set(i, ClusterAnswer.failed(e));
+        failures.put(name, e);
       }
     }
-    return others;
+    proofs.stream().filter(proof -> !failures.containsKey(proof.partition())).forEach(this::prove);
   }
 
   private String topic(TopicPartition name) {
@@ -188,7 +187,7 @@ public final class BrokerAnswers {
   }
 
   /** Asks where the logs begin and end of those that may be asked about. */
-  private void askBounds(List<ClusterQuestion> questions) {
+  private BoundsResponses askBounds(List<ClusterQuestion> questions) {
     Map<TopicPartition, Position> starts = new HashMap<>();
     Map<TopicPartition, Position> ends = new HashMap<>();
     Map<TopicPartition, Position> largest = new HashMap<>();
@@ -203,34 +202,44 @@ public final class BrokerAnswers {
       }
     }
     if (starts.isEmpty()) {
-      return;
+      return new BoundsResponses(Map.of(), Map.of(), Map.of());
     }
-    var startOffsets = leaders.ask(starts, IsolationLevel.READ_UNCOMMITTED, stepLimit);
-    var endOffsets = leaders.ask(ends, isolation, stepLimit);
-    var largestTimes = leaders.ask(largest, IsolationLevel.READ_UNCOMMITTED, stepLimit);
-    LeaderWait waiting = new LeaderWait(stepLimit, cancellation);
-    for (TopicPartition name : starts.keySet()) {
+    return new BoundsResponses(
+        leaders.ask(starts, IsolationLevel.READ_UNCOMMITTED, stepLimit),
+        leaders.ask(ends, isolation, stepLimit),
+        leaders.ask(largest, IsolationLevel.READ_UNCOMMITTED, stepLimit));
+  }
+
+  private void readBounds(BoundsResponses responses) {
+    for (TopicPartition name : responses.starts().keySet()) {
       try {
         FollowedPartition partition = partition(name);
-        long start = await(waiting, partition, startOffsets.get(name)).offset();
-        long end = await(waiting, partition, endOffsets.get(name)).offset();
-        if (largestTimes.containsKey(name)) {
-          maxima.put(name, await(waiting, partition, largestTimes.get(name)));
+        long start = offset(partition, responses.starts().get(name)).offset();
+        long end = offset(partition, responses.ends().get(name)).offset();
+        if (responses.maxima().containsKey(name)) {
+          maxima.put(name, offset(partition, responses.maxima().get(name)));
         }
         bounds.put(name, new LogBounds(start, Math.max(start, end)));
       } catch (WhenceException e) {
-        cancellation.check();
         failures.put(name, e);
       }
     }
   }
 
-  private static LeaderOffset await(
-      LeaderWait waiting,
-      FollowedPartition partition,
-      @Nullable CompletableFuture<LeaderOffset> bound) {
-    return waiting.await(
-        partition, "its bounds", Objects.requireNonNull(bound, "a bound that was asked for"));
+  private static LeaderOffset offset(
+      FollowedPartition partition, @Nullable CompletableFuture<LeaderOffset> response) {
+    return LeaderResponses.get(partition, "ListOffsets", response);
+  }
+
+  private record BoundsResponses(
+      Map<TopicPartition, CompletableFuture<LeaderOffset>> starts,
+      Map<TopicPartition, CompletableFuture<LeaderOffset>> ends,
+      Map<TopicPartition, CompletableFuture<LeaderOffset>> maxima) {
+    List<CompletableFuture<LeaderOffset>> all() {
+      return Stream.of(starts, ends, maxima)
+          .flatMap(responses -> responses.values().stream())
+          .toList();
+    }
   }
 
   private boolean mayAsk(FollowedPartition partition) {
@@ -259,7 +268,8 @@ public final class BrokerAnswers {
   }
 
   /** A leader is asked for one position of a partition at a time: several take several rounds. */
-  private void askPositions(List<ClusterQuestion> questions) {
+  private Map<ClusterQuestion, CompletableFuture<LeaderOffset>> askPositions(
+      List<ClusterQuestion> questions) {
     Map<TopicPartition, Integer> depths = new HashMap<>();
     List<Map<TopicPartition, Position>> rounds = new ArrayList<>();
     for (ClusterQuestion question : new LinkedHashSet<>(questions)) {
@@ -287,6 +297,7 @@ public final class BrokerAnswers {
                           name, Objects.requireNonNull(round.get(name), "what was asked")),
                       hit));
     }
+    return hits;
   }
 
   private static Position asAsked(Position position) {
@@ -295,7 +306,7 @@ public final class BrokerAnswers {
         : position;
   }
 
-  private Resolution resolution(ClusterQuestion question, LeaderWait waiting) {
+  private Resolution resolution(ClusterQuestion question) {
     WhenceException failure = failures.get(question.partition());
     if (failure != null) {
       throw failure;
@@ -317,7 +328,7 @@ public final class BrokerAnswers {
     if (asked == null) {
       throw tooMany(partition);
     }
-    LeaderOffset hit = waiting.await(partition, "the offset of a time", asked);
+    LeaderOffset hit = offset(partition, asked);
     if (asAsked(position) instanceof Position.AtOrAfter p) {
       if (hit.isFound()) {
         proofs.add(new Proof(question.partition(), p.targetTimestampMs(), hit.offset()));

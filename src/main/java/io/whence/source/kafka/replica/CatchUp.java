@@ -1,127 +1,140 @@
 package io.whence.source.kafka.replica;
 
-import io.whence.model.Cancellation;
-import io.whence.model.ClusterWait;
+import io.smallrye.mutiny.Uni;
+import io.whence.kafka.Deadline;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.FetchedBounds;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
- * Waits until partitions have what their leaders have: asks the leaders, one question for all
- * partitions of each, and then waits for what is being fetched anyway. Thread safety:
- * single-writer.
+ * Confirms that replicas have reached their leaders' high watermarks. It sends one ListOffsets
+ * request per leader, then waits for the running fetchers to reach those offsets. Thread safety:
+ * one thread at a time.
  */
 public final class CatchUp {
-  static final String NOT_NOW = "is not followed now: ";
+  static final String NOT_NOW = "cannot be fetched: ";
   private static final Position END = new Position.Latest();
 
   private final Leaders leaders;
-  private final Duration limit;
-  private final LeaderWait waiting;
+  private final Deadline deadline;
+  private final BrokerWait wait;
+  private final long startNanos = System.nanoTime();
 
-  /** What their leaders had told before they were asked. */
+  /** The bounds last fetched before ListOffsets was sent. */
   private final Map<FollowedPartition, FetchedBounds> partitions = new LinkedHashMap<>();
 
+  private final Map<FollowedPartition, LeaderOffset> ends = new HashMap<>();
   private final Map<TopicPartition, WhenceException> failures = new HashMap<>();
 
-  /**
-   * Begins without partitions.
-   *
-   * @param limit how long all of it may take
-   */
-  public CatchUp(Leaders leaders, Duration limit, Cancellation cancellation) {
+  public CatchUp(Leaders leaders, Duration timeout, BrokerWait wait) {
     this.leaders = leaders;
-    this.limit = limit;
-    this.waiting = new LeaderWait(limit, cancellation);
+    this.deadline = Deadline.in(timeout);
+    this.wait = wait;
   }
 
   /**
-   * Adds a partition. One whose leader is known to be away, or that was never followed to its end,
-   * fails at once, and nobody is asked.
+   * Adds a partition. One that is failing or still in its initial catch-up fails without a request.
    */
   public void add(FollowedPartition partition) {
     Optional<FetchFault> fault = partition.fault();
     if (fault.isPresent()) {
-      failures.put(
-          partition.partition(),
-          partition.failure(fault.get().reason(), NOT_NOW + fault.get().message()));
+      fail(partition, fault.get().reason(), NOT_NOW + fault.get().message());
     } else if (partition.isCaughtUp()) {
       partition.bounds().ifPresent(bounds -> partitions.put(partition, bounds));
     } else {
-      failures.put(
-          partition.partition(),
-          partition.failure(
-              ErrorReason.NOT_READY, "has not been followed to its end since the start"));
+      fail(partition, ErrorReason.NOT_READY, "has not caught up with its leader yet; retry later");
     }
   }
 
-  /**
-   * Waits; returns what failed.
-   *
-   * @throws WhenceException only if nobody waits any more
-   */
-  public Map<TopicPartition, WhenceException> await() {
+  /** Emits the partitions that could not be confirmed. */
+  public Uni<Map<TopicPartition, WhenceException>> confirm() {
     if (partitions.isEmpty()) {
-      return failures;
+      return Uni.createFrom().item(failures);
     }
-    try (ClusterWait unused = ClusterWait.begin()) {
-      askLeaders();
-    } catch (WhenceException e) {
-      waiting.cancellation().check();
-      partitions.keySet().forEach(p -> failures.put(p.partition(), e)); // No room to wait.
-    }
-    return failures;
+    return wait.await(deadline.remaining(), this::listOffsets, Map::values)
+        .invoke(
+            responses ->
+                partitions.forEach((partition, before) -> readEnd(partition, before, responses)))
+        .chain(this::awaitFetchers)
+        .invoke(() -> ends.forEach(this::complete))
+        .replaceWith(failures)
+        .onFailure(BrokerWait::isOverloaded)
+        .recoverWithItem(
+            overload -> {
+              partitions
+                  .keySet()
+                  .forEach(p -> failures.putIfAbsent(p.partition(), (WhenceException) overload));
+              return failures;
+            });
   }
 
-  private void askLeaders() {
-    long askedNanos = System.nanoTime();
-    Map<TopicPartition, CompletableFuture<LeaderOffset>> ends =
-        leaders.ask(
-            partitions.keySet().stream()
-                .collect(Collectors.toMap(FollowedPartition::partition, any -> END, (a, b) -> a)),
-            IsolationLevel.READ_UNCOMMITTED,
-            limit);
-    for (FollowedPartition partition : partitions.keySet()) {
-      try {
-        await(
-            partition,
-            Objects.requireNonNull(ends.get(partition.partition()), "an end that was asked for"));
-        partition.completeAsOf(askedNanos);
-      } catch (WhenceException e) {
-        waiting.cancellation().check(); // Then it is nobody's any more.
-        failures.put(partition.partition(), e);
-      }
-    }
+  private Map<TopicPartition, CompletableFuture<LeaderOffset>> listOffsets() {
+    Map<TopicPartition, Position> positions = new HashMap<>();
+    partitions.keySet().forEach(partition -> positions.put(partition.partition(), END));
+    return leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, deadline.remaining());
   }
 
-  private void await(FollowedPartition partition, CompletableFuture<LeaderOffset> asked) {
-    LeaderOffset end = waiting.await(partition, "its end", asked);
-    if (end.isBefore(Objects.requireNonNull(partitions.get(partition), "bounds before"))) {
-      throw partition.failure(
-          ErrorReason.LEADER_UNAVAILABLE,
-          "was asked for by its name, and told an end before one that it had: another leader answers"
-              + " now, or another topic of this name");
-    }
+  private void readEnd(
+      FollowedPartition partition,
+      FetchedBounds before,
+      Map<TopicPartition, CompletableFuture<LeaderOffset>> responses) {
     try {
-      if (!partition.awaitEnd(end, waiting.untilNanos(), waiting.cancellation())) {
-        throw partition.failure(
-            ErrorReason.LEADER_UNAVAILABLE, "has not been followed up to " + end.offset());
+      LeaderOffset end =
+          LeaderResponses.get(partition, "ListOffsets", responses.get(partition.partition()));
+      if (end.isBefore(before)) {
+        fail(
+            partition,
+            ErrorReason.LEADER_UNAVAILABLE,
+            "has an older log end than previously observed, so its leader changed or the topic was recreated; retry");
+      } else {
+        ends.put(partition, end);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw partition.failure(ErrorReason.DRAINING, "is not followed further: the server stops");
+    } catch (WhenceException e) {
+      failures.put(partition.partition(), e);
     }
+  }
+
+  private Uni<?> awaitFetchers() {
+    List<CompletableFuture<?>> behind = new ArrayList<>();
+    ends.forEach(
+        (partition, end) -> {
+          if (!partition.hasReached(end)) {
+            behind.add(partition.whenReached(end));
+          }
+        });
+    return behind.isEmpty()
+        ? Uni.createFrom().voidItem()
+        : wait.await(deadline.remaining(), () -> behind, futures -> futures)
+            .eventually(() -> behind.forEach(future -> future.complete(null)));
+  }
+
+  private void complete(FollowedPartition partition, LeaderOffset end) {
+    if (partition.hasReached(end)) {
+      partition.completeAsOf(startNanos);
+    } else {
+      fail(
+          partition,
+          ErrorReason.LEADER_UNAVAILABLE,
+          "did not reach the leader's offset "
+              + end.offset()
+              + " in time; retry, or check the fetch rate");
+    }
+  }
+
+  private void fail(FollowedPartition partition, ErrorReason reason, String problem) {
+    failures.put(partition.partition(), partition.failure(reason, problem));
   }
 }

@@ -5,7 +5,6 @@ import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.FollowPosition;
 import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
-import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
@@ -19,8 +18,11 @@ import io.whence.source.kafka.replica.StartOffsets.Begin;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * at a time, writes.
  */
 public final class FollowedPartition implements PartitionFeed {
-  private static final long LOOK_MS = 10;
 
   private final String source;
   private final TopicId topicId;
@@ -40,7 +41,7 @@ public final class FollowedPartition implements PartitionFeed {
   private final BoundsQuestion start;
   private final Completeness completeness;
 
-  private final Object progress = new Object();
+  private final Map<CompletableFuture<Void>, LeaderOffset> awaitedEnds = new ConcurrentHashMap<>();
 
   /** What the lane does to the log before it asks where to go on. */
   private final AtomicReference<@Nullable LogChange> due = new AtomicReference<>();
@@ -277,31 +278,25 @@ public final class FollowedPartition implements PartitionFeed {
     confirmed(known);
   }
 
-  /**
-   * Waits until all records are in the log that a leader had.
-   *
-   * @param end where the leader says that its log ends, and in which epoch it does
-   * @param untilNanos when to give up, by {@link System#nanoTime}
-   * @return whether they are
-   */
-  boolean awaitEnd(LeaderOffset end, long untilNanos, Cancellation cancellation)
-      throws InterruptedException {
-    synchronized (progress) {
-      while (!hasAllBelow(end)) {
-        cancellation.check();
-        if (System.nanoTime() - untilNanos > 0) {
-          return false;
-        }
-        progress.wait(LOOK_MS);
-      }
+  /** Completes when the log reaches a leader's end. The caller completes it to stop waiting. */
+  CompletableFuture<Void> whenReached(LeaderOffset end) {
+    CompletableFuture<Void> reached = new CompletableFuture<>();
+    awaitedEnds.put(reached, end);
+    var unused = reached.thenRun(() -> awaitedEnds.remove(reached));
+    completeIfReached(reached, end);
+    return reached;
+  }
+
+  private void completeIfReached(CompletableFuture<Void> reached, LeaderOffset end) {
+    if (hasReached(end)) {
+      reached.complete(null);
     }
-    return true;
   }
 
   /**
    * What was fetched in an earlier epoch may be another history: numbers alone say nothing then.
    */
-  private boolean hasAllBelow(LeaderOffset end) {
+  boolean hasReached(LeaderOffset end) {
     FetchedBounds seen = bounds;
     return seen != null && seen.leaderEpoch() >= end.leaderEpoch() && endOffset() >= end.offset();
   }
@@ -317,9 +312,7 @@ public final class FollowedPartition implements PartitionFeed {
     if (endOffset() >= seen.highWatermark() && completeness.reached(seen.asOfNanos())) {
       log.tellWatchers(); // They were told of records when nothing was answered.
     }
-    synchronized (progress) {
-      progress.notifyAll();
-    }
+    awaitedEnds.forEach(this::completeIfReached);
   }
 
   /**

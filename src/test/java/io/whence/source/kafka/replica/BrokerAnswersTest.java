@@ -19,6 +19,7 @@ import io.whence.source.ClusterAnswer;
 import io.whence.source.ClusterQuestion;
 import io.whence.source.kafka.FollowedCluster;
 import io.whence.source.kafka.fetch.FetchFault;
+import io.whence.testkit.BrokerWaits;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -68,9 +69,11 @@ class BrokerAnswersTest {
             leaders,
             TestPartitions.LIMIT,
             IsolationLevel.READ_UNCOMMITTED,
-            Cancellation.NONE,
+            BrokerWaits.inline(Cancellation.NONE),
             tasks::add)
-        .answer(List.of(questions), partitions::get);
+        .answer(List.of(questions), partitions::get)
+        .await()
+        .indefinitely();
   }
 
   private static ClusterQuestion at(TopicPartition partition, long ms) {
@@ -312,11 +315,14 @@ class BrokerAnswersTest {
                         leaders,
                         TestPartitions.LIMIT,
                         IsolationLevel.READ_UNCOMMITTED,
-                        () -> {
-                          throw gone;
-                        },
+                        BrokerWaits.inline(
+                            () -> {
+                              throw gone;
+                            }),
                         tasks::add)
-                    .answer(List.of(at(A, 1)), partitions::get))
+                    .answer(List.of(at(A, 1)), partitions::get)
+                    .await()
+                    .indefinitely())
         .isSameAs(gone);
   }
 }

@@ -3,13 +3,13 @@ package io.whence.source.kafka.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.model.Cancellation;
-import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
-import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import io.whence.source.kafka.FollowedCluster;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.FetchedBounds;
+import io.whence.testkit.BrokerWaits;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -27,6 +27,7 @@ class CatchUpTest {
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
   private final Lanes idle = new Lanes(List.of(FollowedCluster.idleLane()));
+  private final BrokerWait wait = BrokerWaits.inline(Cancellation.NONE);
   private FollowedPartition partition;
 
   @BeforeEach
@@ -49,10 +50,14 @@ class CatchUpTest {
 
   /** Returns why it could not catch up; empty if it has. */
   private Optional<ErrorReason> failure() {
-    CatchUp catchUp = new CatchUp(leaders, TestPartitions.LIMIT, Cancellation.NONE);
+    CatchUp catchUp = new CatchUp(leaders, TestPartitions.LIMIT, wait);
     catchUp.add(partition);
     Map<Integer, ErrorReason> failures = new TreeMap<>();
-    catchUp.await().forEach((name, failure) -> failures.put(name.partition(), failure.reason()));
+    catchUp
+        .confirm()
+        .await()
+        .indefinitely()
+        .forEach((name, failure) -> failures.put(name.partition(), failure.reason()));
     return Optional.ofNullable(failures.get(NAME.partition()));
   }
 
@@ -87,25 +92,13 @@ class CatchUpTest {
 
   @Test
   void noRoomToWait_isToldOfThePartition_andNobodyIsAsked() {
-    WhenceException full = WhenceException.of(ErrorReason.OVERLOADED, "full");
-    ClusterWait.Waiter waiter =
-        new ClusterWait.Waiter() {
-          @Override
-          public void waitBegins() {
-            throw full;
-          }
+    wait.permits().drainPermits();
 
-          @Override
-          public void waitEnds() {
-            throw new IllegalStateException("it never began");
-          }
-        };
-
-    ClusterWait.run(() -> assertThat(failure()).contains(ErrorReason.OVERLOADED), waiter);
+    assertThat(failure()).contains(ErrorReason.OVERLOADED);
     assertThat(leaders.asked()).isEmpty();
 
     partition.failed(new FetchFault(ErrorReason.NOT_READY, "moves"));
-    ClusterWait.run(() -> assertThat(failure()).contains(ErrorReason.NOT_READY), waiter);
+    assertThat(failure()).contains(ErrorReason.NOT_READY);
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.log.file.LogEvents;
-import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -183,11 +182,7 @@ class FollowedPartitionTest {
   }
 
   private boolean isReached(LeaderOffset end) {
-    try {
-      return partition.awaitEnd(end, System.nanoTime(), Cancellation.NONE);
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
+    return partition.whenReached(end).isDone();
   }
 
   private static boolean isAnswered(FollowedPartition partition) {

@@ -3,6 +3,7 @@ package io.whence.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.smallrye.mutiny.Uni;
 import io.whence.source.SourceCatalog;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class CallRunnerTest {
+class DispatcherTest {
   private static final CallLimits LIMITS = new CallLimits(1, 1, 1, 1, 1, Duration.ofMinutes(2));
 
   private final ManualWorkers workers = new ManualWorkers();
   private final CompletableFuture<String> disk = new CompletableFuture<>();
   private final RecordingCall<String> call = new RecordingCall<>();
-  private final CallRunner runner =
-      new CallRunner(
+  private final Dispatcher runner =
+      new Dispatcher(
           new CallThreads(
               workers,
               () -> {
@@ -39,7 +40,7 @@ class CallRunnerTest {
 
     disk.complete("done");
 
-    assertThat(workers.waiting(CallLane.LOOKUPS)).isEqualTo(queued);
+    assertThat(workers.waiting(WorkerPool.LOOKUPS)).isEqualTo(queued);
     assertThat(call.isCompleted()).isEqualTo(queued == 0);
     workers.work();
     assertIsAnswered();
@@ -63,7 +64,7 @@ class CallRunnerTest {
 
     start(10_000);
 
-    assertThat(workers.waiting(CallLane.LOOKUPS)).isZero();
+    assertThat(workers.waiting(WorkerPool.LOOKUPS)).isZero();
     assertIsAnswered();
   }
 
@@ -71,14 +72,22 @@ class CallRunnerTest {
   void workThatFailsElsewhere_isAnsweredAtOnce() {
     start(10_000);
 
-    disk.completeExceptionally(GrpcErrors.internal());
+    disk.completeExceptionally(CallErrors.internal());
 
-    assertThat(workers.waiting(CallLane.LOOKUPS)).isZero();
+    assertThat(workers.waiting(WorkerPool.LOOKUPS)).isZero();
     assertThat(call.failureCode()).contains(Status.Code.INTERNAL);
   }
 
   private void start(int results) {
-    runner.runAsync("Test", "request", call, (request, scope) -> disk, answer -> results);
+    UnaryCall.run(
+        runner,
+        new Operation.Pooled<String, String>(
+            "Test",
+            WorkerPool.LOOKUPS,
+            (request, scope) -> Uni.createFrom().completionStage(disk),
+            answer -> results),
+        "request",
+        call);
     workers.work();
   }
 

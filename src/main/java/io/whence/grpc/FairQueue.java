@@ -11,12 +11,12 @@ import java.util.function.Predicate;
  * Work that waits, by owners in turn: each gives one piece, in the order in which they came. What
  * has ended meanwhile is passed over. Thread safety: single-writer.
  */
-final class WaitingByOwner {
+final class FairQueue {
   /** In the order of turns; compared by identity, as connections are. */
-  private final Map<Connection, Queue<PendingWork>> waiting = new LinkedHashMap<>();
+  private final Map<Connection, Queue<PendingTask>> waiting = new LinkedHashMap<>();
 
   /** Adds work that waits. */
-  void add(PendingWork work) {
+  void add(PendingTask work) {
     waiting.computeIfAbsent(work.owner(), key -> new ArrayDeque<>()).add(work);
   }
 
@@ -25,12 +25,12 @@ final class WaitingByOwner {
    *
    * @param mayBegin which owners may begin one
    */
-  Optional<PendingWork> take(Predicate<Connection> mayBegin) {
+  Optional<PendingTask> take(Predicate<Connection> mayBegin) {
     Optional<Connection> owner = first(mayBegin);
     while (owner.isPresent()) {
-      PendingWork work = removeFirst(owner.get());
+      PendingTask work = removeFirst(owner.get());
       // It may end by that, and who is told may add another one.
-      if (work.take()) {
+      if (work.claim()) {
         return Optional.of(work);
       }
       owner = first(mayBegin);
@@ -42,12 +42,12 @@ final class WaitingByOwner {
     return waiting.keySet().stream().filter(mayBegin).findFirst();
   }
 
-  private PendingWork removeFirst(Connection owner) {
-    Queue<PendingWork> queue = waiting.remove(owner);
+  private PendingTask removeFirst(Connection owner) {
+    Queue<PendingTask> queue = waiting.remove(owner);
     if (queue == null) {
       throw new IllegalStateException("an owner has a turn and no work");
     }
-    PendingWork first = queue.remove();
+    PendingTask first = queue.remove();
     if (!queue.isEmpty()) {
       waiting.put(owner, queue);
     }

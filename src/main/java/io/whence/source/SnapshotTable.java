@@ -1,4 +1,4 @@
-package io.whence.grpc;
+package io.whence.source;
 
 import io.whence.log.LogSnapshot;
 import java.util.Arrays;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * again by later calls. Its size follows what a call asks for, not what topics have. Thread safety:
  * single-writer.
  */
-final class SnapshotTable {
+public final class SnapshotTable {
   private static final int MAX_KEPT_SLOTS = 1 << 16;
 
   /** The golden ratio: spreads numbers that follow each other. */
@@ -21,11 +21,9 @@ final class SnapshotTable {
   /** How many slots are in use: a power of two, at least twice the number of entries. */
   private int slots;
 
-  /**
-   * Makes room, and forgets all snapshots.
-   *
-   * @param count how many snapshots there may be at the most
-   */
+  private int size;
+
+  /** Empties the table and sizes it to hold {@code count} snapshots without allocating. */
   void reset(int count) {
     clear();
     slots = Integer.highestOneBit(Math.max(1, count)) << 2;
@@ -36,7 +34,7 @@ final class SnapshotTable {
   }
 
   /** Forgets all snapshots, so that nothing is kept from being freed. */
-  void clear() {
+  public void clear() {
     if (keys.length > MAX_KEPT_SLOTS) {
       keys = new long[0];
       values = new LogSnapshot[0];
@@ -45,6 +43,7 @@ final class SnapshotTable {
       Arrays.fill(values, 0, slots, null);
     }
     slots = 0;
+    size = 0;
   }
 
   /**
@@ -53,7 +52,10 @@ final class SnapshotTable {
    * @param topic a number that stands for the topic, 0 or above
    */
   int slot(int topic, int partition) {
-    long key = key(topic, partition);
+    return slot(key(topic, partition));
+  }
+
+  private int slot(long key) {
     int slot = (int) ((key * SPREAD) >>> 32) & (slots - 1);
     while (keys[slot] != 0 && keys[slot] != key) {
       slot = (slot + 1) & (slots - 1);
@@ -66,10 +68,29 @@ final class SnapshotTable {
     return values[slot];
   }
 
-  /** Keeps a snapshot in the slot of its partition. */
-  void set(int slot, int topic, int partition, LogSnapshot snapshot) {
+  /** Stores a snapshot, or removes it if null. Slots obtained earlier become invalid. */
+  void set(int slot, int topic, int partition, @Nullable LogSnapshot snapshot) {
+    boolean added = keys[slot] == 0;
     keys[slot] = key(topic, partition);
     values[slot] = snapshot;
+    if (added && ++size * 2 > slots) {
+      grow();
+    }
+  }
+
+  private void grow() {
+    long[] oldKeys = keys;
+    @Nullable LogSnapshot[] oldValues = values;
+    slots *= 2;
+    keys = new long[slots];
+    values = new LogSnapshot[slots];
+    for (int i = 0; i < slots / 2; i++) {
+      if (oldKeys[i] != 0) {
+        int slot = slot(oldKeys[i]);
+        keys[slot] = oldKeys[i];
+        values[slot] = oldValues[i];
+      }
+    }
   }
 
   /** Never 0, which marks a free slot. */

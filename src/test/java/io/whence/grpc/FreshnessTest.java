@@ -8,6 +8,7 @@ import io.whence.model.RecordStamp;
 import io.whence.model.Resolution;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.resolve.LogResolver;
 import io.whence.source.ClusterAnswer;
 import io.whence.source.ClusterQuestion;
 import io.whence.v1.Origin;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class LogEndsTest extends TimestampCallFixture {
+class FreshnessTest extends TimestampCallFixture {
   private final List<TopicPartition> asked = new ArrayList<>();
   private ProbedSource leader;
 
@@ -53,8 +54,10 @@ class LogEndsTest extends TimestampCallFixture {
   }
 
   private void ask(ResolveTimestampRequest request) {
-    runner.runInTurns(
-        "Test", answers, scope -> new TimestampCall(new LogLookups(), request, scope, workspaces));
+    GrpcCalls.sliced(
+        runner,
+        answers,
+        scope -> new TimestampLookup(new LogResolver(), request, scope, workspaces));
   }
 
   private List<TimestampAnswer> answered() {

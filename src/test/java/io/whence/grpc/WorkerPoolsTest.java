@@ -10,6 +10,8 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
+import io.smallrye.mutiny.Uni;
+import io.whence.resolve.LogResolver;
 import io.whence.source.SourceCatalog;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may have calls in flight: lookups beside writes, one connection beside another. */
-class CallLanesTest {
+class WorkerPoolsTest {
   private static final CallLimits LIMITS = new CallLimits(1, 1, 1, 8, 5, Duration.ofMinutes(2));
   private static final String LOOKUP = "ResolveTimestamp";
   private static final String WRITE = "CommitOffset";
@@ -36,8 +38,8 @@ class CallLanesTest {
   private final List<String> begun = new ArrayList<>();
   private final Connection first = new Connection();
   private final Connection second = new Connection();
-  private final CallRunner runner =
-      new CallRunner(
+  private final Dispatcher runner =
+      new Dispatcher(
           new CallThreads(
               workers,
               () -> {
@@ -64,7 +66,7 @@ class CallLanesTest {
 
     RecordingCall<String> refused = call(greedy, first);
     RecordingCall<String> admitted = call(other, first);
-    workers.work(CallLane.of(other));
+    workers.work(pool(other));
 
     assertThat(refused.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(admitted.isCompleted()).isTrue();
@@ -84,7 +86,7 @@ class CallLanesTest {
     assertThat(call(WRITE, new Connection()).failureCode())
         .contains(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(runner.callsInFlight()).isEqualTo(8);
-    assertThat(runner.callsInFlight(CallLane.WRITES)).isEqualTo(4);
+    assertThat(runner.callsInFlight(WorkerPool.WRITES)).isEqualTo(4);
   }
 
   @Test
@@ -116,7 +118,7 @@ class CallLanesTest {
         "ApplyReset"
       })
   void writes_haveTheirLane(String rpc) {
-    assertThat(CallLane.of(rpc)).isEqualTo(CallLane.WRITES);
+    assertThat(pool(rpc)).isEqualTo(WorkerPool.WRITES);
   }
 
   @ParameterizedTest
@@ -164,22 +166,37 @@ class CallLanesTest {
     return inContext(context(connection), rpc);
   }
 
+  private static WorkerPool pool(String rpc) {
+    try {
+      String field = Character.toLowerCase(rpc.charAt(0)) + rpc.substring(1);
+      return ((Operation<?, ?>)
+              Operations.class.getField(field).get(GrpcCalls.operations(new LogResolver())))
+          .pool();
+    } catch (ReflectiveOperationException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   private static Context context(Connection connection) {
-    return Context.ROOT.withValue(Caller.KEY, new Caller(null, connection));
+    return Context.ROOT.withValue(GrpcCalls.CALLER, new Caller(null, connection));
   }
 
   private RecordingCall<String> inContext(Context context, String rpc) {
     RecordingCall<String> call = new RecordingCall<>();
     context.run(
         () ->
-            runner.run(
-                rpc,
+            UnaryCall.run(
+                runner,
+                new Operation.Pooled<String, String>(
+                    rpc,
+                    pool(rpc),
+                    (request, scope) -> {
+                      begun.add(rpc);
+                      return Uni.createFrom().item("done");
+                    },
+                    response -> 1),
                 "request",
-                call,
-                (request, scope) -> {
-                  begun.add(rpc);
-                  return "done";
-                }));
+                call));
     return call;
   }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long calls of several connections on one loop: who waits for whom, and who no longer does. */
-class LongWorkTest extends TimestampCallFixture {
+class LoopQueueTest extends TimestampCallFixture {
   private final Connection greedy = new Connection();
   private final Connection modest = new Connection();
 
@@ -34,7 +34,7 @@ class LongWorkTest extends TimestampCallFixture {
 
   @Test
   void callsThatWaitForDisks_keepNoCallFromMemoryWaiting_ofWhicheverConnection() {
-    ask(greedy, "files", 2 * LongWork.MAX_AT_WORKERS);
+    ask(greedy, "files", 2 * LoopQueue.MAX_AT_WORKERS);
     loop.runTurns();
 
     List<KeptAnswers> ofOther = ask(modest, "memory", 2);
@@ -50,12 +50,12 @@ class LongWorkTest extends TimestampCallFixture {
   void oneConnection_hasAFewAtTheWorkers_andLeavesRoomForOthers() {
     List<KeptAnswers> first = ask(greedy, "files", 10);
     loop.runTurns();
-    assertThat(loop.work).hasSize(LongWork.MAX_AT_WORKERS_OF_ONE);
+    assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS_OF_ONE);
 
     List<KeptAnswers> second = ask(modest, "files", 10);
     ask(new Connection(), "files", 1);
     loop.runTurns();
-    assertThat(loop.work).hasSize(LongWork.MAX_AT_WORKERS);
+    assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
 
     loop.runAll();
     assertThat(first).extracting(KeptAnswers::status).containsOnly("OK");
@@ -71,7 +71,7 @@ class LongWorkTest extends TimestampCallFixture {
     ask(new Connection(), "files", 1);
     List<KeptAnswers> third = ask(new Connection(), "files", 1);
     loop.runTurns();
-    assertThat(loop.work).hasSize(LongWork.MAX_AT_WORKERS);
+    assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
 
     loop.work.remove().run();
     loop.work.remove().run();
@@ -86,7 +86,7 @@ class LongWorkTest extends TimestampCallFixture {
 
   @Test
   void callThatFindsNoRoomAtTheWorkers_holdsNoMemoryToAnswerIn_andIsAnsweredFromTheBeginning() {
-    ask(greedy, "files", LongWork.MAX_AT_WORKERS_OF_ONE);
+    ask(greedy, "files", LoopQueue.MAX_AT_WORKERS_OF_ONE);
     loop.runTurns();
 
     List<KeptAnswers> late = ask(greedy, "late files", 3);
@@ -110,7 +110,7 @@ class LongWorkTest extends TimestampCallFixture {
 
   @Test
   void clientThatLeavesWhileItsCallWaitsForAWorker_countsNoLonger() {
-    ask(modest, "files", LongWork.MAX_AT_WORKERS_OF_ONE);
+    ask(modest, "files", LoopQueue.MAX_AT_WORKERS_OF_ONE);
     try (Context.CancellableContext gone = Context.current().withCancellation()) {
       List<KeptAnswers> left = new ArrayList<>();
       gone.run(() -> left.addAll(ask(modest, "files", 5)));
@@ -166,7 +166,7 @@ class LongWorkTest extends TimestampCallFixture {
 
   @Test
   void callWhoseDeadlinePassesWhileItWaits_isTold() {
-    ask(greedy, "files", LongWork.MAX_AT_WORKERS_OF_ONE);
+    ask(greedy, "files", LoopQueue.MAX_AT_WORKERS_OF_ONE);
     List<KeptAnswers> waits = ask(greedy, "files", 1);
     loop.runTurns();
     assertThat(loop.timers).hasSize(3);
@@ -219,8 +219,8 @@ class LongWorkTest extends TimestampCallFixture {
       asked.add(answer);
       ResolveTimestampRequest request = request(query(topic));
       Context.current()
-          .withValue(Caller.KEY, new Caller(null, connection))
-          .run(() -> many.runInTurns("Test", answer, scope -> call(request, scope)));
+          .withValue(GrpcCalls.CALLER, new Caller(null, connection))
+          .run(() -> GrpcCalls.sliced(many, answer, scope -> call(request, scope)));
     }
     return asked;
   }

@@ -1,6 +1,5 @@
 package io.whence.grpc;
 
-import io.whence.grpc.TurnWork.Turn;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -15,73 +14,62 @@ import java.util.Optional;
  * answer ever waits for a disk. What waits holds its request, which {@link HeldRequests} counts,
  * and a small answer if it began one. Thread safety: thread-safe.
  */
-final class LongWork {
+final class LoopQueue {
   /** Of all connections together. */
   static final int MAX_AT_WORKERS = 4;
 
   /** Of one connection. */
   static final int MAX_AT_WORKERS_OF_ONE = 2;
 
-  private final TurnRunner runner;
+  private final CallThreads threads;
   private final EventLoop loop;
 
   // Of the event loop alone.
-  private final WaitingByOwner forLoop = new WaitingByOwner();
-  private final WaitingByOwner forWorkers = new WaitingByOwner();
+  private final FairQueue forLoop = new FairQueue();
+  private final FairQueue forWorkers = new FairQueue();
   private final Map<Connection, Integer> atWorkers = new IdentityHashMap<>();
   private int allAtWorkers;
   private boolean loopIsTaken;
 
-  LongWork(TurnRunner runner, EventLoop loop) {
-    this.runner = runner;
+  LoopQueue(CallThreads threads, EventLoop loop) {
+    this.threads = threads;
     this.loop = loop;
   }
 
   /** Goes on with work when its turn has come. */
-  void add(PendingWork work) {
-    onLoop(
+  void add(PendingTask work) {
+    loop.runOrExecute(
         () -> {
-          work.endAtDeadline(loop);
+          work.expireAtDeadline(loop);
           forLoop.add(work);
           beginNext();
         });
-  }
-
-  private void onLoop(Runnable task) {
-    if (loop.isCurrent()) {
-      task.run();
-    } else {
-      loop.execute(task);
-    }
   }
 
   private void beginNext() {
     if (!loopIsTaken) {
       // Taking one may end others, and that may add some.
       loopIsTaken = true;
-      Optional<PendingWork> next = forLoop.take(owner -> true);
+      Optional<PendingTask> next = forLoop.take(owner -> true);
       loopIsTaken = next.isPresent();
       // Measured: a worker takes longer to wake up than the loop to come back, and its queue is for
       // those who wait for a disk.
-      next.ifPresent(work -> loop.execute(() -> goOn(work)));
+      next.ifPresent(work -> loop.execute(() -> advance(work)));
     }
   }
 
-  private void goOn(PendingWork work) {
-    Turn turn;
+  private void advance(PendingTask work) {
+    SlicedTask.Step step;
     try {
-      turn = work.goOn(runner.slice());
-    } catch (RuntimeException e) {
-      leaveLoop(() -> work.fail(e));
+      step = work.task().advance(new TimeSlice(threads.nanoClock()));
+    } catch (RuntimeException | Error e) {
+      leaveLoop(() -> work.end(e));
       return;
-    } catch (Error e) {
-      leaveLoop(() -> work.fail(e));
-      throw e;
     }
-    switch (turn) {
-      case DONE -> leaveLoop(work::succeed);
-      case OVER -> loop.execute(() -> goOn(work));
-      case NEEDS_FILES -> leaveLoop(() -> needsFiles(work));
+    switch (step) {
+      case DONE -> leaveLoop(() -> work.end(null));
+      case YIELD -> loop.execute(() -> advance(work));
+      case NEEDS_IO -> leaveLoop(() -> needsIo(work));
     }
   }
 
@@ -95,12 +83,12 @@ final class LongWork {
     }
   }
 
-  private void needsFiles(PendingWork work) {
+  private void needsIo(PendingTask work) {
     if (hasRoom(work.owner())) {
       handOver(work);
     } else {
-      work.startOver();
-      if (work.putBack()) {
+      work.task().reset();
+      if (work.unclaim()) {
         forWorkers.add(work);
       }
     }
@@ -111,21 +99,21 @@ final class LongWork {
         && atWorkers.getOrDefault(owner, 0) < MAX_AT_WORKERS_OF_ONE;
   }
 
-  private void handOver(PendingWork work) {
-    if (!work.putBack()) {
+  private void handOver(PendingTask work) {
+    if (!work.unclaim()) {
       return;
     }
     Connection owner = work.owner();
     allAtWorkers++;
     atWorkers.merge(owner, 1, Integer::sum);
-    if (!runner.handOver(work, () -> onLoop(() -> leftWorkers(owner)))) {
+    if (!work.finishOnWorker(threads, () -> loop.runOrExecute(() -> leftWorkers(owner)))) {
       forget(owner);
     }
   }
 
   private void leftWorkers(Connection owner) {
     forget(owner);
-    Optional<PendingWork> next = forWorkers.take(this::hasRoom);
+    Optional<PendingTask> next = forWorkers.take(this::hasRoom);
     while (next.isPresent()) {
       handOver(next.get());
       next = forWorkers.take(this::hasRoom);

@@ -1,4 +1,4 @@
-package io.whence.grpc;
+package io.whence.resolve;
 
 import io.whence.log.LogSnapshot;
 import io.whence.model.Cancellation;
@@ -8,7 +8,6 @@ import io.whence.model.Position;
 import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
-import io.whence.resolve.PositionAnswer;
 
 /** What the services need of a resolver. Thread safety: implementations are thread-safe. */
 public interface PartitionResolver {

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
  * Runs something on an executor, one turn at a time: however often it is asked for meanwhile, one
  * more turn follows, and none is lost. Thread safety: thread-safe.
  */
-final class Turns implements Runnable {
+final class CoalescingTask implements Runnable {
   private final Executor executor;
   private final BooleanSupplier turn;
 
@@ -23,7 +23,7 @@ final class Turns implements Runnable {
    *
    * @param turn takes one turn; returns whether it needs another one
    */
-  Turns(Executor executor, BooleanSupplier turn) {
+  CoalescingTask(Executor executor, BooleanSupplier turn) {
     this.executor = executor;
     this.turn = turn;
   }

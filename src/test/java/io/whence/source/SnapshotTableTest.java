@@ -1,7 +1,8 @@
-package io.whence.grpc;
+package io.whence.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.grpc.ProbedSource;
 import io.whence.log.LogSnapshot;
 import io.whence.model.TopicPartition;
 import java.io.IOException;
@@ -34,7 +35,7 @@ class SnapshotTableTest {
       int count = 1 + random.nextInt(1 << random.nextInt(12));
       int spread = random.nextBoolean() ? count : Integer.MAX_VALUE;
       Map<TopicPartition, LogSnapshot> oracle = new HashMap<>();
-      table.reset(count);
+      table.reset(random.nextBoolean() ? count : 1); // An undersized table must grow.
       for (int i = 0; i < count; i++) {
         int topic = random.nextInt(4);
         int partition = random.nextInt(spread);

@@ -1,0 +1,80 @@
+package io.whence.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Deadline;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerTransportFilter;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Converts gRPC's thread-local context into an explicit {@link RequestContext}. */
+public final class GrpcContexts {
+  /** Set by the tracing interceptor. */
+  public static final Context.Key<CallTrace> TRACE =
+      Context.keyWithDefault("trace", CallTrace.NONE);
+
+  static final Context.Key<Caller> CALLER = Context.key("caller");
+  private static final Attributes.Key<Connection> CONNECTION =
+      Attributes.Key.create("whence-connection");
+
+  private GrpcContexts() {}
+
+  /** Returns a filter that gives each transport its own quotas. */
+  public static ServerTransportFilter connectionFilter() {
+    AtomicLong unreadBytes = new AtomicLong();
+    AtomicLong heldBytes = new AtomicLong();
+    return new ServerTransportFilter() {
+      @Override
+      public Attributes transportReady(Attributes attributes) {
+        return attributes.toBuilder()
+            .set(CONNECTION, new Connection(unreadBytes, heldBytes))
+            .build();
+      }
+    };
+  }
+
+  /** A server interceptor that records the caller. */
+  public static <Q, R> ServerCall.Listener<Q> recordCaller(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    Attributes attributes = call.getAttributes();
+    Connection connection =
+        Objects.requireNonNullElseGet(attributes.get(CONNECTION), Connection::new);
+    Caller caller =
+        new Caller(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), connection, TRACE.get());
+    return Contexts.interceptCall(Context.current().withValue(CALLER, caller), call, headers, next);
+  }
+
+  /** Captures the current call. Call it inside the service method. */
+  static RequestContext current() {
+    Context context = Context.current();
+    Caller caller = CALLER.get(context);
+    Deadline deadline = context.getDeadline();
+    return new RequestContext(
+        caller == null ? new Caller(null, new Connection()) : caller,
+        deadline == null
+            ? OptionalLong.empty()
+            : OptionalLong.of(deadline.timeRemaining(TimeUnit.NANOSECONDS) + System.nanoTime()),
+        new ContextSignal(context));
+  }
+
+  private record ContextSignal(Context context) implements RequestContext.Signal {
+    @Override
+    public boolean isCancelled() {
+      return context.isCancelled();
+    }
+
+    @Override
+    public Runnable onCancel(Runnable action) {
+      Context.CancellationListener listener = cancelled -> action.run();
+      context.addListener(listener, Runnable::run);
+      return () -> context.removeListener(listener);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.whence.grpc;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.whence.model.WhenceException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Dispatches a unary gRPC call, and counts its response as unread until the client has received it.
+ * Thread safety: thread-safe.
+ */
+final class UnaryCall<R> {
+  private final ServerCallStreamObserver<R> call;
+  private final UnreadAnswers unread;
+  private final AtomicLong unreadBytes = new AtomicLong();
+
+  private UnaryCall(ServerCallStreamObserver<R> call, UnreadAnswers unread) {
+    this.call = call;
+    this.unread = unread;
+    // Without a cancel handler, responding to a cancelled call throws.
+    call.setOnCancelHandler(this::closed);
+    call.setOnCloseHandler(this::closed);
+  }
+
+  /** Call it inside the service method. */
+  static <Q, R> void run(
+      Dispatcher dispatcher, Operation<Q, R> operation, Q request, StreamObserver<R> observer) {
+    RequestContext context = GrpcContexts.current();
+    UnaryCall<R> unary =
+        new UnaryCall<>(
+            (ServerCallStreamObserver<R>) observer, context.caller().connection().unread());
+    dispatcher
+        .call(operation, request, context)
+        .subscribe()
+        .with(
+            response -> {
+              if (unary.call.isCancelled()) {
+                dispatcher.abandoned(operation);
+              } else {
+                unary.send(response);
+              }
+              if (response instanceof EncodedMessage encoded) {
+                encoded.close();
+              }
+            },
+            failure -> observer.onError(GrpcErrors.status((WhenceException) failure)));
+  }
+
+  private void send(R response) {
+    long bytes =
+        response instanceof EncodedMessage encoded
+            ? encoded.length()
+            : response instanceof MessageLite message ? message.getSerializedSize() : 0;
+    unreadBytes.set(bytes);
+    unread.add(bytes);
+    call.onNext(response);
+    call.onCompleted();
+    if (call.isCancelled()) {
+      closed(); // The cancel handler may have run before the bytes were counted.
+    }
+  }
+
+  private void closed() {
+    unread.add(-unreadBytes.getAndSet(0));
+  }
+}

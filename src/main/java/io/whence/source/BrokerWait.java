@@ -1,0 +1,115 @@
+package io.whence.source;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Lets one request wait for broker responses without holding a thread. Thread safety: thread-safe.
+ *
+ * @param cancellation ends a wait early
+ * @param executor runs the code that follows a wait, which keeps it off Kafka's network threads
+ * @param permits bounds the outstanding waits of all requests that share it
+ */
+public record BrokerWait(Cancellation cancellation, Executor executor, Semaphore permits) {
+  private static final long POLL_MS = 10;
+
+  /**
+   * Sends requests, and emits on the executor once all have completed or the timeout has passed.
+   * The caller inspects each response, so that one slow broker fails only its own partitions.
+   *
+   * @param send sends the requests; not called if no permit is available
+   * @param responses lists the pending responses in the result of {@code send}
+   * @return the result of {@code send}, or {@code OVERLOADED}, or the cancellation's failure
+   */
+  public <T> Uni<T> await(
+      Duration timeout,
+      Supplier<T> send,
+      Function<T, Collection<? extends CompletableFuture<?>>> responses) {
+    return Uni.createFrom()
+        .deferred(
+            () -> {
+              cancellation.check();
+              if (!permits.tryAcquire()) {
+                throw WhenceException.of(
+                    ErrorReason.OVERLOADED,
+                    "too many requests are waiting for Kafka brokers; retry later");
+              }
+              T sent;
+              CompletableFuture<Void> all;
+              try {
+                sent = send.get();
+                all =
+                    CompletableFuture.allOf(
+                        responses.apply(sent).toArray(CompletableFuture<?>[]::new));
+              } catch (RuntimeException e) {
+                permits.release();
+                throw e;
+              }
+              // A cancelled request keeps its permit while Kafka's client still holds its calls.
+              return resumeAfter(
+                      all.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                          .whenComplete((ignored, failure) -> permits.release()))
+                  .replaceWith(sent);
+            });
+  }
+
+  /** Emits on the executor after a retry backoff. */
+  public Uni<Void> pause(Duration delay) {
+    return resumeAfter(new CompletableFuture<>().orTimeout(delay.toNanos(), TimeUnit.NANOSECONDS));
+  }
+
+  private Uni<Void> resumeAfter(CompletableFuture<?> event) {
+    CompletableFuture<Boolean> woken = event.handle((ignored, failure) -> true);
+    Runnable unregister = cancellation.onCancel(() -> woken.complete(false));
+    return Uni.createFrom()
+        .completionStage(woken)
+        .eventually(unregister)
+        .chain(() -> Uni.createFrom().voidItem().runSubscriptionOn(executor))
+        .invoke(cancellation::check);
+  }
+
+  /** Runs an operation to completion on the calling thread, for callers that own their thread. */
+  public static <T> T block(Cancellation cancellation, Function<BrokerWait, Uni<T>> operation) {
+    BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
+    BrokerWait wait = new BrokerWait(cancellation, steps::add, new Semaphore(Integer.MAX_VALUE));
+    CompletableFuture<T> result = operation.apply(wait).subscribeAsCompletionStage();
+    try {
+      while (!result.isDone()) {
+        cancellation.check();
+        Runnable step = steps.poll(POLL_MS, TimeUnit.MILLISECONDS);
+        if (step != null) {
+          step.run();
+        }
+      }
+      return result.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error fatal) {
+        throw fatal;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw WhenceException.of(ErrorReason.DRAINING, "the server is shutting down");
+    } finally {
+      result.cancel(false);
+    }
+  }
+
+  /** Returns whether a wait failed because no permit was available. */
+  public static boolean isOverloaded(Throwable failure) {
+    return failure instanceof WhenceException known && known.reason() == ErrorReason.OVERLOADED;
+  }
+}

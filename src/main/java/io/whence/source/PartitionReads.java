@@ -1,0 +1,285 @@
+package io.whence.source;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.log.LogSnapshot;
+import io.whence.model.ErrorReason;
+import io.whence.model.OffsetResolution;
+import io.whence.model.Outcome;
+import io.whence.model.Position;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request's view of a source, and the only class that decides whether a replica is fresh
+ * enough.
+ *
+ * <p>All results for a partition come from the same snapshot (I4). A record found by searching
+ * forward remains the result whatever is appended later, so it needs no broker. Every other result
+ * depends on the log end: "not found", the last or largest timestamp, windows, lag and reset
+ * targets. These are valid only after {@link #confirm} has brought the replica up to its leader's
+ * high watermark. Thread safety: one thread at a time.
+ */
+public final class PartitionReads {
+  /** A staleness limit that accepts any replica. */
+  public static final long ANY_STALENESS = Long.MAX_VALUE;
+
+  private final LogSource source;
+  private final boolean usesBrokers;
+  private final long maxStalenessMs;
+  private final Map<String, Topic> topics = new HashMap<>();
+  private final Map<String, TopicInfo> infos = new HashMap<>();
+  private @Nullable Topic lastTopic;
+  private @Nullable SnapshotTable snapshots;
+
+  /** The partitions whose log end could not be confirmed; null before {@link #confirm}. */
+  private @Nullable Map<TopicPartition, WhenceException> unconfirmed;
+
+  public PartitionReads(LogSource source) {
+    this(source, false, ANY_STALENESS);
+  }
+
+  public PartitionReads(LogSource source, boolean localOnly, long maxStalenessMs) {
+    this.source = source;
+    this.usesBrokers = source.isFollower() && !localOnly;
+    this.maxStalenessMs = maxStalenessMs;
+  }
+
+  public LogSource source() {
+    return source;
+  }
+
+  /** Returns whether the source is a replica and the request allows contacting its brokers. */
+  public boolean usesBrokers() {
+    return usesBrokers;
+  }
+
+  /** Discards all snapshots and stores up to {@code count} new ones in a reused table. */
+  public void useTable(SnapshotTable table, int count) {
+    table.reset(count);
+    snapshots = table;
+  }
+
+  private SnapshotTable table() {
+    if (snapshots == null) {
+      snapshots = new SnapshotTable();
+      snapshots.reset(1);
+    }
+    return snapshots;
+  }
+
+  /** Returns a topic's metadata as first seen by this request, or throws {@code UNKNOWN_TOPIC}. */
+  public TopicInfo info(String topic) {
+    return infos.computeIfAbsent(topic, source::topic);
+  }
+
+  /** Returns a topic's logs. A missing topic fails only when it is read. */
+  public Topic topic(String name) {
+    Topic found = lastTopic;
+    if (found == null || !found.name.equals(name)) {
+      found = topics.computeIfAbsent(name, Topic::new);
+      lastTopic = found;
+    }
+    return found;
+  }
+
+  /** Returns a log that may lack its leader's newest records. */
+  public LogSnapshot snapshot(TopicPartition partition) {
+    return topic(partition.topic()).snapshot(partition.partition());
+  }
+
+  /** Returns the log of a partition passed to {@link #confirm}, or throws why that failed. */
+  public LogSnapshot confirmedSnapshot(TopicPartition partition) {
+    requireConfirmed(partition);
+    return snapshot(partition);
+  }
+
+  /**
+   * Waits until the replicas contain everything their leaders have now, and discards their earlier
+   * snapshots. Call it at most once. The partitions are listed only if brokers are involved.
+   */
+  public Uni<Void> confirm(
+      Supplier<? extends Collection<TopicPartition>> partitions, BrokerWait wait) {
+    if (!usesBrokers) {
+      return Uni.createFrom().voidItem();
+    }
+    Collection<TopicPartition> wanted = partitions.get();
+    wanted.forEach(this::discard);
+    return source
+        .catchUp(wanted, wait)
+        .invoke(failures -> unconfirmed = failures)
+        .replaceWithVoid();
+  }
+
+  private void discard(TopicPartition partition) {
+    Topic topic = topics.get(partition.topic());
+    if (topic != null && snapshots != null) {
+      int slot = snapshots.slot(topic.number, partition.partition());
+      snapshots.set(slot, topic.number, partition.partition(), null);
+    }
+  }
+
+  /** Throws why {@link #confirm} failed for a partition, if it did. */
+  public void requireConfirmed(TopicPartition partition) {
+    if (usesBrokers) {
+      WhenceException failure =
+          Objects.requireNonNull(unconfirmed, "confirm() has not completed").get(partition);
+      if (failure != null) {
+        throw failure;
+      }
+    }
+  }
+
+  /** Returns whether some result for this position could require {@link #confirm}. */
+  public boolean mayNeedConfirmation(Position position) {
+    return maxStalenessMs < ANY_STALENESS || !(position instanceof Position.Earliest);
+  }
+
+  /** Returns whether the leader could have a record where the replica found none. */
+  public boolean needsConfirmation(OffsetResolution result) {
+    return result.record() == null;
+  }
+
+  /** Throws if the result depends on a log end that could not be confirmed. */
+  public void requireFresh(TopicPartition partition, OffsetResolution result) {
+    if (needsConfirmation(result)) {
+      requireConfirmed(partition);
+    }
+  }
+
+  /**
+   * Returns whether a timestamp lookup's result may be served. If not, call {@link #confirm} and
+   * repeat the lookup.
+   *
+   * @throws WhenceException if the result is not fresh and confirmation failed or is not allowed
+   */
+  public boolean isFresh(
+      Topic topic, int partition, Position position, Outcome outcome, long stalenessMs) {
+    boolean tooStale = stalenessMs > maxStalenessMs;
+    if (!usesBrokers) {
+      if (tooStale) {
+        throw tooStale(topic.name, partition, stalenessMs);
+      }
+      return true;
+    }
+    if (!tooStale && !dependsOnEnd(position, outcome)) {
+      return true;
+    }
+    if (unconfirmed != null && !unconfirmed.isEmpty()) {
+      requireConfirmed(new TopicPartition(topic.name, partition));
+    }
+    return unconfirmed != null;
+  }
+
+  private static boolean dependsOnEnd(Position position, Outcome outcome) {
+    return !(position instanceof Position.Earliest)
+        && !(position instanceof Position.AtOrAfter && outcome == Outcome.FOUND);
+  }
+
+  private WhenceException tooStale(String topic, int partition, long stalenessMs) {
+    String remedy =
+        source.isFollower()
+            ? "omit local_only to confirm it with the leader"
+            : "source '" + source.name() + "' receives no updates, so raise or omit the limit";
+    return WhenceException.of(
+        source.isFollower() ? ErrorReason.LEADER_UNAVAILABLE : ErrorReason.UNSUPPORTED,
+        "partition %s of topic '%s' was last confirmed %s ms ago, which exceeds max_staleness_ms %s; %s"
+            .formatted(partition, topic, stalenessMs, maxStalenessMs, remedy),
+        "topic",
+        topic,
+        "partition",
+        partition);
+  }
+
+  /** A topic's logs, read by partition number without allocating. */
+  public final class Topic {
+    private final String name;
+    private final int number = topics.size();
+    private @Nullable PartitionLogs logs;
+    private @Nullable WhenceException failure;
+    private int count;
+
+    private Topic(String name) {
+      this.name = name;
+      try {
+        logs = source.logs(name);
+        count = logs.count();
+      } catch (WhenceException e) {
+        failure = e;
+      }
+    }
+
+    /** Returns a query's cost against the partition limit. An unknown topic costs one error. */
+    public int cost(int listedPartitions) {
+      if (listedPartitions > 0) {
+        return listedPartitions;
+      }
+      return failure == null ? count : 1;
+    }
+
+    /** Returns the listed partitions, or all of them if none are listed. */
+    public List<TopicPartition> select(List<Integer> listed) {
+      Stream<Integer> numbers =
+          listed.isEmpty() ? IntStream.range(0, count).boxed() : listed.stream();
+      return numbers.map(partition -> new TopicPartition(name, partition)).toList();
+    }
+
+    /**
+     * Checks a query against the topic, and throws if the query fails as a whole.
+     *
+     * @return the partition count; empty if the topic is unavailable and each listed partition
+     *     reports that itself
+     */
+    public OptionalInt check(int listedPartitions, boolean expectsCount, int expected) {
+      if (failure != null) {
+        if (listedPartitions == 0) {
+          throw failure;
+        }
+        return OptionalInt.empty();
+      }
+      if (expectsCount && count != expected) {
+        throw WhenceException.of(
+            ErrorReason.PARTITION_COUNT_CHANGED,
+            "topic '" + name + "' has " + count + " partitions, not " + expected,
+            "topic",
+            name,
+            "expected",
+            expected,
+            "partition_count",
+            count);
+      }
+      return OptionalInt.of(count);
+    }
+
+    public LogSnapshot snapshot(int partition) {
+      SnapshotTable table = table();
+      int slot = table.slot(number, partition);
+      LogSnapshot snapshot = table.get(slot);
+      if (snapshot == null) {
+        snapshot = logs().snapshot(partition);
+        table.set(slot, number, partition, snapshot);
+      }
+      return snapshot;
+    }
+
+    public long stalenessMs(int partition, long sourceStalenessMs) {
+      return logs().stalenessMs(partition, sourceStalenessMs);
+    }
+
+    private PartitionLogs logs() {
+      if (failure != null) {
+        throw failure;
+      }
+      return Objects.requireNonNull(logs, name);
+    }
+  }
+}

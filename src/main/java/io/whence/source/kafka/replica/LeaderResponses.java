@@ -1,0 +1,57 @@
+package io.whence.source.kafka.replica;
+
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicId;
+import io.whence.model.WhenceException;
+import io.whence.source.kafka.fetch.FetchFault;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads leader responses after a {@code BrokerWait}. A response that is still pending has timed
+ * out.
+ */
+public final class LeaderResponses {
+  private LeaderResponses() {}
+
+  /** Returns the response to the Kafka request named {@code api}, or throws a partition error. */
+  static <T> T get(
+      FollowedPartition partition, String api, @Nullable CompletableFuture<T> response) {
+    if (!Objects.requireNonNull(response, api).isDone()) {
+      throw partition.failure(
+          ErrorReason.LEADER_UNAVAILABLE,
+          "received no " + api + " response in time; check the broker and retry");
+    }
+    try {
+      return response.join();
+    } catch (CompletionException e) {
+      FetchFault fault = LeaderFailures.of(e);
+      throw partition.failure(
+          fault.reason(), "could not be queried with " + api + ": " + fault.message());
+    }
+  }
+
+  /**
+   * Throws {@code STALE_TOPIC} if the topic was recreated. Request the ids after all requests by
+   * name: ids are never reused, so a match then covers those requests too.
+   */
+  public static void requireSameTopic(
+      FollowedPartition partition, Map<String, CompletableFuture<TopicId>> ids) {
+    String topic = partition.partition().topic();
+    TopicId current = get(partition, "DescribeTopics", ids.get(topic));
+    if (!current.equals(partition.topicId())) {
+      throw WhenceException.of(
+          ErrorReason.STALE_TOPIC,
+          "topic '"
+              + topic
+              + "' was recreated and the new topic is not followed yet; retry shortly",
+          "topic",
+          topic,
+          "topic_id",
+          current);
+    }
+  }
+}

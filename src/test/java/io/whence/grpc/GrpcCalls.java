@@ -1,0 +1,77 @@
+package io.whence.grpc;
+
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import io.whence.commit.reset.PlanLimits;
+import io.whence.commit.reset.ResetPlans;
+import io.whence.resolve.PartitionResolver;
+import io.whence.source.LogSource;
+import io.whence.source.SourceCatalog;
+import io.whence.testkit.BrokerWaits;
+import io.whence.v1.WatchTimestampRequest;
+import io.whence.v1.WatchTimestampResponse;
+import java.io.InputStream;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Drives the service layer through the gRPC adapters, without a server. */
+public final class GrpcCalls {
+  public static final Context.Key<Caller> CALLER = GrpcContexts.CALLER;
+
+  private GrpcCalls() {}
+
+  public static <R> void sliced(
+      Dispatcher dispatcher, StreamObserver<R> observer, Function<CallScope, SlicedTask<R>> task) {
+    UnaryCall.run(
+        dispatcher,
+        new Operation.Sliced<>("Test", (request, scope) -> task.apply(scope)),
+        "request",
+        observer);
+  }
+
+  public static void watch(
+      Watches watches,
+      LogSource source,
+      WatchTimestampRequest request,
+      StreamObserver<WatchTimestampResponse> observer) {
+    ServerStreamCall.run(
+        dispatcher(new HandLoop(), source),
+        new Operation.Streaming<>("WatchTimestamp", watches::watch),
+        request,
+        observer);
+  }
+
+  public static Dispatcher dispatcher(HandLoop loop, LogSource source) {
+    return new Dispatcher(
+        loop.threads(),
+        () -> Instant.ofEpochMilli(WatchHarness.NOW),
+        new CallLimits(20_000, 1, 1, 1, 1, Duration.ofMinutes(2)),
+        () -> new OpenSources(new SourceCatalog(List.of(source)), Map.of()),
+        CallListener.NOOP);
+  }
+
+  public static Operations operations(PartitionResolver resolver) {
+    InstantSource clock = InstantSource.system();
+    return new Operations(
+        resolver,
+        new Watches(Runnable::run, resolver, clock, new WatchLimits(8, 8, Duration.ofMinutes(1))),
+        new ResetPlans(new PlanLimits(Duration.ofMinutes(1), 1, 1), clock, new SecureRandom()),
+        clock);
+  }
+
+  public static CallScope scope(
+      String rpc, long nowMs, OpenSources sources, CallLimits limits, CallListener listener) {
+    RequestContext context = GrpcContexts.current().within(limits.defaultDeadline());
+    return new CallScope(
+        rpc, nowMs, context, sources, BrokerWaits.inline(context), limits, listener);
+  }
+
+  public static InputStream bytes(EncodedMessage message) {
+    return new EncodedResponses.Marshaller().stream(message);
+  }
+}
