@@ -2,13 +2,13 @@ package io.whence.app;
 
 import io.whence.app.threads.NamedThreads;
 import io.whence.commit.GroupOffsets;
-import io.whence.grpc.OpenSources;
 import io.whence.log.FoundDamage;
 import io.whence.log.preload.PreloadSource;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.ops.LogMetrics;
 import io.whence.ops.SourceStates;
+import io.whence.service.call.OpenSources;
 import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
 import io.whence.source.SourceHealth;

@@ -2,7 +2,7 @@ package io.whence.app;
 
 import io.whence.app.threads.NamedThreads;
 import io.whence.app.threads.PeriodicThread;
-import io.whence.grpc.Watches;
+import io.whence.service.watch.Watches;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;

@@ -11,6 +11,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
+import io.whence.service.call.CallErrors;
+import io.whence.service.call.Overload;
 import java.util.Map;
 
 /**
@@ -18,7 +20,7 @@ import java.util.Map;
  * carries. docs/errors.md is checked against it. Failures of whole calls travel in trailers, so all
  * texts are cut to what clients accept there.
  */
-final class GrpcErrors {
+public final class GrpcErrors {
   /** The domain of every {@link ErrorInfo}. */
   static final String DOMAIN = "whence";
 
@@ -30,7 +32,7 @@ final class GrpcErrors {
   private GrpcErrors() {}
 
   /** Returns the status code of a call that fails for this reason. */
-  static Status.Code code(ErrorReason reason) {
+  public static Status.Code code(ErrorReason reason) {
     return switch (reason) {
       case INVALID_ARGUMENT,
           INVALID_TIME,

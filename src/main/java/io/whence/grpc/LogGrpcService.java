@@ -2,6 +2,8 @@ package io.whence.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
+import io.whence.service.Operations;
+import io.whence.service.call.Dispatcher;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;
 import io.whence.v1.CreateTopicRequest;

@@ -3,6 +3,8 @@ package io.whence.grpc;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
+import io.whence.service.Operations;
+import io.whence.service.call.Dispatcher;
 import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveOffsetResponse;
 import io.whence.v1.ResolveWindowRequest;

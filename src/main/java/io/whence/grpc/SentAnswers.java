@@ -1,6 +1,8 @@
 package io.whence.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.whence.service.call.EventLoop;
+import io.whence.service.call.UnreadAnswers;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,8 @@ package io.whence.grpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.whence.model.WhenceException;
+import io.whence.service.call.Dispatcher;
+import io.whence.service.call.Operation;
 import java.util.Objects;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;

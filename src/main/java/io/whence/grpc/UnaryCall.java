@@ -4,6 +4,11 @@ import com.google.protobuf.MessageLite;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.whence.model.WhenceException;
+import io.whence.service.call.Dispatcher;
+import io.whence.service.call.Operation;
+import io.whence.service.call.RequestContext;
+import io.whence.service.call.UnreadAnswers;
+import io.whence.service.lookup.EncodedMessage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -1,4 +1,8 @@
-/** The gRPC services: protobuf to model and back, times at the edge, the one error table. */
+/**
+ * The gRPC transport: service stubs, status mapping and flow control.
+ *
+ * <p>Entry point: {@link io.whence.grpc.ResolverGrpcService}.
+ */
 @NullMarked
 package io.whence.grpc;
 

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.whence.grpc.CallListener;
+import io.whence.service.call.CallListener;
 import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.Map;

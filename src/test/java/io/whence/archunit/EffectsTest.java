@@ -35,7 +35,11 @@ class EffectsTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "io.whence.log..", "io.whence.source..", "io.whence.app.tls..", CLI)
+              "io.whence.log..",
+              "io.whence.source..",
+              "io.whence.kafka",
+              "io.whence.app.tls..",
+              CLI)
           .should()
           .dependOnClassesThat()
           .belongToAnyOf(

@@ -38,19 +38,44 @@ class FrameworksTest {
           .resideInAnyPackage(
               "io.quarkus..",
               "jakarta..",
-              "io.smallrye..",
+              "io.smallrye.config..",
+              "io.smallrye.health..",
+              "io.smallrye.common..",
               "org.eclipse.microprofile..",
               "io.micrometer..",
               "io.vertx..");
 
   @ArchTest
-  static final ArchRule grpcAndProtobuf_areKnownOnlyToTheEdges =
+  static final ArchRule grpc_isKnownOnlyToTheEdges =
       noClasses()
           .that()
           .resideOutsideOfPackages(GENERATED, APP, GRPC, CLI)
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.grpc..", "com.google.protobuf..", "com.google.rpc..");
+          .resideInAnyPackage("io.grpc..", "com.google.rpc..");
+
+  @ArchTest
+  static final ArchRule protobuf_isKnownOnlyToServiceAndTheEdges =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(GENERATED, APP, GRPC, CLI, "io.whence.service..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("com.google.protobuf..");
+
+  @ArchTest
+  static final ArchRule mutiny_staysOutOfStorageAndSearch =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "io.whence.model",
+              RECORD,
+              "io.whence.timeline",
+              "io.whence.log..",
+              "io.whence.resolve")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.smallrye..");
 
   @ArchTest
   static final ArchRule openTelemetry_isKnownOnlyToApp =

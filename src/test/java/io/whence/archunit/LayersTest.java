@@ -1,67 +1,137 @@
 package io.whence.archunit;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.whence.service.call.CallScope;
+import io.whence.source.BrokerWait;
+import io.whence.source.LogSource;
+import io.whence.source.PartitionReads;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** Who may use whom; the picture is in docs/ARCHITECTURE.md, section 2. */
+/** The allowed dependencies between packages; docs/ARCHITECTURE.md has the diagram. */
 @AnalyzeClasses(packages = "io.whence", importOptions = ImportOption.DoNotIncludeTests.class)
 class LayersTest {
+  /** Each package may use the packages after it, and whatever those may use. */
+  private static final String MAY_USE =
+      """
+      model:
+      record: model
+      timeline: model
+      log.file: model
+      log.index: log.file record timeline
+      log: log.index
+      log.preload: log
+      log.segment: log
+      log.leader: log.segment
+      log.follower: log.segment
+      log.archive: log
+      resolve: log
+      source: log.leader log.preload
+      source.embedded: source
+      source.archive: source log.archive
+      kafka: model
+      source.kafka.fetch: kafka record
+      source.kafka.replica: source source.kafka.fetch log.follower
+      source.kafka: source.kafka.replica
+      commit: source
+      commit.format: commit
+      commit.rules: commit.format
+      commit.local: commit.rules
+      commit.kafka: commit.rules kafka
+      commit.lag: commit resolve
+      commit.reset: commit resolve
+      v1:
+      service.call: commit v1
+      service.request: service.call resolve
+      service.lookup: service.request
+      service.watch: service.lookup
+      service.group: service.request commit.lag commit.reset
+      service.topic: service.request
+      service: service.watch service.group service.topic
+      grpc: service
+      ops: service.call source.kafka commit.lag commit.local
+      app.config: source.kafka
+      app.threads: app.config ops
+      app.tls: model
+      app.server: app.threads app.tls grpc
+      app: app.server source.embedded source.archive commit.kafka
+      cli.output: v1
+      cli.options: cli.output
+      cli.group: cli.options
+      cli: cli.group
+      cli.demo: cli
+      """;
+
   @ArchTest
-  static final ArchRule layers_pointDownwards =
-      layeredArchitecture()
-          .consideringOnlyDependenciesInLayers()
-          .withOptionalLayers(true)
-          .layer("app")
-          .definedBy("io.whence.app..")
-          .layer("grpc")
-          .definedBy("io.whence.grpc..")
-          .layer("ops")
-          .definedBy("io.whence.ops..")
-          .layer("commit")
-          .definedBy("io.whence.commit..")
-          .layer("resolve")
-          .definedBy("io.whence.resolve..")
-          .layer("source")
-          .definedBy("io.whence.source..")
-          .layer("log")
-          .definedBy("io.whence.log..")
-          .layer("record")
-          .definedBy("io.whence.record..")
-          .layer("timeline")
-          .definedBy("io.whence.timeline..")
-          .layer("model")
-          .definedBy("io.whence.model..")
-          .layer("cli")
-          .definedBy("io.whence.cli..")
-          .whereLayer("app")
-          .mayNotBeAccessedByAnyLayer()
-          .whereLayer("cli")
-          .mayNotBeAccessedByAnyLayer()
-          .whereLayer("grpc")
-          .mayOnlyBeAccessedByLayers("app")
-          .whereLayer("ops")
-          .mayOnlyBeAccessedByLayers("app")
-          .whereLayer("commit")
-          .mayOnlyBeAccessedByLayers("app", "grpc", "ops")
-          .whereLayer("resolve")
-          .mayOnlyBeAccessedByLayers("app", "grpc", "ops", "commit")
-          .whereLayer("source")
-          .mayOnlyBeAccessedByLayers("app", "grpc", "ops", "commit", "resolve")
-          .whereLayer("log")
-          .mayOnlyBeAccessedByLayers("app", "grpc", "ops", "commit", "resolve", "source")
-          .whereLayer("record")
-          .mayOnlyBeAccessedByLayers("app", "grpc", "ops", "commit", "resolve", "source", "log")
-          .whereLayer("timeline")
-          .mayOnlyBeAccessedByLayers("log", "resolve")
-          .whereLayer("model")
-          .mayOnlyBeAccessedByLayers(
-              "app", "grpc", "ops", "commit", "resolve", "source", "log", "record", "timeline");
+  static void packages_useOnlyTheirDeclaredDependencies(JavaClasses classes) {
+    Map<String, Set<String>> allowed = new HashMap<>();
+    for (String line : MAY_USE.lines().toList()) {
+      List<String> names = Stream.of(line.split("[: ]+")).map(name -> "io.whence." + name).toList();
+      Set<String> reachable = new HashSet<>(names);
+      names.stream().skip(1).forEach(name -> reachable.addAll(allowed.get(name)));
+      allowed.put(names.get(0), reachable);
+    }
+    assertThat(classes.stream().map(JavaClass::getPackageName).distinct())
+        .containsExactlyInAnyOrderElementsOf(allowed.keySet());
+    assertThat(classes.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
+        .filteredOn(use -> allowed.containsKey(use.getTargetClass().getPackageName()))
+        .filteredOn(
+            use ->
+                !allowed
+                    .get(use.getOriginClass().getPackageName())
+                    .contains(use.getTargetClass().getPackageName()))
+        .isEmpty();
+  }
+
+  @ArchTest
+  static final ArchRule timelines_areUsedOnlyByLogsAndTheResolver =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("io.whence.timeline", "io.whence.log..", "io.whence.resolve")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.whence.timeline");
+
+  @ArchTest
+  static final ArchRule segmentInternals_stayInsideLog =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.whence.log..")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              "io.whence.log..*[.](LogSegments?|SegmentFile|SegmentIndex.*|IndexFiles|TimelineFile)");
+
+  @ArchTest
+  static final ArchRule freshness_isDecidedOnlyByPartitionReads =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(PartitionReads.class)
+          .should()
+          .callMethod(LogSource.class, "catchUp", Collection.class, BrokerWait.class);
+
+  @ArchTest
+  static final ArchRule handlers_areReachedOnlyThroughTheDispatcher =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.whence.service..")
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(CallScope.class);
 
   @ArchTest
   static final ArchRule packages_haveNoCycles =
@@ -79,7 +149,8 @@ class LayersTest {
   static final ArchRule generatedProtos_areUsedOnlyAtTheEdges =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.whence.v1..", "io.whence.grpc..", "io.whence.cli..")
+          .resideOutsideOfPackages(
+              "io.whence.v1..", "io.whence.service..", "io.whence.grpc..", "io.whence.cli..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.whence.v1..");

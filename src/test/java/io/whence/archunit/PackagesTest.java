@@ -3,8 +3,10 @@ package io.whence.archunit;
 import static com.tngtech.archunit.core.domain.JavaModifier.FINAL;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -13,11 +15,50 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** What every package and class of ours has in common. */
 @AnalyzeClasses(packages = "io.whence", importOptions = ImportOption.DoNotIncludeTests.class)
 class PackagesTest {
+  /** The target is about 25. */
+  private static final int MAX_CLASSES = 27;
+
+  @ArchTest
+  static void packages_areSmall(JavaClasses classes) {
+    classNames(classes)
+        .forEach((name, types) -> assertThat(types).as(name).hasSizeLessThanOrEqualTo(MAX_CLASSES));
+  }
+
+  @ArchTest
+  static void packages_stateTheirJobAndEntryPoint(JavaClasses classes) throws IOException {
+    for (var entry : classNames(classes).entrySet()) {
+      Path file = Path.of("src/main/java", entry.getKey().replace('.', '/'), "package-info.java");
+      Matcher link =
+          Pattern.compile("(?s)\\w\\..*Entry point: \\{@link[\\s*]+([\\w.]+)}")
+              .matcher(Files.readString(file));
+      assertThat(link.find()).as("%s states a job and an entry point", file).isTrue();
+      assertThat(entry.getValue()).as("entry point in %s", file).contains(link.group(1));
+    }
+  }
+
+  private static Map<String, List<String>> classNames(JavaClasses classes) {
+    return classes.stream()
+        .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
+        .filter(type -> !type.getPackageName().equals("io.whence.v1"))
+        .collect(
+            Collectors.groupingBy(
+                JavaClass::getPackageName,
+                Collectors.mapping(JavaClass::getName, Collectors.toList())));
+  }
+
   @ArchTest
   static final ArchRule packages_areNullMarked =
       classes()

@@ -4,6 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.smallrye.mutiny.Uni;
+import io.whence.service.call.CallErrors;
+import io.whence.service.call.CallLimits;
+import io.whence.service.call.CallListener;
+import io.whence.service.call.CallThreads;
+import io.whence.service.call.Dispatcher;
+import io.whence.service.call.ManualWorkers;
+import io.whence.service.call.OpenSources;
+import io.whence.service.call.Operation;
+import io.whence.service.call.WorkerPool;
 import io.whence.source.SourceCatalog;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.whence.grpc;
 import io.grpc.stub.ServerCallStreamObserver;
 
 /** The server's end of a call that nobody cancels, for tests that say what is sent. */
-abstract class FakeCall<R> extends ServerCallStreamObserver<R> {
+public abstract class FakeCall<R> extends ServerCallStreamObserver<R> {
   Runnable onReady = () -> {};
   Runnable onCancel = () -> {};
   Runnable onClose = () -> {};

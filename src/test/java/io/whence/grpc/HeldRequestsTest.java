@@ -7,6 +7,11 @@ import com.google.rpc.RetryInfo;
 import io.grpc.Context;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
+import io.whence.service.call.Caller;
+import io.whence.service.call.Connection;
+import io.whence.service.call.HeldRequests;
+import io.whence.service.lookup.RequestBytes;
+import io.whence.service.lookup.TimestampLookupFixture;
 import io.whence.v1.ErrorReason;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampRequest;
@@ -22,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** How much memory requests may take that wait. */
-class HeldRequestsTest extends TimestampCallFixture {
+class HeldRequestsTest extends TimestampLookupFixture {
   private static final ResolveTimestampRequest MANY_QUERIES =
       request(Collections.nCopies(300, query("memory", 1)).toArray(new TimestampQuery[0]));
 

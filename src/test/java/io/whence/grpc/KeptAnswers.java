@@ -2,6 +2,7 @@ package io.whence.grpc;
 
 import io.grpc.Drainable;
 import io.grpc.Status;
+import io.whence.service.lookup.EncodedMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,15 +12,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The client's end of a call: keeps what is sent, as gRPC would. Thread safety: single-writer. */
-final class KeptAnswers extends FakeCall<EncodedMessage> {
-  final List<byte[]> messages = new ArrayList<>();
+public final class KeptAnswers extends FakeCall<EncodedMessage> {
+  public final List<byte[]> messages = new ArrayList<>();
   int requested;
   boolean ready = true;
-  boolean completed;
-  @Nullable Throwable failure;
+  public boolean completed;
+  public @Nullable Throwable failure;
 
   /** Returns the status code of the call, {@code OK} once it is completed; null before the end. */
-  @Nullable String status() {
+  public @Nullable String status() {
     if (completed) {
       return "OK";
     }

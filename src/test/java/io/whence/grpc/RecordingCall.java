@@ -10,32 +10,32 @@ import java.util.Optional;
  * The server's end of a call whose client takes as much as it is told to. Thread safety:
  * thread-safe.
  */
-final class RecordingCall<R> extends FakeCall<R> {
+public final class RecordingCall<R> extends FakeCall<R> {
   private final List<R> messages = new ArrayList<>();
   private int room = Integer.MAX_VALUE;
   private boolean completed;
   private Throwable failure;
 
   /** Returns what was sent. */
-  synchronized List<R> messages() {
+  public synchronized List<R> messages() {
     return List.copyOf(messages);
   }
 
-  synchronized boolean isCompleted() {
+  public synchronized boolean isCompleted() {
     return completed;
   }
 
   /** Returns what the call failed with. */
-  synchronized Optional<StatusRuntimeException> failure() {
+  public synchronized Optional<StatusRuntimeException> failure() {
     return Optional.ofNullable((StatusRuntimeException) failure);
   }
 
-  synchronized Optional<Status.Code> failureCode() {
+  public synchronized Optional<Status.Code> failureCode() {
     return failure().map(status -> status.getStatus().getCode());
   }
 
   /** Lets the client take so many more messages, and says so. */
-  void take(int more) {
+  public void take(int more) {
     synchronized (this) {
       room = more;
     }
@@ -48,7 +48,7 @@ final class RecordingCall<R> extends FakeCall<R> {
   }
 
   /** The client leaves. */
-  void cancel() {
+  public void cancel() {
     onCancel.run();
   }
 

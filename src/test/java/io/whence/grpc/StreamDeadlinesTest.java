@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.whence.service.call.EventLoop;
 import io.whence.v1.ResolverServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;

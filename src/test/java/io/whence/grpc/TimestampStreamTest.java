@@ -7,7 +7,17 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.whence.log.LogSnapshot;
+import io.whence.service.call.CallLimits;
+import io.whence.service.call.CallListener;
+import io.whence.service.call.Caller;
+import io.whence.service.call.Connection;
+import io.whence.service.call.Dispatcher;
+import io.whence.service.call.HandLoop;
+import io.whence.service.call.OpenSources;
+import io.whence.service.lookup.CountingResolver;
+import io.whence.service.lookup.SharedLogs;
 import io.whence.source.SourceCatalog;
+import io.whence.testkit.ProbedSource;
 import io.whence.v1.ErrorReason;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
@@ -44,6 +54,11 @@ class TimestampStreamTest {
           new CallLimits(20_000, 1, 1, 20, 14, Duration.ofMinutes(1)),
           () -> new OpenSources(new SourceCatalog(List.of(logs)), Map.of()),
           new CallListener() {
+            @Override
+            public void onFault(String rpc) {
+              told.add("fault");
+            }
+
             @Override
             public void onAbandoned(String rpc) {
               told.add("abandoned");
@@ -123,15 +138,11 @@ class TimestampStreamTest {
         });
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
 
-    try {
-      stream.onNext(request(1, "memory"));
-    } catch (StackOverflowError e) {
-      told.add("thrown on");
-    }
+    stream.onNext(request(1, "memory"));
     stream.onNext(request(2, "disk"));
     loop.runAll();
 
-    assertThat(told).containsExactly("thrown on");
+    assertThat(told).containsExactly("fault");
     assertThat(answer(0).getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_INTERNAL);
     assertThat(answer(1).hasResponse()).isTrue();
     assertThat(runner.callsInFlight()).isZero();

@@ -4,6 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.smallrye.mutiny.Uni;
+import io.whence.service.call.Caller;
+import io.whence.service.call.Connection;
+import io.whence.service.call.Dispatcher;
+import io.whence.service.call.HandLoop;
+import io.whence.service.call.Operation;
+import io.whence.service.call.UnreadAnswers;
+import io.whence.service.call.WorkerPool;
+import io.whence.service.lookup.SharedLogs;
 import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.SourceInfo;
 import java.util.concurrent.atomic.AtomicLong;

@@ -5,6 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import io.whence.service.call.CallLimits;
+import io.whence.service.call.CallListener;
+import io.whence.service.call.Caller;
+import io.whence.service.call.Connection;
+import io.whence.service.call.Dispatcher;
+import io.whence.service.call.HandLoop;
+import io.whence.service.call.OpenSources;
+import io.whence.service.call.UnreadAnswers;
+import io.whence.service.lookup.TimestampLookupFixture;
 import io.whence.source.SourceCatalog;
 import io.whence.v1.ErrorReason;
 import io.whence.v1.StreamResolveTimestampRequest;
@@ -17,7 +26,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What answers of streams count for as long as nobody reads them. */
-class UnreadStreamsTest extends TimestampCallFixture {
+class UnreadStreamsTest extends TimestampLookupFixture {
   private static final Duration STALL = Duration.ofSeconds(30);
 
   private final Connection connection = new Connection();

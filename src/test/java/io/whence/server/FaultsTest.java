@@ -16,7 +16,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
-import io.whence.grpc.Dispatcher;
+import io.whence.service.call.Dispatcher;
 import io.whence.testkit.BytesMarshaller;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;

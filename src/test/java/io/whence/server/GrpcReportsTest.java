@@ -13,7 +13,7 @@ import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
-import io.whence.grpc.Dispatcher;
+import io.whence.service.call.Dispatcher;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.DescribeTopicRequest;

@@ -13,7 +13,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
-import io.whence.grpc.Watches;
+import io.whence.service.watch.Watches;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.DeleteTopicRequest;

@@ -2,9 +2,9 @@ package io.whence.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.grpc.ProbedSource;
 import io.whence.log.LogSnapshot;
 import io.whence.model.TopicPartition;
+import io.whence.testkit.ProbedSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

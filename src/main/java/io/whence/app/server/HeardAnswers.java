@@ -1,6 +1,6 @@
 package io.whence.app.server;
 
-import io.whence.grpc.CallListener;
+import io.whence.service.call.CallListener;
 
 /** Tells the span of a call what its listener is told. Thread safety: thread-safe. */
 final class HeardAnswers implements CallListener {

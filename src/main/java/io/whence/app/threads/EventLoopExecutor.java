@@ -4,7 +4,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Vertx;
 import io.vertx.core.impl.ContextInternal;
 import io.vertx.core.impl.VertxInternal;
-import io.whence.grpc.EventLoop;
+import io.whence.service.call.EventLoop;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.ArrayList;

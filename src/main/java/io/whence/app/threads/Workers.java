@@ -2,9 +2,9 @@ package io.whence.app.threads;
 
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.WorkersConfig;
-import io.whence.grpc.CallWorkers;
-import io.whence.grpc.WorkerPool;
 import io.whence.ops.CallMetrics;
+import io.whence.service.call.CallWorkers;
+import io.whence.service.call.WorkerPool;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Locale;

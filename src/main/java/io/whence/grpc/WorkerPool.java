@@ -1,7 +1,0 @@
-package io.whence.grpc;
-
-/** Reads and writes have separate workers, so that neither can starve the other. */
-public enum WorkerPool {
-  LOOKUPS,
-  WRITES
-}

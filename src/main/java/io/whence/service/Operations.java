@@ -1,0 +1,151 @@
+package io.whence.service;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.commit.lag.LagReader;
+import io.whence.commit.reset.ResetPlanner;
+import io.whence.commit.reset.ResetPlans;
+import io.whence.resolve.LogResolver;
+import io.whence.resolve.PartitionResolver;
+import io.whence.service.call.CallScope;
+import io.whence.service.call.Operation;
+import io.whence.service.call.WorkerPool;
+import io.whence.service.group.ApplyResetHandler;
+import io.whence.service.group.CommitHandler;
+import io.whence.service.group.FetchHandler;
+import io.whence.service.group.GroupDeletions;
+import io.whence.service.group.GroupListing;
+import io.whence.service.group.LagHandler;
+import io.whence.service.group.PlanResetHandler;
+import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.lookup.OffsetHandler;
+import io.whence.service.lookup.TimestampLookup;
+import io.whence.service.lookup.WindowHandler;
+import io.whence.service.lookup.Workspaces;
+import io.whence.service.topic.AppendHandler;
+import io.whence.service.topic.ReadHandler;
+import io.whence.service.topic.TopicDescriptions;
+import io.whence.service.topic.TopicHandlers;
+import io.whence.service.topic.TrimHandler;
+import io.whence.service.watch.Watches;
+import io.whence.v1.AppendRequest;
+import io.whence.v1.AppendResponse;
+import io.whence.v1.ApplyResetRequest;
+import io.whence.v1.ApplyResetResponse;
+import io.whence.v1.CommitOffsetRequest;
+import io.whence.v1.CommitOffsetResponse;
+import io.whence.v1.CreateTopicRequest;
+import io.whence.v1.CreateTopicResponse;
+import io.whence.v1.DeleteGroupRequest;
+import io.whence.v1.DeleteGroupResponse;
+import io.whence.v1.DeleteOffsetRequest;
+import io.whence.v1.DeleteOffsetResponse;
+import io.whence.v1.DeleteTopicRequest;
+import io.whence.v1.DeleteTopicResponse;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.FetchOffsetRequest;
+import io.whence.v1.FetchOffsetResponse;
+import io.whence.v1.GetGroupLagRequest;
+import io.whence.v1.GetGroupLagResponse;
+import io.whence.v1.ListGroupsRequest;
+import io.whence.v1.ListGroupsResponse;
+import io.whence.v1.ListTopicsRequest;
+import io.whence.v1.ListTopicsResponse;
+import io.whence.v1.PlanResetRequest;
+import io.whence.v1.PlanResetResponse;
+import io.whence.v1.ReadRequest;
+import io.whence.v1.ReadResponse;
+import io.whence.v1.ResolveOffsetRequest;
+import io.whence.v1.ResolveOffsetResponse;
+import io.whence.v1.ResolveTimestampRequest;
+import io.whence.v1.ResolveWindowRequest;
+import io.whence.v1.ResolveWindowResponse;
+import io.whence.v1.StreamResolveTimestampRequest;
+import io.whence.v1.TrimLogRequest;
+import io.whence.v1.TrimLogResponse;
+import io.whence.v1.WatchTimestampRequest;
+import io.whence.v1.WatchTimestampResponse;
+import java.time.InstantSource;
+import java.util.function.BiFunction;
+import java.util.function.ToIntFunction;
+
+/**
+ * Declares every RPC with its worker pool and handler. Transports pass these to the dispatcher.
+ * Thread safety: thread-safe.
+ */
+public final class Operations {
+  public final Operation<ResolveTimestampRequest, EncodedMessage> resolveTimestamp;
+  public final Operation<StreamResolveTimestampRequest, EncodedMessage> streamResolveTimestamp;
+  public final Operation.Streaming<WatchTimestampRequest, WatchTimestampResponse> watchTimestamp;
+  public final Operation<ResolveWindowRequest, ResolveWindowResponse> resolveWindow;
+  public final Operation<ResolveOffsetRequest, ResolveOffsetResponse> resolveOffset;
+  public final Operation<FetchOffsetRequest, FetchOffsetResponse> fetchOffset;
+  public final Operation<ListGroupsRequest, ListGroupsResponse> listGroups;
+  public final Operation<GetGroupLagRequest, GetGroupLagResponse> getGroupLag;
+  public final Operation<PlanResetRequest, PlanResetResponse> planReset;
+  public final Operation<ListTopicsRequest, ListTopicsResponse> listTopics;
+  public final Operation<DescribeTopicRequest, DescribeTopicResponse> describeTopic;
+  public final Operation<ReadRequest, ReadResponse> read;
+  public final Operation<CommitOffsetRequest, CommitOffsetResponse> commitOffset;
+  public final Operation<ApplyResetRequest, ApplyResetResponse> applyReset;
+  public final Operation<DeleteOffsetRequest, DeleteOffsetResponse> deleteOffset;
+  public final Operation<DeleteGroupRequest, DeleteGroupResponse> deleteGroup;
+  public final Operation<CreateTopicRequest, CreateTopicResponse> createTopic;
+  public final Operation<DeleteTopicRequest, DeleteTopicResponse> deleteTopic;
+  public final Operation<AppendRequest, AppendResponse> append;
+  public final Operation<TrimLogRequest, TrimLogResponse> trimLog;
+
+  public Operations(
+      PartitionResolver resolver, Watches watches, ResetPlans plans, InstantSource clock) {
+    Workspaces workspaces = new Workspaces();
+    LogResolver logs = new LogResolver();
+    resolveTimestamp =
+        new Operation.Sliced<>(
+            "ResolveTimestamp",
+            (request, scope) -> new TimestampLookup(resolver, request, scope, workspaces));
+    streamResolveTimestamp =
+        new Operation.Sliced<>(
+            "StreamResolveTimestamp",
+            (message, scope) -> TimestampLookup.streamed(resolver, message, scope, workspaces));
+    watchTimestamp = new Operation.Streaming<>("WatchTimestamp", watches::watch);
+    resolveWindow = lookup("ResolveWindow", new WindowHandler(resolver)::handle);
+    resolveOffset = lookup("ResolveOffset", new OffsetHandler(resolver)::handle);
+    fetchOffset = lookup("FetchOffset", FetchHandler::fetch);
+    listGroups = lookup("ListGroups", GroupListing::list);
+    getGroupLag = lookup("GetGroupLag", new LagHandler(new LagReader(logs))::handle);
+    planReset =
+        lookup("PlanReset", new PlanResetHandler(new ResetPlanner(logs, clock), plans)::handle);
+    listTopics = lookup("ListTopics", sync(TopicHandlers::list));
+    describeTopic = lookup("DescribeTopic", sync(TopicDescriptions::describe));
+    read = lookup("Read", sync(ReadHandler::read));
+    commitOffset =
+        write("CommitOffset", CommitHandler::commit, CommitOffsetResponse::getResultsCount);
+    applyReset =
+        write(
+            "ApplyReset",
+            new ApplyResetHandler(plans)::apply,
+            ApplyResetResponse::getPartitionsCount);
+    deleteOffset =
+        write("DeleteOffset", GroupDeletions::deleteOffsets, DeleteOffsetResponse::getResultsCount);
+    deleteGroup = write("DeleteGroup", GroupDeletions::deleteGroup, response -> 1);
+    createTopic = write("CreateTopic", sync(TopicHandlers::create), response -> 1);
+    deleteTopic = write("DeleteTopic", sync(TopicHandlers::delete), response -> 1);
+    append = write("Append", AppendHandler::append, AppendResponse::getResultsCount);
+    trimLog = write("TrimLog", sync(TrimHandler::trim), TrimLogResponse::getResultsCount);
+  }
+
+  private static <Q, R> Operation<Q, R> lookup(
+      String name, BiFunction<Q, CallScope, Uni<R>> handler) {
+    // Lookups complete on a worker, so their responses need no handoff.
+    return new Operation.Pooled<>(name, WorkerPool.LOOKUPS, handler, response -> 0);
+  }
+
+  private static <Q, R> Operation<Q, R> write(
+      String name, BiFunction<Q, CallScope, Uni<R>> handler, ToIntFunction<R> resultCount) {
+    return new Operation.Pooled<>(name, WorkerPool.WRITES, handler, resultCount);
+  }
+
+  private static <Q, R> BiFunction<Q, CallScope, Uni<R>> sync(BiFunction<Q, CallScope, R> handler) {
+    return handler.andThen(response -> Uni.createFrom().item(response));
+  }
+}

@@ -1,0 +1,94 @@
+package io.whence.service.call;
+
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import io.whence.v1.PartitionError;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import org.jboss.logging.Logger;
+
+/** Converts failures into what clients may see, independently of the transport. */
+public final class CallErrors {
+  public static final int MAX_MESSAGE_BYTES = 1000;
+
+  /** Operators configure this category, so it does not follow the package name. */
+  private static final Logger LOG = Logger.getLogger("io.whence.grpc.Reply");
+
+  private CallErrors() {}
+
+  /** Hides an unexpected exception from the client. */
+  public static WhenceException internal() {
+    return WhenceException.of(
+        ErrorReason.INTERNAL, "internal server error; see the server log for details");
+  }
+
+  public static WhenceException deadlineExceeded() {
+    return WhenceException.of(
+        ErrorReason.DEADLINE_EXCEEDED,
+        "the deadline passed before the request completed; retry with a longer deadline");
+  }
+
+  /** Returns the cause of a failed completion stage. */
+  public static Throwable unwrap(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
+  }
+
+  /** Counts a failed call, logs it if it is unexpected, and returns the error for the client. */
+  static WhenceException report(String rpc, Throwable failure, CallListener listener) {
+    Throwable cause = failure instanceof TimeoutException ? deadlineExceeded() : unwrap(failure);
+    if (cause instanceof WhenceException known) {
+      if (known.reason() == ErrorReason.DEADLINE_EXCEEDED) {
+        listener.onAbandoned(rpc);
+      }
+      return known;
+    }
+    listener.onFault(rpc);
+    LOG.errorf(cause, "call failed: rpc=%s", rpc);
+    return internal();
+  }
+
+  /** Returns the protobuf value of the same name. */
+  public static io.whence.v1.ErrorReason proto(ErrorReason reason) {
+    return io.whence.v1.ErrorReason.valueOf("ERROR_REASON_" + reason.name());
+  }
+
+  /** Returns the failure of one partition, query or entry; there may be very many in a response. */
+  public static PartitionError partitionError(WhenceException failure) {
+    PartitionError.Builder error =
+        PartitionError.newBuilder()
+            .setReason(proto(failure.reason()))
+            .setMessage(truncate(failure.getMessage(), MAX_MESSAGE_BYTES))
+            .setRetriable(failure.reason().isRetriable());
+    failure
+        .metadata()
+        .forEach((name, value) -> error.putMetadata(name, truncate(value, MAX_MESSAGE_BYTES)));
+    return error.build();
+  }
+
+  /** Truncates text to a number of UTF-8 bytes. */
+  public static String truncate(String text, int length) {
+    int bytes = 0;
+    int end = 0;
+    while (end < text.length()) {
+      int character = text.codePointAt(end);
+      bytes += utf8Length(character);
+      if (bytes > length) {
+        return text.substring(0, end) + "…";
+      }
+      end += Character.charCount(character);
+    }
+    return text;
+  }
+
+  private static int utf8Length(int character) {
+    if (character < 0x80) {
+      return 1;
+    }
+    if (character < 0x800) {
+      return 2;
+    }
+    return character < 0x10000 ? 3 : 4;
+  }
+}

@@ -1,0 +1,231 @@
+package io.whence.service.call;
+
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.Uni;
+import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entry to the service layer for every unary call, stream message and watch. It admits a
+ * request, applies the default deadline, runs the operation on the right thread, and turns every
+ * failure into a {@link WhenceException}. Its methods never block.
+ *
+ * <p>Clients cancel through the {@link RequestContext}. Neither cancellation nor a deadline aborts
+ * a write that has started. Thread safety: thread-safe.
+ */
+public final class Dispatcher {
+  /** Serializing a response up to this size costs less than a thread handoff. */
+  private static final int MAX_INLINE_RESULTS = 64;
+
+  /** Per pool. Keeps an unresponsive cluster from using the whole in-flight call limit. */
+  private static final int MAX_BROKER_WAITS = 256;
+
+  private final CallThreads threads;
+  private final SliceScheduler slices;
+  private final InstantSource clock;
+  private final CallLimits limits;
+  private final Supplier<OpenSources> sources;
+  private final CallListener listener;
+  private final CallAdmission admission;
+  private final Semaphore lookupWaits = new Semaphore(MAX_BROKER_WAITS);
+  private final Semaphore writeWaits = new Semaphore(MAX_BROKER_WAITS);
+
+  /** Creates a dispatcher. {@code sources} throws {@code NOT_READY} until the sources are open. */
+  public Dispatcher(
+      CallThreads threads,
+      InstantSource clock,
+      CallLimits limits,
+      Supplier<OpenSources> sources,
+      CallListener listener) {
+    this.threads = threads;
+    this.slices = new SliceScheduler(threads);
+    this.clock = clock;
+    this.limits = limits;
+    this.sources = sources;
+    this.listener = listener;
+    this.admission = new CallAdmission(limits);
+  }
+
+  /** Runs a unary call on subscription. */
+  public <Q, R> Uni<R> call(Operation<Q, R> operation, Q request, RequestContext context) {
+    return Uni.createFrom()
+        .deferred(() -> admit(operation, context.caller()).run(request, context));
+  }
+
+  /** Starts a server stream on subscription. Cancelling the subscription ends it. */
+  public <Q, R> Multi<R> stream(
+      Operation.Streaming<Q, R> operation, Q request, RequestContext context) {
+    String rpc = operation.name();
+    return Multi.createFrom()
+        .<R>deferred(
+            () ->
+                operation
+                    .handler()
+                    .apply(request, scope(rpc, WorkerPool.LOOKUPS, clock.millis(), context)))
+        .onFailure()
+        .transform(failure -> CallErrors.report(rpc, failure, listener));
+  }
+
+  /**
+   * Counts a request as in flight. A client stream admits each message on arrival and runs it
+   * later.
+   */
+  public <Q, R> Ticket<Q, R> admit(Operation<Q, R> operation, Caller caller) {
+    return new Ticket<>(operation, caller);
+  }
+
+  /**
+   * Counts a client stream against its connection until {@link #closeStream}, even if it returns a
+   * rejection.
+   */
+  public Optional<WhenceException> openStream(Operation<?, ?> operation, Caller caller) {
+    return admission
+        .enterStream(caller.connection())
+        .map(reason -> overloaded(operation, caller, reason));
+  }
+
+  public void closeStream(Caller caller) {
+    admission.leaveStream(caller.connection());
+  }
+
+  /** Counts a response that the transport could not deliver. */
+  public void abandoned(Operation<?, ?> operation) {
+    listener.onAbandoned(operation.name());
+  }
+
+  public int callsInFlight() {
+    return admission.callsInFlight();
+  }
+
+  public int callsInFlight(WorkerPool pool) {
+    return admission.callsInFlight(pool);
+  }
+
+  public CallThreads threads() {
+    return threads;
+  }
+
+  public CallLimits limits() {
+    return limits;
+  }
+
+  private <Q, R> Uni<R> execute(
+      Operation<Q, R> operation, Q request, long arrivalMs, RequestContext context) {
+    CallScope scope = scope(operation.name(), operation.pool(), arrivalMs, context);
+    if (operation instanceof Operation.Sliced<Q, R> sliced) {
+      return slices.run(sliced.handler().apply(request, scope), context);
+    }
+    return Uni.createFrom()
+        .<R>deferred(() -> runOnWorker((Operation.Pooled<Q, R>) operation, request, scope))
+        .runSubscriptionOn(task -> threads.submit(operation.pool(), context, task));
+  }
+
+  private CallScope scope(String rpc, WorkerPool pool, long arrivalMs, RequestContext context) {
+    BrokerWait wait =
+        new BrokerWait(
+            context,
+            task -> threads.resume(pool, context, task),
+            pool == WorkerPool.WRITES ? writeWaits : lookupWaits);
+    return new CallScope(
+        rpc,
+        arrivalMs,
+        context,
+        sources.get(),
+        wait,
+        limits,
+        context.caller().trace().heard(listener));
+  }
+
+  private static <Q, R> Uni<R> runOnWorker(
+      Operation.Pooled<Q, R> operation, Q request, CallScope scope) {
+    scope.context().check();
+    CompletableFuture<R> result =
+        operation.handler().apply(request, scope).subscribeAsCompletionStage();
+    if (result.isDone()) {
+      return Uni.createFrom().completionStage(result);
+    }
+    // Only the copy times out, so a started write still completes and is counted.
+    long remaining = scope.context().remainingNanos();
+    return Uni.createFrom()
+        .completionStage(result.copy().orTimeout(remaining, TimeUnit.NANOSECONDS))
+        .call(
+            response ->
+                operation.resultCount().applyAsInt(response) > MAX_INLINE_RESULTS
+                    ? moveToWorker(scope)
+                    : Uni.createFrom().voidItem());
+  }
+
+  /**
+   * Stays on the current thread if the pool is full, because a completed write must be
+   * acknowledged.
+   */
+  private static Uni<Void> moveToWorker(CallScope scope) {
+    return Uni.createFrom()
+        .voidItem()
+        .runSubscriptionOn(scope.brokerWait().executor())
+        .onFailure()
+        .recoverWithNull();
+  }
+
+  private WhenceException overloaded(Operation<?, ?> operation, Caller caller, String reason) {
+    listener.onOverload(operation.name());
+    return Overload.error(
+        reason, threads.workers().expectedWaitNanos(operation.pool(), caller.connection()));
+  }
+
+  /**
+   * A request in flight. Either subscribe to {@link #run} or call {@link #release}, exactly once.
+   */
+  public final class Ticket<Q, R> {
+    private final Operation<Q, R> operation;
+    private final Caller caller;
+    private final long arrivalMs = clock.millis();
+    private @Nullable WhenceException rejection;
+
+    private Ticket(Operation<Q, R> operation, Caller caller) {
+      this.operation = operation;
+      this.caller = caller;
+      admission.enter(operation.pool(), caller.connection()).ifPresent(this::reject);
+    }
+
+    /** Causes {@link #run} to fail with {@code OVERLOADED}. */
+    public void reject(String reason) {
+      rejection = overloaded(operation, caller, reason);
+    }
+
+    public boolean isRejected() {
+      return rejection != null;
+    }
+
+    public Uni<R> run(Q request, RequestContext context) {
+      RequestContext bounded =
+          context.deadlineNanos().isPresent() ? context : context.within(limits.defaultDeadline());
+      Uni<R> response =
+          rejection != null
+              ? Uni.createFrom().failure(rejection)
+              : Uni.createFrom().deferred(() -> execute(operation, request, arrivalMs, bounded));
+      return response
+          .onFailure()
+          .transform(this::clientError)
+          .onTermination()
+          .invoke(this::release);
+    }
+
+    public void release() {
+      admission.leave(operation.pool(), caller.connection());
+    }
+
+    private WhenceException clientError(Throwable failure) {
+      return failure instanceof Overload.Rejection
+          ? overloaded(operation, caller, String.valueOf(failure.getMessage()))
+          : CallErrors.report(operation.name(), failure, listener);
+    }
+  }
+}

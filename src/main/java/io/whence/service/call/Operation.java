@@ -1,0 +1,45 @@
+package io.whence.service.call;
+
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.Uni;
+import java.util.function.BiFunction;
+import java.util.function.ToIntFunction;
+
+/**
+ * An RPC as the {@link Dispatcher} runs it. A handler fails the whole call by throwing or emitting
+ * a {@code WhenceException}.
+ *
+ * @param <Q> the request message
+ * @param <R> the response message
+ */
+public sealed interface Operation<Q, R> {
+  /** Returns the RPC's method name, which also labels its metrics. */
+  String name();
+
+  WorkerPool pool();
+
+  /**
+   * Starts on a worker, which is free again once the handler returns.
+   *
+   * @param resultCount sizes a response that an fsync or commit thread completes; large ones are
+   *     serialized by a worker
+   */
+  record Pooled<Q, R>(
+      String name,
+      WorkerPool pool,
+      BiFunction<Q, CallScope, Uni<R>> handler,
+      ToIntFunction<R> resultCount)
+      implements Operation<Q, R> {}
+
+  /** Runs in time slices on the event loop, and moves to a worker only for I/O. */
+  record Sliced<Q, R>(String name, BiFunction<Q, CallScope, SlicedTask<R>> handler)
+      implements Operation<Q, R> {
+    @Override
+    public WorkerPool pool() {
+      return WorkerPool.LOOKUPS;
+    }
+  }
+
+  /** A long-lived server stream. It has no default deadline and enforces its own quota. */
+  record Streaming<Q, R>(String name, BiFunction<Q, CallScope, Multi<R>> handler) {}
+}

@@ -1,0 +1,35 @@
+package io.whence.service.call;
+
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.util.concurrent.TimeUnit;
+
+/** Creates {@code OVERLOADED} errors with a retry delay. */
+public final class Overload {
+  public static final String RETRY_AFTER_MS = "retry_after_ms";
+  static final String FULL = "server overloaded: too many calls are queued";
+  static final String TOO_LATE =
+      "server overloaded: the deadline would pass before a worker is available";
+
+  private static final long MIN_RETRY_MS = 100;
+  private static final long MAX_RETRY_MS = 10_000;
+
+  private Overload() {}
+
+  /** Returns an error whose retry delay grows with the estimated queue time. */
+  public static WhenceException error(String message, long queueNanos) {
+    long ms =
+        Math.min(MAX_RETRY_MS, Math.max(MIN_RETRY_MS, TimeUnit.NANOSECONDS.toMillis(queueNanos)));
+    return WhenceException.of(
+        ErrorReason.OVERLOADED, message + "; retry after " + ms + " ms", RETRY_AFTER_MS, ms);
+  }
+
+  /** Rejects a whole call. The dispatcher counts it and adds the retry delay. */
+  static final class Rejection extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Rejection(String reason) {
+      super(reason, null, false, false);
+    }
+  }
+}

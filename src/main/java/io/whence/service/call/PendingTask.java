@@ -1,0 +1,146 @@
+package io.whence.service.call;
+
+import io.smallrye.mutiny.Uni;
+import io.smallrye.mutiny.subscription.UniEmitter;
+import io.whence.model.WhenceException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A task that outlived its first slice. It is either queued or claimed by one thread, and its
+ * request counts against the connection's memory quota until it ends. A queued task ends as soon as
+ * it is cancelled and drops its references, although a queue may still hold this object. Thread
+ * safety: thread-safe.
+ */
+final class PendingTask {
+  private enum State {
+    QUEUED,
+    CLAIMED,
+    ENDED
+  }
+
+  private record Payload<R>(SlicedTask<R> task, UniEmitter<? super R> done) {
+    void complete() {
+      done.complete(task.result());
+    }
+  }
+
+  private final RequestContext context;
+  private final long bytes;
+  private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
+  private volatile @Nullable Payload<?> payload;
+  private volatile Runnable stopListening = () -> {};
+  private volatile Runnable stopTimer = () -> {};
+
+  private PendingTask(Payload<?> payload, RequestContext context) {
+    this.payload = payload;
+    this.context = context;
+    this.bytes = payload.task().requestBytes();
+  }
+
+  /** Returns a queued task, or throws {@link Overload.Rejection} if the memory quota is used up. */
+  static <R> PendingTask start(
+      SlicedTask<R> task, RequestContext context, UniEmitter<? super R> done, EventLoop loop) {
+    PendingTask pending = new PendingTask(new Payload<>(task, done), context);
+    Optional<String> rejection = pending.owner().held().enter(pending.bytes);
+    if (rejection.isPresent()) {
+      task.reset();
+      throw new Overload.Rejection(rejection.get());
+    }
+    pending.stopListening = context.onCancel(() -> loop.execute(pending::endIfCancelled));
+    return pending;
+  }
+
+  /**
+   * Fails the task if it is queued at its deadline. Call it on the loop, before the first claim.
+   */
+  void expireAtDeadline(EventLoop loop) {
+    stopTimer =
+        loop.schedule(
+            () -> failIfQueued(CallErrors.deadlineExceeded()),
+            Duration.ofNanos(context.remainingNanos()));
+  }
+
+  Connection owner() {
+    return context.caller().connection();
+  }
+
+  /** Takes exclusive ownership. Returns false if the task has ended. */
+  boolean claim() {
+    endIfCancelled();
+    return state.compareAndSet(State.QUEUED, State.CLAIMED);
+  }
+
+  /** Gives up ownership. Returns false if the task was cancelled in the meantime. */
+  boolean unclaim() {
+    state.set(State.QUEUED);
+    endIfCancelled();
+    return state.get() != State.ENDED;
+  }
+
+  /** Returns the claimed task. */
+  SlicedTask<?> task() {
+    return Objects.requireNonNull(payload, "the task has ended").task();
+  }
+
+  /**
+   * Hands a queued task to a worker, or fails it and returns false.
+   *
+   * @param afterwards runs when an accepted task has ended
+   */
+  boolean finishOnWorker(CallThreads threads, Runnable afterwards) {
+    try {
+      threads.submit(WorkerPool.LOOKUPS, context, () -> finish(afterwards));
+      return true;
+    } catch (Overload.Rejection e) {
+      failIfQueued(e);
+      return false;
+    }
+  }
+
+  private void finish(Runnable afterwards) {
+    if (claim()) {
+      Uni.createFrom()
+          .deferred(task()::finish)
+          .onItemOrFailure()
+          .invoke((ignored, failure) -> end(failure))
+          .subscribe()
+          .with(ignored -> afterwards.run(), failure -> afterwards.run());
+    } else {
+      afterwards.run();
+    }
+  }
+
+  private void endIfCancelled() {
+    try {
+      context.check();
+    } catch (WhenceException e) {
+      failIfQueued(e);
+    }
+  }
+
+  private void failIfQueued(Throwable failure) {
+    if (state.compareAndSet(State.QUEUED, State.CLAIMED)) {
+      end(failure);
+    }
+  }
+
+  /** Ends a claimed task, successfully if {@code failure} is null. */
+  void end(@Nullable Throwable failure) {
+    Payload<?> ended = Objects.requireNonNull(payload, "the task has ended");
+    payload = null;
+    state.set(State.ENDED);
+    stopListening.run();
+    stopTimer.run();
+    owner().held().leave(bytes);
+    if (failure == null) {
+      ended.complete();
+    } else {
+      ended.task().reset();
+      ended.done().fail(failure);
+    }
+  }
+}

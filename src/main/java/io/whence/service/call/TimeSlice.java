@@ -1,0 +1,44 @@
+package io.whence.service.call;
+
+import java.util.function.LongSupplier;
+
+/**
+ * Limits how long a task holds an event loop. Reading the clock costs as much as a lookup, so it is
+ * read every {@value #UNITS_PER_CHECK} units of work. Thread safety: single-writer.
+ */
+public final class TimeSlice {
+  private static final long LENGTH_NANOS = 250_000;
+  private static final int UNITS_PER_CHECK = 64;
+
+  private final LongSupplier nanoClock;
+  private final long endNanos;
+  private int unitsUntilCheck = UNITS_PER_CHECK;
+
+  public TimeSlice(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+    this.endNanos = nanoClock.getAsLong() + LENGTH_NANOS;
+  }
+
+  /** Returns a slice that never ends, for a worker thread. */
+  public static TimeSlice unlimited() {
+    return new TimeSlice(() -> 0);
+  }
+
+  /** Counts a unit of work and returns whether the clock should be read. */
+  boolean isCheckDue() {
+    if (--unitsUntilCheck > 0) {
+      return false;
+    }
+    unitsUntilCheck = UNITS_PER_CHECK;
+    return true;
+  }
+
+  /** Forces a check before the next unit, after an expensive one. */
+  public void checkNext() {
+    unitsUntilCheck = 1;
+  }
+
+  public boolean isOver() {
+    return nanoClock.getAsLong() - endNanos >= 0;
+  }
+}

@@ -1,0 +1,108 @@
+package io.whence.service.group;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.commit.reset.PlanOutcome;
+import io.whence.commit.reset.PlannedReset;
+import io.whence.commit.reset.ResetPlan;
+import io.whence.commit.reset.ResetPlanner;
+import io.whence.commit.reset.ResetPlans;
+import io.whence.commit.reset.ResetRequest;
+import io.whence.commit.reset.ResetTarget;
+import io.whence.model.IsolationLevel;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallErrors;
+import io.whence.service.call.CallScope;
+import io.whence.service.request.FieldPath;
+import io.whence.service.request.PartitionGuard;
+import io.whence.service.request.Protos;
+import io.whence.service.request.TimePoints;
+import io.whence.source.LogSource;
+import io.whence.v1.PlanResetRequest;
+import io.whence.v1.PlanResetResponse;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Answers PlanReset. What the groups have committed is read before the logs, which only grow.
+ * Thread safety: thread-safe.
+ */
+public final class PlanResetHandler {
+  private final ResetPlanner planner;
+  private final ResetPlans plans;
+
+  public PlanResetHandler(ResetPlanner planner, ResetPlans plans) {
+    this.planner = planner;
+    this.plans = plans;
+  }
+
+  public Uni<PlanResetResponse> handle(PlanResetRequest request, CallScope scope) {
+    GroupChecks.requireGroup(request.getGroup(), FieldPath.of("group"));
+    ResetPartitions.check(request, scope.limits());
+    IsolationLevel isolation =
+        Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
+    TimePoints times = new TimePoints(scope.serverTimeMs(), request.getAllowUnusualTime());
+    return ResetTargets.of(request, times, scope)
+        .chain(
+            target -> {
+              LogSource source = scope.source(request.getSource());
+              return ResetTargets.fetchGroup(source, request.getGroup(), scope)
+                  .map(
+                      group ->
+                          new ResetRequest(
+                              group,
+                              ResetPartitions.of(request, target, group, source, scope.limits()),
+                              ResetPartitions.areNamed(request, target),
+                              target,
+                              isolation))
+                  .chain(reset -> plan(reset, source, scope));
+            });
+  }
+
+  private Uni<PlanResetResponse> plan(ResetRequest reset, LogSource source, CallScope scope) {
+    return planner
+        .plan(
+            reset,
+            source,
+            scope.brokerWait(),
+            (partition, fault) -> internal(scope, partition, fault))
+        .invoke(planned -> report(planned, scope))
+        .map(planned -> plans.keep(source.name(), reset.group().name(), planned))
+        .map(plan -> response(plan, reset.target(), scope));
+  }
+
+  private static WhenceException internal(
+      CallScope scope, TopicPartition partition, RuntimeException fault) {
+    var unused = PartitionGuard.error(scope, partition.topic(), partition.partition(), fault);
+    return CallErrors.internal();
+  }
+
+  private static void report(List<PlannedReset> planned, CallScope scope) {
+    Map<PlanOutcome, Long> tally = new EnumMap<>(PlanOutcome.class);
+    planned.forEach(reset -> tally.merge(reset.outcome(), 1L, Long::sum));
+    scope.listener().onPartitions(scope.rpc(), planned.size());
+    tally.forEach(
+        (outcome, count) ->
+            scope
+                .listener()
+                .onAnswers(scope.rpc(), "none", outcome.name().toLowerCase(Locale.ROOT), count));
+  }
+
+  private static PlanResetResponse response(ResetPlan plan, ResetTarget target, CallScope scope) {
+    PlanResetResponse.Builder response =
+        PlanResetResponse.newBuilder()
+            .setSource(plan.source())
+            .setGroup(plan.group())
+            .setPlanId(plan.id())
+            .setExpiresAtMs(plan.expiresAtMs())
+            .setReady(plan.isReady())
+            .setServerTimeMs(scope.serverTimeMs());
+    if (target instanceof ResetTarget.AtOrAfter time) {
+      response.setTargetTimestampMs(time.targetTimestampMs());
+    }
+    plan.partitions().forEach(reset -> response.addPartitions(PlanAnswers.planned(reset)));
+    return response.build();
+  }
+}

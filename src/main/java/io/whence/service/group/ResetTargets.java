@@ -1,0 +1,137 @@
+package io.whence.service.group;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.commit.Group;
+import io.whence.commit.reset.ResetTarget;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallScope;
+import io.whence.service.request.BadRequests;
+import io.whence.service.request.FieldPath;
+import io.whence.service.request.QueryChecks;
+import io.whence.service.request.Rounding;
+import io.whence.service.request.TimePoints;
+import io.whence.source.LogSource;
+import io.whence.v1.PartitionOffset;
+import io.whence.v1.PlanResetRequest;
+import io.whence.v1.ResetToOffsets;
+import io.whence.v1.ResetToSourceGroup;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Targets of resets from protobuf, checked. */
+final class ResetTargets {
+  private static final FieldPath TARGET = FieldPath.of("target");
+
+  private ResetTargets() {}
+
+  /** Validates the target, and fetches the group that it names, if any. */
+  static Uni<ResetTarget> of(PlanResetRequest request, TimePoints times, CallScope scope) {
+    io.whence.v1.ResetTarget target = request.getTarget();
+    return switch (target.getKindCase()) {
+      case AT_OR_AFTER ->
+          item(
+              new ResetTarget.AtOrAfter(
+                  times.epochMs(target.getAtOrAfter(), Rounding.UP, TARGET.child("at_or_after"))));
+      case EARLIEST -> item(new ResetTarget.Earliest());
+      case LATEST -> item(new ResetTarget.Latest());
+      case MAX_TIMESTAMP -> item(new ResetTarget.MaxTimestamp());
+      case OFFSET -> item(offset(target.getOffset()));
+      case SHIFT_BY -> item(shift(target.getShiftBy()));
+      case CURRENT -> item(new ResetTarget.Current());
+      case GROUP -> {
+        GroupChecks.requireGroup(target.getGroup(), TARGET.child("group"));
+        yield fetchGroup(scope.source(request.getSource()), target.getGroup(), scope)
+            .map(group -> new ResetTarget.OfGroup(requireOffsets(group, "target.group")));
+      }
+      case SOURCE_GROUP -> sourceGroup(request, scope);
+      case OFFSETS -> item(offsets(target.getOffsets()));
+      case KIND_NOT_SET ->
+          throw BadRequests.missing(
+              TARGET,
+              "give one of at_or_after, earliest, latest, max_timestamp, offset, shift_by, current,"
+                  + " group, offsets and source_group");
+    };
+  }
+
+  private static Uni<ResetTarget> item(ResetTarget target) {
+    return Uni.createFrom().item(target);
+  }
+
+  /** Fetches a group. An unknown group is returned without offsets. */
+  static Uni<Group> fetchGroup(LogSource source, String name, CallScope scope) {
+    return scope
+        .groupOffsets(source)
+        .fetch(List.of(name), scope.brokerWait())
+        .map(fetched -> fetched.group(name).orElseGet(() -> Group.empty(name)));
+  }
+
+  /** A group to copy from that has no offsets is most likely misspelled. */
+  private static Group requireOffsets(Group group, String field) {
+    if (group.isEmpty()) {
+      String name = BadRequests.shown(group.name());
+      throw WhenceException.of(
+          ErrorReason.UNKNOWN_GROUP,
+          field + ": group '" + name + "' has committed nothing",
+          "group",
+          name);
+    }
+    return group;
+  }
+
+  private static Uni<ResetTarget> sourceGroup(PlanResetRequest request, CallScope scope) {
+    ResetToSourceGroup target = request.getTarget().getSourceGroup();
+    FieldPath field = TARGET.child("source_group").child("source");
+    if (target.getSource().isEmpty()) {
+      throw BadRequests.missing(field, "name the other source");
+    }
+    LogSource other = scope.source(target.getSource());
+    if (other.name().equals(scope.source(request.getSource()).name())) {
+      throw BadRequests.invalid(
+          field,
+          target.getSource(),
+          "is the source of the reset itself; use target.group, which takes offsets as they are");
+    }
+    String name = target.getGroup().isEmpty() ? request.getGroup() : target.getGroup();
+    return fetchGroup(other, name, scope)
+        .map(
+            group ->
+                new ResetTarget.OfSourceGroup(
+                    other, requireOffsets(group, "target.source_group.group")));
+  }
+
+  private static ResetTarget offset(long offset) {
+    QueryChecks.requireOffset(offset, TARGET.child("offset"));
+    return new ResetTarget.Offset(offset);
+  }
+
+  private static ResetTarget shift(long distance) {
+    if (distance == 0) {
+      throw BadRequests.invalid(
+          TARGET.child("shift_by"), distance, "0 leads nowhere; use current to see what is there");
+    }
+    return new ResetTarget.ShiftBy(distance);
+  }
+
+  private static ResetTarget offsets(ResetToOffsets target) {
+    FieldPath field = TARGET.child("offsets");
+    if (target.getOffsetsCount() == 0) {
+      throw BadRequests.missing(field.child("offsets"), "give at least one");
+    }
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    for (int i = 0; i < target.getOffsetsCount(); i++) {
+      PartitionOffset given = target.getOffsets(i);
+      FieldPath own = field.child("offsets", i);
+      QueryChecks.requireTopic(given.getTopic(), own);
+      QueryChecks.requirePartition(given.getPartition(), own.child("partition"));
+      QueryChecks.requireOffset(given.getOffset(), own.child("offset"));
+      TopicPartition partition = new TopicPartition(given.getTopic(), given.getPartition());
+      if (offsets.put(partition, given.getOffset()) != null) {
+        throw ResetPartitions.twice(own, partition);
+      }
+    }
+    return new ResetTarget.Offsets(offsets);
+  }
+}

@@ -1,0 +1,112 @@
+package io.whence.service.lookup;
+
+import io.whence.model.TopicPartition;
+import io.whence.service.call.CallScope;
+import io.whence.service.call.TimeSlice;
+import io.whence.service.request.BadRequests;
+import io.whence.service.request.FieldPath;
+import io.whence.service.request.PartitionBudget;
+import io.whence.service.request.QueryChecks;
+import io.whence.service.request.Target;
+import io.whence.service.request.TimePoints;
+import io.whence.source.PartitionReads;
+import io.whence.v1.ResolveTimestampRequest;
+import io.whence.v1.TimestampQuery;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Validates the queries of a ResolveTimestamp request and counts their partitions before any
+ * lookup, so that a rejected request costs little. Both passes can yield and resume. Thread safety:
+ * one thread at a time.
+ */
+final class TimestampQueries {
+  /** Validating more partitions than this takes longer than a unit of work should. */
+  private static final int MANY_PARTITIONS = 64;
+
+  private final List<TimestampQuery> queries;
+  private final CallScope scope;
+  private final TimePoints times;
+  private final PartitionBudget budget;
+  private Target[] targets = new Target[1];
+  private int validated;
+  private int counted;
+
+  TimestampQueries(ResolveTimestampRequest request, CallScope scope) {
+    this.scope = scope;
+    queries = request.getQueriesList();
+    int limit = scope.limits().partitions();
+    if (queries.size() > limit) {
+      throw BadRequests.tooMany(FieldPath.of("queries", limit), limit + 1L, limit, "partitions");
+    }
+    QueryChecks.requireSome(queries, "queries");
+    times = new TimePoints(scope.serverTimeMs(), request.getAllowUnusualTime());
+    budget = new PartitionBudget(limit, "partitions");
+  }
+
+  /** Returns false if the slice ended before all queries were validated. */
+  boolean validate(TimeSlice slice) {
+    for (; validated < queries.size(); validated++) {
+      if (scope.shouldYield(slice)) {
+        return false;
+      }
+      TimestampQuery query = queries.get(validated);
+      FieldPath field = FieldPath.of("queries", validated);
+      QueryChecks.requireTopic(query.getTopic(), field);
+      requirePartitions(query, field);
+      if (validated == targets.length) {
+        targets = Arrays.copyOf(targets, Math.min(2 * validated, queries.size()));
+      }
+      targets[validated] = Target.of(query.getPosition(), times, field.child("position"));
+      if (query.getPartitionsCount() > MANY_PARTITIONS) {
+        slice.checkNext();
+      }
+    }
+    return true;
+  }
+
+  /** Returns false if the slice ended before all partitions were counted. */
+  boolean countPartitions(PartitionReads reads, TimeSlice slice) {
+    for (; counted < queries.size(); counted++) {
+      if (scope.shouldYield(slice)) {
+        return false;
+      }
+      TimestampQuery query = queries.get(counted);
+      budget.take(
+          reads.topic(query.getTopic()).cost(query.getPartitionsCount()),
+          FieldPath.of("queries", counted));
+    }
+    return true;
+  }
+
+  int partitionCount() {
+    return budget.taken();
+  }
+
+  Target target(int index) {
+    return targets[index];
+  }
+
+  /** Returns the partitions whose result could depend on their leader's log end. */
+  Set<TopicPartition> partitionsToConfirm(PartitionReads reads) {
+    Set<TopicPartition> partitions = new LinkedHashSet<>();
+    for (int i = 0; i < queries.size(); i++) {
+      TimestampQuery query = queries.get(i);
+      if (reads.mayNeedConfirmation(targets[i].position())) {
+        partitions.addAll(reads.topic(query.getTopic()).select(query.getPartitionsList()));
+      }
+    }
+    return partitions;
+  }
+
+  /** Reads by index, because the list accessor boxes every number. */
+  private static void requirePartitions(TimestampQuery query, FieldPath field) {
+    for (int i = 0; i < query.getPartitionsCount(); i++) {
+      if (query.getPartitions(i) < 0) {
+        QueryChecks.requirePartition(query.getPartitions(i), field.child("partitions", i));
+      }
+    }
+  }
+}
