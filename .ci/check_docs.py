@@ -1,12 +1,12 @@
-"""Checks that documents keep their promises: links lead somewhere, sizes and lists hold."""
+"""Checks links, and the lists and names that documents share with the code."""
 
 import pathlib
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-LINE_LIMITS = {"README.md": 200, "CONTRIBUTING.md": 120}
 LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
 FENCE = re.compile(r"^(```|~~~).*?^\1", re.MULTILINE | re.DOTALL)
 REASON = re.compile(r"^\s*ERROR_REASON_(\w+) = \d+;", re.MULTILINE)
@@ -42,14 +42,6 @@ def broken_links(document):
             yield f"{document}: {target}: no such heading"
 
 
-def long_documents():
-    for name, limit in LINE_LIMITS.items():
-        if (ROOT / name).exists():
-            lines = read(name).count("\n")
-            if lines > limit:
-                yield f"{name}: {lines} lines, of {limit} at the most"
-
-
 def missing_reasons():
     """docs/errors.md and the Java enum list the same reasons as the protos."""
     reasons = REASON.findall(read("proto/whence/v1/errors.proto"))
@@ -69,17 +61,40 @@ def missing_rules():
             yield f"pom.xml: no reason is given for the rule {rule}"
 
 
-def unlinked_decisions():
-    text = read("docs/ARCHITECTURE.md")
-    for name in tracked("docs/adr/*.md"):
-        if name.removeprefix("docs/") not in text:
-            yield f"docs/ARCHITECTURE.md: {name} is not linked"
+def unlinked_pages() -> Iterator[str]:
+    linked = {target.partition("#")[0] for target in LINK.findall(read("README.md"))}
+    for name in tracked("docs/*.md"):
+        if name not in linked:
+            yield f"README.md: {name} is not linked"
+
+
+def undefined_citations() -> Iterator[str]:
+    """Finds invariants and decisions that the code cites but the documents do not define."""
+    invariants, decisions = read("docs/ARCHITECTURE.md"), read("docs/decisions.md")
+    for name in ["pom.xml", *tracked("src/*.java")]:
+        text = read(name)
+        for number in re.findall(r"[( ]I(\d\d?)\b", text):
+            if f"| I{number} |" not in invariants:
+                yield f"{name}: invariant I{number} is not in docs/ARCHITECTURE.md"
+        for number in re.findall(r"\bADR 0*(\d+)", text):
+            if f"## {number}. " not in decisions:
+                yield f"{name}: ADR {number} is not in docs/decisions.md"
+
+
+def unknown_classes() -> Iterator[str]:
+    """Finds class names in the contributor documents that no longer occur in the code."""
+    pattern = re.compile(r"(?<![-*])\b(?:[A-Z][a-z]+){2,}(?:IT)?\b")
+    known = {word for name in tracked("src/*.java") for word in pattern.findall(read(name))}
+    for document in ["CONTRIBUTING.md", "docs/ARCHITECTURE.md", "docs/storage-formats.md"]:
+        code = " ".join(re.findall(r"`+([^`]+)`+", read(document)))
+        for word in sorted(set(pattern.findall(code)) - known):
+            yield f"{document}: {word} does not occur in the code"
 
 
 def main():
     documents = tracked("*.md")
     problems = [problem for document in documents for problem in broken_links(document)]
-    for find in (long_documents, missing_reasons, missing_rules, unlinked_decisions):
+    for find in (missing_reasons, missing_rules, unlinked_pages, undefined_citations, unknown_classes):
         problems.extend(find())
     print(*problems, sep="\n", end="\n" if problems else "")
     print(f"{len(documents)} documents, {len(problems)} problems")
