@@ -1,0 +1,173 @@
+package io.whence.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whence.testkit.CertificateAuthority;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the commands in docs/guides against the distribution and real brokers, and compares their
+ * exit codes and output with the guides. Needs Bash, tar and curl.
+ */
+@Tag(Tags.EXTERNAL_TOOLS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class GuidesIT {
+  private static final Path GUIDES = Path.of("docs/guides");
+  private static final List<Long> BILLING = List.of(100L, 100L, 35L);
+
+  @TempDir private static Path home;
+  @AutoClose private static KafkaBroker prod;
+  @AutoClose private static KafkaBroker west;
+  @TempDir private Path directory;
+
+  @BeforeAll
+  static void startBrokersAndInstall() throws Exception {
+    prod = KafkaBroker.start(Map.of());
+    west = KafkaBroker.start(Map.of());
+    ExampleData.createOrders(prod, 0);
+    ExampleData.createOrders(west, 30);
+    run(home, steps("deploy.md").subList(0, 1));
+  }
+
+  @BeforeEach
+  void resetBilling() throws Exception {
+    ExampleData.commit(prod, "billing", BILLING);
+  }
+
+  @Test
+  void everyGuide_hasATestHere() {
+    assertThat(GUIDES.toFile().list())
+        .containsExactlyInAnyOrder(
+            "deploy.md",
+            "inspect-a-broker-disk.md",
+            "monitor-time-lag.md",
+            "move-a-group.md",
+            "replay-a-window.md",
+            "rewind-a-group.md");
+  }
+
+  @Test
+  void replay_positionsANewGroup() throws Exception {
+    run(directory, steps("replay-a-window.md"));
+    assertThat(ExampleData.committed(prod, "replay")).containsExactly(60L, 60L, 40L);
+  }
+
+  @Test
+  void rewind_isUndoneAndLeavesARunningGroupUnchanged() throws Exception {
+    ExampleData.commit(prod, "shipping", List.of(7L, 8L, 9L));
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers", prod.bootstrapServers(),
+            "group.id", "shipping",
+            "enable.auto.commit", "false");
+    try (var member =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      member.subscribe(List.of(ExampleData.ORDERS));
+      await()
+          .pollInSameThread()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> !member.poll(Duration.ofMillis(100)).isEmpty());
+      run(directory, steps("rewind-a-group.md"));
+    }
+    assertThat(ExampleData.committed(prod, "billing")).isEqualTo(BILLING);
+    assertThat(ExampleData.committed(prod, "shipping")).containsExactly(7L, 8L, 9L);
+  }
+
+  @Test
+  void monitor_printsTheDocumentedLag() throws IOException {
+    run(directory, steps("monitor-time-lag.md"));
+  }
+
+  @Test
+  void move_translatesOffsets() throws Exception {
+    run(directory, steps("move-a-group.md"));
+    assertThat(ExampleData.committed(west, "billing")).containsExactly(70L, 70L, 5L);
+  }
+
+  @Test
+  void deploy_servesOverMutualTls() throws IOException {
+    CertificateAuthority authority = CertificateAuthority.create(directory, "guide");
+    Files.copy(authority.file(), directory.resolve("ca.pem"));
+    for (String name : List.of("server", "client")) {
+      CertificateAuthority.Issued issued = authority.issue(name);
+      Files.copy(issued.certificate(), directory.resolve(name + ".pem"));
+      Files.copy(issued.key(), directory.resolve(name + ".key"));
+    }
+    Files.writeString(directory.resolve("client.properties"), "security.protocol=PLAINTEXT\n");
+    List<GuideStep> steps = steps("deploy.md");
+    run(directory, steps.subList(1, steps.size()));
+  }
+
+  @Test
+  void lookupExample_givesTheDocumentedOffsets() throws Exception {
+    String page = Files.readString(Path.of("docs/lookup-semantics.md"));
+    ExampleData.createEvents(
+        prod, find("\\| (\\d\\d:\\d\\d)", page).stream().map(time -> time.group(1)).toList());
+    List<GuideStep> steps = new ArrayList<>();
+    steps.add(new GuideStep("", "whence serve --no-embedded --kafka prod=kafka:9092", ""));
+    for (MatchResult row : find("\\| `(--.*?)` \\| (\\d+) \\|", page)) {
+      String command = "whence resolve --topic events " + row.group(1);
+      steps.add(new GuideStep("", command, "0 found " + row.group(2) + " …"));
+    }
+    run(directory, steps);
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE) // Stops the shared broker.
+  void inspect_readsTheStoppedBroker() throws IOException {
+    prod.stop();
+    run(directory, steps("inspect-a-broker-disk.md"));
+  }
+
+  private static List<MatchResult> find(String pattern, String text) {
+    List<MatchResult> matches = Pattern.compile(pattern).matcher(text).results().toList();
+    assertThat(matches).as(pattern).isNotEmpty();
+    return matches;
+  }
+
+  private static List<GuideStep> steps(String guide) throws IOException {
+    List<GuideStep> steps = GuideStep.parse(Files.readString(GUIDES.resolve(guide)));
+    assertThat(steps).as("%s shows output", guide).anyMatch(step -> !step.excerpt().isBlank());
+    return steps;
+  }
+
+  private static void run(Path directory, List<GuideStep> steps) throws IOException {
+    Map<String, String> replacements =
+        Map.of(
+            "kafka:9092",
+            prod.bootstrapServers(),
+            "kafka-west:9092",
+            west.bootstrapServers(),
+            "/mnt/kafka-logs",
+            "'" + prod.logDir() + "'",
+            " target/",
+            " '" + Path.of("target").toAbsolutePath() + "'/");
+    try (GuideShell shell = new GuideShell(home, directory, replacements)) {
+      for (GuideStep step : steps) {
+        shell.run(step);
+      }
+    }
+  }
+}
