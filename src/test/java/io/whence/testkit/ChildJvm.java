@@ -53,7 +53,8 @@ final class ChildJvm implements AutoCloseable {
     List<String> command = new ArrayList<>();
     // When the shell that started a background build exits, stopped processes in its group get
     // SIGHUP and SIGCONT, which shuts down a paused broker. A separate session prevents that.
-    if (Files.isExecutable(SETSID)) {
+    // Benchmarks opt out, because Linux may give each session its own share of the CPU.
+    if (Files.isExecutable(SETSID) && !Boolean.getBoolean("test.shared-session")) {
       command.add(SETSID.toString());
     }
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
