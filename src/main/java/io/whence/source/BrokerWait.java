@@ -58,25 +58,25 @@ public record BrokerWait(Cancellation cancellation, Executor executor, Semaphore
                 permits.release();
                 throw e;
               }
-              // A cancelled request keeps its permit while Kafka's client still holds its calls.
               return resumeAfter(
-                      all.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                          .whenComplete((ignored, failure) -> permits.release()))
+                      all.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS), permits::release)
                   .replaceWith(sent);
             });
   }
 
   /** Emits on the executor after a retry backoff. */
   public Uni<Void> pause(Duration delay) {
-    return resumeAfter(new CompletableFuture<>().orTimeout(delay.toNanos(), TimeUnit.NANOSECONDS));
+    return resumeAfter(
+        new CompletableFuture<>().orTimeout(delay.toNanos(), TimeUnit.NANOSECONDS), () -> {});
   }
 
-  private Uni<Void> resumeAfter(CompletableFuture<?> event) {
+  private Uni<Void> resumeAfter(CompletableFuture<?> event, Runnable onWake) {
     CompletableFuture<Boolean> woken = event.handle((ignored, failure) -> true);
     Runnable unregister = cancellation.onCancel(() -> woken.complete(false));
     return Uni.createFrom()
         .completionStage(woken)
         .eventually(unregister)
+        .eventually(onWake)
         .chain(() -> Uni.createFrom().voidItem().runSubscriptionOn(executor))
         .invoke(cancellation::check);
   }

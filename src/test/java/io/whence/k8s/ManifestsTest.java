@@ -210,7 +210,7 @@ class ManifestsTest {
     String base = between(pom, "<whence.image.base>", "</whence.image.base>");
     assertThat(base)
         .matches("eclipse-temurin:25\\.[0-9.]+_[0-9]+-jre-[a-z]+(@sha256:[0-9a-f]{64})?");
-    assertThat(Files.readString(Path.of("k8s/image/build"))).contains("(default " + base + ")");
+    assertThat(Files.readString(Path.of("k8s/image/build"))).contains("Default: " + base + ".");
     assertThat(Files.readString(Path.of("k8s/README.md"))).contains("`" + base + "`");
   }
 

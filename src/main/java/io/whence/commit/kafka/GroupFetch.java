@@ -4,10 +4,10 @@ import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +25,13 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
  * with its offsets from before the transaction. Thread safety: one thread at a time.
  */
 final class GroupFetch {
+  private static final int GROUPS_PER_REQUEST = 100;
+
+  /** Bounds memory, because a call's partition limit applies only after the fetch. */
+  private static final int MAX_OFFSETS = 500_000;
+
   private final RenewedAdmin admin;
-  private final Deadline deadline;
-  private final Deadline settling;
+  private final Duration timeout;
   private final BrokerWait wait;
   private final Map<String, Group> groups = new HashMap<>();
   private final Map<String, RuntimeException> failures = new HashMap<>();
@@ -40,17 +44,35 @@ final class GroupFetch {
     }
   }
 
-  GroupFetch(RenewedAdmin admin, Deadline deadline, BrokerWait wait) {
+  GroupFetch(RenewedAdmin admin, Duration timeout, BrokerWait wait) {
     this.admin = admin;
-    this.deadline = deadline;
-    this.settling = deadline.within(OffsetReads.SETTLING);
+    this.timeout = timeout;
     this.wait = wait;
   }
 
   /** Emits this object once every group has a result. */
-  Uni<GroupFetch> run(Collection<String> names) {
+  Uni<GroupFetch> run(List<String> names) {
+    if (groups.values().stream().mapToLong(Group::offsetCount).sum() > MAX_OFFSETS) {
+      throw WhenceException.of(
+          ErrorReason.LIMIT_EXCEEDED,
+          "the groups have more than "
+              + MAX_OFFSETS
+              + " committed offsets; query fewer groups per call",
+          "limit",
+          MAX_OFFSETS);
+    }
+    int count = Math.min(names.size(), GROUPS_PER_REQUEST);
+    Deadline deadline = Deadline.in(timeout);
+    Uni<GroupFetch> first =
+        fetch(names.subList(0, count), deadline, deadline.within(OffsetReads.SETTLING));
+    return count == names.size()
+        ? first
+        : first.chain(() -> run(names.subList(count, names.size())));
+  }
+
+  private Uni<GroupFetch> fetch(List<String> names, Deadline deadline, Deadline settling) {
     return AdminCalls.send(
-            wait, deadline, () -> send(names), sent -> names.stream().flatMap(sent::of))
+            wait, deadline, () -> send(names, deadline), sent -> names.stream().flatMap(sent::of))
         .map(responses -> names.stream().filter(name -> !read(name, responses)).toList())
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(
@@ -63,7 +85,7 @@ final class GroupFetch {
                 pending.isEmpty() || settling.isOver()
                     ? Uni.createFrom().item(this)
                     : wait.pause(Duration.ofNanos(OffsetReads.PAUSE_NANOS))
-                        .chain(() -> run(pending)));
+                        .chain(() -> fetch(pending, deadline, settling)));
   }
 
   /** Returns a group, or throws its failure. */
@@ -75,7 +97,7 @@ final class GroupFetch {
     return Objects.requireNonNull(groups.get(name), "the group was not requested");
   }
 
-  private Responses send(Collection<String> names) {
+  private Responses send(List<String> names, Deadline deadline) {
     Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
     names.forEach(name -> specs.put(name, new ListConsumerGroupOffsetsSpec()));
     Admin client = admin.client();

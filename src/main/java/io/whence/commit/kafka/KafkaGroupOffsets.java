@@ -23,7 +23,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -134,8 +133,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   @Override
   public Uni<FetchedGroups> fetch(Collection<String> groups, BrokerWait wait) {
-    return new GroupFetch(readAdmin, deadline(), wait)
-        .run(Set.copyOf(groups))
+    return new GroupFetch(readAdmin, options.requestTimeout(), wait)
+        .run(groups.stream().distinct().toList())
         .map(
             fetched ->
                 name -> {

@@ -11,6 +11,7 @@ import io.whence.source.BrokerWait;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -44,7 +45,8 @@ final class OffsetReads {
   /** Reads all offsets of a group as {@link GroupFetch} does, on the calling thread. */
   Group all(String group, Deadline deadline) {
     return BrokerWait.block(
-            Cancellation.NONE, wait -> new GroupFetch(admin, deadline, wait).run(Set.of(group)))
+            Cancellation.NONE,
+            wait -> new GroupFetch(admin, deadline.remaining(), wait).run(List.of(group)))
         .group(group);
   }
 

@@ -201,12 +201,12 @@ final class FollowedCompactor {
     Runnable install =
         () -> {
           pass.contents().replace(group.segments(), segment, committed);
-          publisher.get();
+          var unused = publisher.get();
         };
     Runnable onIndexed =
         () -> {
           pass.contents().settled(segment);
-          publisher.get();
+          var unused = publisher.get();
         };
     synchronized (lock) {
       return cleaner.swap(pass.contents().segments(), group, cleaned, segment, install, onIndexed);

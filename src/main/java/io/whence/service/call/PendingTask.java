@@ -24,7 +24,7 @@ final class PendingTask {
 
   private record Payload<R>(SlicedTask<R> task, UniEmitter<? super R> done) {
     void complete() {
-      done.complete(task.result());
+      Uni.createFrom().item(task::result).subscribe().with(done::complete, done::fail);
     }
   }
 

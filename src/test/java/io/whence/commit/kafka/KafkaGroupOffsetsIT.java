@@ -22,6 +22,7 @@ import io.whence.commit.CommitReply;
 import io.whence.commit.CommitResult;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Expected;
+import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
 import io.whence.model.Cancellation;
@@ -29,6 +30,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.awaitility.Awaitility;
@@ -86,6 +89,23 @@ class KafkaGroupOffsetsIT {
         .singleElement()
         .satisfies(change -> assertThat(change.after()).isEqualTo(7));
     assertThat(offsets.warnings()).isEmpty();
+  }
+
+  @Test
+  void manyGroups_areFetchedInSeveralRequests() {
+    List<String> names = IntStream.range(0, 250).mapToObj(i -> "many-" + i).toList();
+    Map<String, Integer> committed =
+        Map.of("many-0", 1, "many-99", 2, "many-100", 3, "many-249", 4);
+    committed.forEach((name, offset) -> commit(offsets, request(name, write(0, offset))));
+
+    FetchedGroups fetched = BrokerWait.block(Cancellation.NONE, wait -> offsets.fetch(names, wait));
+
+    for (String name : names) {
+      assertThat(
+              fetched.group(name).map(group -> (int) group.offset(P0).orElseThrow().nextOffset()))
+          .as(name)
+          .isEqualTo(Optional.ofNullable(committed.get(name)));
+    }
   }
 
   @Test

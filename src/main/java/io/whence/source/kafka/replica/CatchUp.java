@@ -118,6 +118,9 @@ public final class CatchUp {
     return behind.isEmpty()
         ? Uni.createFrom().voidItem()
         : wait.await(deadline.remaining(), () -> behind, futures -> futures)
+            // Without a permit, only the partitions that are still behind fail.
+            .onFailure(BrokerWait::isOverloaded)
+            .recoverWithNull()
             .eventually(() -> behind.forEach(future -> future.complete(null)));
   }
 
