@@ -32,9 +32,9 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.InstantSource;
 
-/** Makes the objects that the layers below take as parameters. */
+/** CDI producers for the layers that do not depend on Quarkus. */
 class Wiring {
-  /** Plans that are kept: a partition takes less than 1 KiB of memory. */
+  /** Bounds stored reset plans. A planned partition uses less than 1 KiB. */
   private static final int MAX_PLANS = 1_000;
 
   private static final int SHARE_OF_HEAP = 4;
@@ -145,7 +145,7 @@ class Wiring {
       InstantSource clock,
       CallMetrics metrics) {
     LimitsConfig settings = config.values().limits();
-    Object owner = new Object(); // All of them are one among the connections.
+    Object owner = new Object(); // All watches are scheduled as one connection.
     Watches watches =
         new Watches(
             task -> workers.execute(WorkerPool.LOOKUPS, owner, task),

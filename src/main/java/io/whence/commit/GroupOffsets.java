@@ -13,21 +13,20 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The offsets that the groups of one source have committed. What is read is on disk, and all of a
- * group is from one moment. Thread safety: thread-safe.
- *
- * <p>Writing fails with {@code READ_ONLY_SOURCE} where the source can't be written to.
+ * The committed offsets of one source. Reads return durable state and a consistent snapshot of each
+ * group. Writes to a read-only source fail with {@code READ_ONLY_SOURCE}. Thread safety:
+ * thread-safe.
  */
 public interface GroupOffsets {
-  /** Returns what the operator should know, such as groups that can't be told. */
+  /** Returns warnings for the operator, such as unreadable groups. */
   default List<String> warnings() {
     return List.of();
   }
 
-  /** Returns a group as it is now; nothing if it has not committed anything. */
+  /** Returns a group's current state, or empty if it has no committed offsets. */
   Optional<Group> group(String group);
 
-  /** Returns all groups, in no order; each is as it was at some moment of the call. */
+  /** Returns all groups, unordered. Each is a snapshot taken during the call. */
   Collection<Group> groups();
 
   /** Reads several groups as {@link #group} does, without blocking on a broker. */
@@ -42,9 +41,8 @@ public interface GroupOffsets {
   }
 
   /**
-   * Reads some groups, many at once. One that can't be read leaves the others alone.
+   * Reads the groups with matching names in batches. Each group fails independently.
    *
-   * @param wanted which, by name
    * @throws io.whence.model.WhenceException if none can be read
    */
   default GroupsRead groups(Predicate<String> wanted) {
@@ -52,56 +50,39 @@ public interface GroupOffsets {
         groups().stream().filter(group -> wanted.test(group.name())).toList(), List.of());
   }
 
-  /**
-   * Returns when an offset expires unless it is committed again, in epoch milliseconds; nothing if
-   * never, or if that can't be told.
-   */
+  /** Returns the expiry in epoch milliseconds, or empty if it is unknown or there is none. */
   OptionalLong expiresAtMs(Group group, CommittedOffset offset);
 
-  /**
-   * Returns the latest changes of an offset, newest first. Reads files.
-   *
-   * @param limit how many at the most
-   */
+  /** Returns up to {@code limit} changes of an offset, newest first. Blocks on I/O. */
   List<OffsetChange> history(
       String group, TopicPartition partition, int limit, Cancellation cancellation);
 
-  /**
-   * Returns what tells the latest changes of the offsets of a group, for many partitions: a source
-   * that has to read much for one of them reads it once for all.
-   *
-   * @param limit how many at the most of each
-   * @return newest first; fails as {@link #history} does
-   */
+  /** Like {@link #history}, but lets a source share one expensive read among partitions. */
   default Function<TopicPartition, List<OffsetChange>> histories(
       String group, int limit, Cancellation cancellation) {
     return partition -> history(group, partition, limit, cancellation);
   }
 
   /**
-   * Commits, unless nobody waits for it any more when it can be begun. Doesn't wait for the disk:
-   * the reply says when it holds.
+   * Starts a commit without waiting for fsync. The reply reports when it is durable.
    *
-   * @param cancellation of the call; not looked at once the commit is begun
-   * @return fails with {@code DEADLINE_EXCEEDED} if it was not begun
-   * @throws io.whence.model.WhenceException when the whole request is refused
+   * @param cancellation checked only until the commit starts
+   * @return fails with {@code DEADLINE_EXCEEDED} if the commit never started
+   * @throws io.whence.model.WhenceException if the whole request is rejected
    */
   CommitReply commit(CommitRequest request, Cancellation cancellation);
 
   /**
-   * Removes offsets, all of them at once, unless nobody waits for it any more when that can be
-   * begun. Completes when that is on disk.
-   *
-   * @param partitions which; those without an offset are left as they are
+   * Deletes offsets atomically, unless cancelled before it starts, and completes once durable.
+   * Partitions without an offset are unchanged.
    */
   CompletionStage<List<DeletedOffset>> deleteOffsets(
       String group, List<TopicPartition> partitions, Cancellation cancellation);
 
   /**
-   * Removes all offsets of a group, unless nobody waits for it any more when that can be begun;
-   * completes when that is on disk.
+   * Deletes a group's offsets, unless cancelled before it starts, and completes once durable.
    *
-   * @return how many there were; fails with {@code UNKNOWN_GROUP} if there is no such group
+   * @return the number deleted; fails with {@code UNKNOWN_GROUP} if there is no such group
    */
   CompletionStage<Integer> deleteGroup(String group, Cancellation cancellation);
 }

@@ -17,9 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A service of which some methods answer with messages that are encoded already. Descriptors stay
- * as they are but for the marshaller, so that reflection goes on working. Thread safety:
- * single-writer.
+ * Rebinds service methods to return pre-encoded messages. Only the marshaller changes, so server
+ * reflection still works. Thread safety: single-writer.
  */
 final class EncodedResponses {
   private final ServiceDescriptor original;
@@ -32,7 +31,6 @@ final class EncodedResponses {
         .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
   }
 
-  /** Replaces a unary method. */
   <Q> EncodedResponses unary(
       MethodDescriptor<Q, ?> method, ServerCalls.UnaryMethod<Q, EncodedMessage> handler) {
     methods.replace(
@@ -41,7 +39,6 @@ final class EncodedResponses {
     return this;
   }
 
-  /** Replaces a method with streams both ways. */
   <Q> EncodedResponses bidiStreaming(
       MethodDescriptor<Q, ?> method, ServerCalls.BidiStreamingMethod<Q, EncodedMessage> handler) {
     methods.replace(
@@ -51,7 +48,6 @@ final class EncodedResponses {
     return this;
   }
 
-  /** Returns the service. */
   ServerServiceDefinition service() {
     ServiceDescriptor.Builder descriptor =
         ServiceDescriptor.newBuilder(original.getName())

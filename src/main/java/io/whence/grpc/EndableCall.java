@@ -12,31 +12,26 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that others than its service may end; what the service sends after that is dropped, and so
- * is all that would come behind the reset of gRPC at the deadline. Thread safety: thread-safe.
+ * A call that an interceptor can close. Writes are dropped after that, and also when they would
+ * follow gRPC's RST_STREAM at the deadline. Thread safety: thread-safe.
  */
 final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
-  /** Longer than from a look at the time to the frame behind it, unless the thread is held up. */
-  private static final long LAST_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
+  /** Covers the time between checking the deadline and writing, unless the thread is paused. */
+  private static final long WRITE_MARGIN_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
 
   private final Context context;
   private final @Nullable Deadline deadline;
   private boolean closed;
   private boolean endedByOthers;
 
-  /**
-   * Wraps a call.
-   *
-   * @param context the context of the call
-   * @param deadline when gRPC resets it; null for never
-   */
+  /** {@code deadline} is when gRPC resets the stream, or null for never. */
   EndableCall(ServerCall<Q, R> call, Context context, @Nullable Deadline deadline) {
     super(call);
     this.context = context;
     this.deadline = deadline;
   }
 
-  /** Ends it, unless it has ended, or is about to be reset. */
+  /** Fails the call, unless it is closed or about to be reset. */
   synchronized void end(WhenceException failure) {
     if (isOpen()) {
       endedByOthers = true;
@@ -49,10 +44,10 @@ final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   private boolean isOpen() {
     return !closed
         && !context.isCancelled()
-        && (deadline == null || deadline.timeRemaining(TimeUnit.NANOSECONDS) > LAST_NANOS);
+        && (deadline == null || deadline.timeRemaining(TimeUnit.NANOSECONDS) > WRITE_MARGIN_NANOS);
   }
 
-  /** Returns whether it was not the service that ended it. */
+  /** Returns whether {@link #end} closed the call. */
   synchronized boolean isEndedByOthers() {
     return endedByOthers;
   }

@@ -16,9 +16,8 @@ import io.whence.service.call.Overload;
 import java.util.Map;
 
 /**
- * The error contract: the one table from reasons to status codes, and the details that a failure
- * carries. docs/errors.md is checked against it. Failures of whole calls travel in trailers, so all
- * texts are cut to what clients accept there.
+ * Maps error reasons to gRPC status codes and details. docs/errors.md is checked against this
+ * mapping. Text is truncated because clients limit the size of trailers.
  */
 public final class GrpcErrors {
   /** The domain of every {@link ErrorInfo}. */
@@ -31,7 +30,6 @@ public final class GrpcErrors {
 
   private GrpcErrors() {}
 
-  /** Returns the status code of a call that fails for this reason. */
   public static Status.Code code(ErrorReason reason) {
     return switch (reason) {
       case INVALID_ARGUMENT,
@@ -93,8 +91,8 @@ public final class GrpcErrors {
   private static ErrorInfo errorInfo(WhenceException failure) {
     ErrorInfo.Builder info =
         ErrorInfo.newBuilder().setDomain(DOMAIN).setReason(failure.reason().name());
-    for (Map.Entry<String, String> fact : failure.metadata().entrySet()) {
-      info.putMetadata(fact.getKey(), CallErrors.truncate(fact.getValue(), MAX_VALUE_LENGTH));
+    for (Map.Entry<String, String> entry : failure.metadata().entrySet()) {
+      info.putMetadata(entry.getKey(), CallErrors.truncate(entry.getValue(), MAX_VALUE_LENGTH));
     }
     return info.build();
   }

@@ -13,8 +13,8 @@ import jakarta.enterprise.context.ApplicationScoped;
 import org.jboss.logging.Logger;
 
 /**
- * CoalescingTask whatever a listener or an interceptor throws into a status of the error contract,
- * so that no class name of the server reaches a client. Thread safety: thread-safe.
+ * Converts exceptions from listeners and interceptors into documented statuses, so that server
+ * class names never reach a client. Thread safety: thread-safe.
  */
 @ApplicationScoped
 class GrpcExceptionHandlers implements ExceptionHandlerProvider {
@@ -45,9 +45,9 @@ class GrpcExceptionHandlers implements ExceptionHandlerProvider {
 
     @Override
     protected void handleException(Throwable failure, ServerCall<Q, R> call, Metadata metadata) {
-      Throwable told = transform(failure);
-      Metadata trailers = Status.trailersFromThrowable(told);
-      call.close(Status.fromThrowable(told), trailers == null ? new Metadata() : trailers);
+      Throwable status = transform(failure);
+      Metadata trailers = Status.trailersFromThrowable(status);
+      call.close(Status.fromThrowable(status), trailers == null ? new Metadata() : trailers);
     }
   }
 }

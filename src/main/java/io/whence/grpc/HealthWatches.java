@@ -12,9 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Ends the watches of the health service when the server stops: clients that follow the health of
- * servers hold one each for as long as they are connected, and a stop would wait for all of them.
- * Thread safety: thread-safe.
+ * Closes health watches at shutdown. Health-checking clients hold one open while connected, which
+ * would block a graceful shutdown. Thread safety: thread-safe.
  */
 public final class HealthWatches implements ServerInterceptor {
   private static final String WATCH = "grpc.health.v1.Health/Watch";
@@ -33,7 +32,7 @@ public final class HealthWatches implements ServerInterceptor {
     open.add(watch);
     ServerCall.Listener<Q> listener = next.startCall(watch, headers);
     if (draining) {
-      watch.end(draining()); // It came after the others were ended.
+      watch.end(draining()); // It arrived after drain().
     }
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
@@ -50,13 +49,14 @@ public final class HealthWatches implements ServerInterceptor {
     };
   }
 
-  /** Ends all that are open, and those to come; their clients have been told before. */
+  /** Closes current and future watches. Their clients have already been sent NOT_SERVING. */
   public void drain() {
     draining = true;
     open.forEach(watch -> watch.end(draining()));
   }
 
   private static WhenceException draining() {
-    return WhenceException.of(ErrorReason.DRAINING, "the server is stopping");
+    return WhenceException.of(
+        ErrorReason.DRAINING, "the server is shutting down; use another instance");
   }
 }

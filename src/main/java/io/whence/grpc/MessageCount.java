@@ -7,11 +7,11 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /**
- * Counts the messages in a request before they are made: an empty one takes two bytes of the
- * request and thirty times as much of the memory. Thread safety: single-writer.
+ * Counts nested messages before parsing, because an empty one takes two bytes on the wire and
+ * thirty times that on the heap. Thread safety: single-writer.
  */
 final class MessageCount {
-  /** A request at all limits of a call has less. */
+  /** Exceeds the count of any request within the call limits. */
   static final int LIMIT = 250_000;
 
   private static final int MAX_DEPTH = 32;
@@ -26,7 +26,7 @@ final class MessageCount {
   /**
    * Returns whether there are more than {@link #LIMIT} messages and unknown fields in a message.
    *
-   * @throws IOException if the bytes are no message
+   * @throws IOException if the bytes are not a valid message
    */
   static boolean isTooLarge(Descriptor type, byte[] bytes) throws IOException {
     MessageCount messages = new MessageCount(CodedInputStream.newInstance(bytes));
@@ -49,7 +49,7 @@ final class MessageCount {
         in.skipRawBytes(Math.max(0, in.getBytesUntilLimit()));
         in.popLimit(outer);
       } else if (!in.skipField(tag)) {
-        return; // The end of a group that nobody began; parsing tells.
+        return; // An unmatched end-group tag, which the parser reports.
       }
     }
   }

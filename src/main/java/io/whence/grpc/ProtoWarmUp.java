@@ -14,13 +14,13 @@ import io.whence.v1.TimestampQueryResult;
 import java.util.List;
 
 /**
- * Loads what else the first call of a process would wait for, and with it the event loop that it is
- * on: the descriptors of the protos take seconds on a busy machine. Thread safety: immutable.
+ * Loads protobuf descriptors at startup. That takes seconds on a busy machine, and would otherwise
+ * block the first call's event loop. Thread safety: immutable.
  */
 public final class ProtoWarmUp {
   private ProtoWarmUp() {}
 
-  /** Loads; returns how many messages there are. */
+  /** Returns the number of message types loaded. */
   public static int run() {
     ResolveTimestampRequest request =
         ResolveTimestampRequest.newBuilder()
@@ -45,7 +45,7 @@ public final class ProtoWarmUp {
               CommitOffsetRequest.getDescriptor().getFile());
       return files.stream().mapToInt(file -> file.getMessageTypes().size()).sum();
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("what was written can't be read", e);
+      throw new IllegalStateException("cannot parse the warm-up request", e);
     }
   }
 }

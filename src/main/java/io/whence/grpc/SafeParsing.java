@@ -24,17 +24,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers requests that are no valid messages, or too many in one, with INVALID_ARGUMENT. grpc-java
- * itself answers UNKNOWN and writes a stack trace for each, so that any client could flood the log.
- * Thread safety: immutable.
+ * Rejects malformed requests, and those with too many nested messages, with INVALID_ARGUMENT.
+ * grpc-java would return UNKNOWN and log a stack trace, letting any client flood the log. Thread
+ * safety: immutable.
  */
 public final class SafeParsing {
-  /** So few bytes can't become too much. */
+  /** A request this small cannot exceed the message count limit. */
   private static final int SMALL_BYTES = 1 << 16;
 
   private SafeParsing() {}
 
-  /** Returns the service with its requests parsed safely. */
   public static ServerServiceDefinition of(ServerServiceDefinition service) {
     List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
     service.getMethods().forEach(method -> methods.add(safe(method)));
@@ -64,12 +63,7 @@ public final class SafeParsing {
         });
   }
 
-  /**
-   * A message, or why there is none.
-   *
-   * @param message the message; null if there is none
-   * @param failure what is wrong; null if there is a message
-   */
+  /** Exactly one component is non-null. */
   private record Parsed<Q>(@Nullable Q message, @Nullable StatusRuntimeException failure) {
     static <Q> Parsed<Q> of(Q message) {
       return new Parsed<>(message, null);
@@ -80,13 +74,13 @@ public final class SafeParsing {
     }
 
     static <Q> Parsed<Q> invalid() {
-      return failed(ErrorReason.INVALID_ARGUMENT, "the request is no valid protobuf message");
+      return failed(ErrorReason.INVALID_ARGUMENT, "the request is not a valid protobuf message");
     }
 
     static <Q> Parsed<Q> tooMany() {
       return failed(
           ErrorReason.LIMIT_EXCEEDED,
-          "the request has more than " + MessageCount.LIMIT + " messages in it; split it");
+          "the request has more than " + MessageCount.LIMIT + " nested messages; split it");
     }
 
     private static <Q> Parsed<Q> failed(ErrorReason reason, String problem) {
@@ -104,11 +98,11 @@ public final class SafeParsing {
     @Override
     public Parsed<Q> parse(InputStream stream) {
       try {
-        // A stream of compressed bytes doesn't know how many it has.
+        // A compressed stream has no known length.
         boolean isSmall = stream instanceof KnownLength && stream.available() <= SMALL_BYTES;
         return isSmall ? parsed(stream) : counted(stream.readAllBytes());
       } catch (StatusRuntimeException e) {
-        return Parsed.failed(e); // More bytes than a request may have, decompressed.
+        return Parsed.failed(e); // The decompressed request exceeds the size limit.
       } catch (IOException e) {
         return Parsed.invalid();
       }
@@ -138,7 +132,7 @@ public final class SafeParsing {
     }
   }
 
-  /** The call as the service sees it. It uses the type of requests in its descriptor alone. */
+  /** The service's view of the call. Only the descriptor depends on the request type. */
   private static final class InnerCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final MethodDescriptor<Q, R> descriptor;
 
@@ -157,7 +151,7 @@ public final class SafeParsing {
   private static final class UnwrappingListener<Q, R> extends ServerCall.Listener<Parsed<Q>> {
     private final ServerCall.Listener<Q> listener;
     private final ServerCall<Parsed<Q>, R> call;
-    private boolean refused;
+    private boolean rejected;
 
     UnwrappingListener(ServerCall.Listener<Q> listener, ServerCall<Parsed<Q>, R> call) {
       this.listener = listener;
@@ -169,13 +163,13 @@ public final class SafeParsing {
       Q message = parsed.message();
       if (message != null) {
         listener.onMessage(message);
-      } else if (!refused) {
-        refused = true;
+      } else if (!rejected) {
+        rejected = true;
         StatusRuntimeException failure = Objects.requireNonNull(parsed.failure());
         Metadata trailers = Status.trailersFromThrowable(failure);
         call.close(failure.getStatus(), trailers == null ? new Metadata() : trailers);
         if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
-          // It may be about to answer earlier messages, and must not any more.
+          // Stop the service from responding to earlier messages.
           listener.onCancel();
         }
       }
@@ -183,7 +177,7 @@ public final class SafeParsing {
 
     @Override
     public void onHalfClose() {
-      if (!refused) {
+      if (!rejected) {
         listener.onHalfClose();
       }
     }

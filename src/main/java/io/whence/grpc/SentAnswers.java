@@ -8,10 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of one stream that its client has not read. gRPC says of a stream only whether it has
- * little to send: so they count as unread from the time when it has more until it has less again,
- * or the call is over. As long as they do, time runs for the client. Thread safety: {@link #closed}
- * is thread-safe, all else is of the event loop of the stream alone.
+ * Tracks a stream's unread responses. gRPC exposes only readiness, so responses count as unread,
+ * and the stall timer runs, until the stream is ready again or closes. Thread safety: confined to
+ * the stream's event loop, except for {@link #closed}.
  */
 final class SentAnswers {
   private final ServerCallStreamObserver<?> client;
@@ -25,13 +24,7 @@ final class SentAnswers {
   private long newBytes;
   private @Nullable Runnable timer;
 
-  /**
-   * Begins with none.
-   *
-   * @param unread counts those of the connection
-   * @param stall for how long the client may leave answers unread
-   * @param onStall is run on the loop when it did
-   */
+  /** {@code onStall} runs on the loop when responses stay unread for {@code stall}. */
   SentAnswers(
       ServerCallStreamObserver<?> client,
       UnreadAnswers unread,
@@ -45,16 +38,16 @@ final class SentAnswers {
     this.onStall = onStall;
   }
 
-  /** Takes note of an answer that was sent; {@link #areRead} or {@link #end} is asked after it. */
+  /** Records a sent response. Follow it with {@link #areRead} or {@link #end}. */
   void sent(int bytes) {
     newBytes += bytes;
   }
 
-  /** Returns whether the client has read the answers, so that there may be more. */
+  /** Returns whether the client has read enough for more responses to be sent. */
   boolean areRead() {
     if (client.isReady()) {
       newBytes = 0;
-      takeBack();
+      releaseQuota();
       stopTimer();
       return true;
     }
@@ -65,7 +58,7 @@ final class SentAnswers {
     return false;
   }
 
-  /** Lets time run for the client, until it has read. */
+  /** Starts the stall timer, which runs until the client reads. */
   void startTimer() {
     if (timer == null) {
       timer = loop.schedule(this::stalled, stall);
@@ -80,16 +73,16 @@ final class SentAnswers {
     }
   }
 
-  /** There will be no more; what is unread stays so until the call is over for gRPC too. */
+  /** Ends sending. Unread bytes stay charged until gRPC closes the call. */
   void end() {
     count();
     stopTimer();
   }
 
-  /** The call is over for gRPC: the client has everything, or wants nothing. */
+  /** Releases the quota once the client has received everything or cancelled. */
   void closed() {
     closed = true;
-    takeBack();
+    releaseQuota();
   }
 
   private void count() {
@@ -97,11 +90,11 @@ final class SentAnswers {
     unread.add(newBytes);
     newBytes = 0;
     if (closed) {
-      takeBack();
+      releaseQuota();
     }
   }
 
-  private void takeBack() {
+  private void releaseQuota() {
     if (unreadBytes.get() > 0) {
       unread.add(-unreadBytes.getAndSet(0));
     }

@@ -14,30 +14,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Ends streams and watches at their deadline with a status. gRPC resets what has begun to answer,
- * of which proxies make failures of their own; so this comes a little before. From the deadline on
- * nothing is sent, of unary calls neither: frames behind a reset let HAProxy close the connection,
- * with all other calls on it. Thread safety: immutable.
+ * Closes streams with a status just before their deadline. gRPC would reset a stream that has
+ * started responding, which proxies report as their own error. No call, unary included, sends after
+ * its deadline: frames after RST_STREAM make HAProxy close the whole connection. Thread safety:
+ * immutable.
  */
 public final class StreamDeadlines implements ServerInterceptor {
-  /**
-   * What is written reaches the connection in this time, or gRPC's reset overtakes it; a collection
-   * of garbage may hold it up.
-   */
-  private static final long MOST_AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** Time for the status to reach the connection before gRPC's reset, allowing for a GC pause. */
+  private static final long MAX_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private static final int SHARE_AHEAD = 10;
+  private static final int LEAD_DIVISOR = 10;
 
-  /** Of short deadlines, the half is the most. */
-  private static final long LEAST_AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  /** Capped at half of a short deadline. */
+  private static final long MIN_LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final Supplier<EventLoop> currentLoop;
 
-  /**
-   * Makes the interceptor of a server.
-   *
-   * @param currentLoop gives the event loop of the current thread
-   */
   public StreamDeadlines(Supplier<EventLoop> currentLoop) {
     this.currentLoop = currentLoop;
   }
@@ -53,7 +45,7 @@ public final class StreamDeadlines implements ServerInterceptor {
     if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
       return next.startCall(endable, headers);
     }
-    Runnable takeBack =
+    Runnable cancelTimer =
         currentLoop
             .get()
             .schedule(
@@ -61,13 +53,13 @@ public final class StreamDeadlines implements ServerInterceptor {
     return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
       @Override
       public void onCancel() {
-        takeBack.run();
+        cancelTimer.run();
         super.onCancel();
       }
 
       @Override
       public void onComplete() {
-        takeBack.run();
+        cancelTimer.run();
         if (endable.isEndedByOthers()) {
           super.onCancel(); // So the service stops its work.
         } else {
@@ -79,7 +71,7 @@ public final class StreamDeadlines implements ServerInterceptor {
 
   private static Duration untilShortlyBefore(Deadline deadline) {
     long remaining = deadline.timeRemaining(TimeUnit.NANOSECONDS);
-    long ahead = Math.max(remaining / SHARE_AHEAD, Math.min(LEAST_AHEAD_NANOS, remaining / 2));
-    return Duration.ofNanos(remaining - Math.min(MOST_AHEAD_NANOS, ahead));
+    long ahead = Math.max(remaining / LEAD_DIVISOR, Math.min(MIN_LEAD_NANOS, remaining / 2));
+    return Duration.ofNanos(remaining - Math.min(MAX_LEAD_NANOS, ahead));
   }
 }

@@ -17,17 +17,16 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * One StreamResolveTimestamp call. Its requests are answered one after the other, in their order;
- * none is begun while the client leaves answers unread, and then none is read from the connection
- * either. So it holds a few requests and one answer at the most. Each request counts as a call from
- * its arrival on; one that there is no room for is kept no longer than its tag.
+ * One StreamResolveTimestamp call. Requests run sequentially, in order. While responses are unread,
+ * no request is started or read, so the stream holds at most a few requests and one response. Each
+ * request counts as a call from arrival; a rejected one keeps only its tag.
  *
- * <p>Everything happens on the event loop of the call, apart from the work of a request that needs
- * a worker; what others tell it is noted and seen to there. Thread safety: thread-safe.
+ * <p>Callbacks record events, and the call's event loop processes them. Only lookups that need I/O
+ * leave the loop. Thread safety: thread-safe.
  */
 final class TimestampStream implements StreamObserver<StreamResolveTimestampRequest> {
 
-  /** How many requests may be here, the one in work included; the connection holds the others. */
+  /** Maximum buffered requests, including the running one. Flow control holds back the rest. */
   private static final int WINDOW = 2;
 
   private final TimestampStreams streams;
@@ -43,10 +42,10 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   private volatile boolean cancelled;
   private volatile boolean draining;
 
-  // Of the event loop alone.
-  private boolean inTurn;
-  private boolean resting;
-  private boolean answering;
+  // Confined to the event loop.
+  private boolean processing;
+  private boolean yielded;
+  private boolean requestRunning;
   private boolean ended;
   private int toRequest;
 
@@ -59,15 +58,15 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     sent = new SentAnswers(client, unread, loop, streams.stall(), this::stalled);
   }
 
-  /** Asks for the first requests; inside the method of the service. */
+  /** Requests the first messages. Call it inside the service method. */
   void begin() {
     client.setOnCancelHandler(this::cancel);
     client.setOnCloseHandler(sent::closed);
     client.setOnReadyHandler(this::wake);
     client.disableAutoRequest();
-    Optional<WhenceException> refusal = dispatcher.openStream(streams.operation(), caller);
-    if (refusal.isPresent()) {
-      fail(refusal.get());
+    Optional<WhenceException> rejection = dispatcher.openStream(streams.operation(), caller);
+    if (rejection.isPresent()) {
+      fail(rejection.get());
     } else {
       client.request(WINDOW);
     }
@@ -98,30 +97,29 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     wake();
   }
 
-  /** Ends the stream after the request that is in work, because the server stops. */
+  /** Closes the stream for shutdown after the running request. */
   void drain() {
     draining = true;
     wake();
   }
 
   private void wake() {
-    loop.runOrExecute(this::turn);
+    loop.runOrExecute(this::process);
   }
 
-  /** Does what can be done now. */
-  private void turn() {
-    if (inTurn || resting) {
-      return; // What is new is seen to there.
+  private void process() {
+    if (processing || yielded) {
+      return; // The running or scheduled pass handles the new event.
     }
-    inTurn = true;
+    processing = true;
     try {
       TimeSlice slice = new TimeSlice(dispatcher.threads().nanoClock());
-      boolean goesOn = true;
-      while (goesOn && !ended && !answering) {
-        goesOn = step(slice);
+      boolean more = true;
+      while (more && !ended && !requestRunning) {
+        more = step(slice);
       }
     } finally {
-      inTurn = false;
+      processing = false;
       requestMore();
     }
     if (ended || cancelled) {
@@ -130,7 +128,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     inbox.forEach(StreamedRequest::hold);
   }
 
-  /** Asks for requests in place of those that are answered, once the client has read. */
+  /** Refills the request window once the client has read the responses. */
   private void requestMore() {
     if (toRequest > 0 && !ended && sent.areRead()) {
       int count = toRequest;
@@ -145,7 +143,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     }
   }
 
-  /** Takes one step; returns whether there may be another one now. */
+  /** Returns whether another step can follow immediately. */
   private boolean step(TimeSlice slice) {
     boolean allHaveArrived = halfClosed;
     if (cancelled) {
@@ -154,23 +152,25 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
       end();
       client.onCompleted();
     } else if (draining) {
-      fail(WhenceException.of(ErrorReason.DRAINING, "the server stops; ask another one"));
+      fail(
+          WhenceException.of(
+              ErrorReason.DRAINING, "the server is shutting down; use another instance"));
     } else if (inbox.isEmpty()) {
       return false;
     } else if (!sent.areRead()) {
       sent.startTimer();
       return false;
     } else if (slice.isOver()) {
-      rest();
+      yieldLoop();
       return false;
     } else {
-      answer(inbox.remove());
+      startRequest(inbox.remove());
     }
     return true;
   }
 
-  private void answer(StreamedRequest arrived) {
-    answering = true;
+  private void startRequest(StreamedRequest arrived) {
+    requestRunning = true;
     arrived
         .run(context.within(dispatcher.limits().defaultDeadline()))
         .emitOn(loop::runOrExecute)
@@ -178,9 +178,9 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
         .with(this::send);
   }
 
-  /** On the event loop: sends an answer, which makes room for another request. */
+  /** Runs on the event loop, and frees a slot in the request window. */
   private void send(EncodedMessage message) {
-    answering = false;
+    requestRunning = false;
     if (cancelled || ended) {
       dispatcher.abandoned(streams.operation());
     } else {
@@ -189,21 +189,21 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
       toRequest++;
     }
     message.close();
-    turn();
+    process();
   }
 
-  /** Lets others have the loop. */
-  private void rest() {
-    resting = true;
+  /** Reschedules this stream after the loop's other tasks. */
+  private void yieldLoop() {
+    yielded = true;
     loop.execute(
         () -> {
-          resting = false;
-          turn();
+          yielded = false;
+          process();
         });
   }
 
   private void stalled() {
-    if (!ended && !answering) {
+    if (!ended && !requestRunning) {
       dispatcher.abandoned(streams.operation());
       fail(streams.stalled());
     }

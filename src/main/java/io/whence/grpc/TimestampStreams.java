@@ -13,8 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The StreamResolveTimestamp calls of the server: begins them, and ends them when the server stops.
- * Thread safety: thread-safe.
+ * Tracks open StreamResolveTimestamp calls and closes them at shutdown. Thread safety: thread-safe.
  */
 public final class TimestampStreams {
   private final Dispatcher dispatcher;
@@ -24,24 +23,20 @@ public final class TimestampStreams {
   private final Set<TimestampStream> open = ConcurrentHashMap.newKeySet();
   private volatile boolean draining;
 
-  /**
-   * Makes a server's streams, of which there are none.
-   *
-   * @param stall how long a client may leave answers unread, above 0
-   */
+  /** {@code stall} is how long a client may leave responses unread. */
   public TimestampStreams(
       Dispatcher dispatcher,
       Operation<StreamResolveTimestampRequest, EncodedMessage> operation,
       Duration stall) {
     if (stall.isNegative() || stall.isZero()) {
-      throw new IllegalArgumentException("the limit of a stall must be positive");
+      throw new IllegalArgumentException("the stall timeout must be positive");
     }
     this.dispatcher = dispatcher;
     this.operation = operation;
     this.stall = stall;
   }
 
-  /** Begins a call, on the event loop, inside the method of the service. */
+  /** Call it on the event loop, inside the service method. */
   StreamObserver<StreamResolveTimestampRequest> begin(StreamObserver<EncodedMessage> observer) {
     TimestampStream stream =
         new TimestampStream(this, (ServerCallStreamObserver<EncodedMessage>) observer);
@@ -53,18 +48,16 @@ public final class TimestampStreams {
     return stream;
   }
 
-  /** Ends all streams, each after the request that is in work; refuses new ones. */
+  /** Closes each stream after its running request, and rejects new streams. */
   public void drain() {
     draining = true;
     open.forEach(TimestampStream::drain);
   }
 
-  /** Returns how many streams there are. */
   public int openCount() {
     return open.size();
   }
 
-  /** Forgets a stream that has ended. */
   void remove(TimestampStream stream) {
     open.remove(stream);
   }
@@ -77,11 +70,11 @@ public final class TimestampStreams {
     return dispatcher;
   }
 
-  /** Returns what ends a stream whose client doesn't read. */
+  /** Returns the error for a client that stopped reading. */
   WhenceException stalled() {
     return WhenceException.of(
         ErrorReason.OVERLOADED,
-        "answers were not read for " + stall.toSeconds() + " s; read them while sending");
+        "responses were not read for " + stall.toSeconds() + " s; read them while sending");
   }
 
   Duration stall() {

@@ -3,25 +3,20 @@ package io.whence.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time in which a thread waits for what another process does. Threads that many calls share say
- * who is to be told, so that other calls can go on meanwhile: a cluster that hangs must not keep
- * the answers of other sources waiting. To be used in a try with resources; may be nested. Thread
- * safety: single-writer.
+ * Marks a blocking Kafka call, so that a shared pool can run another task and a hung cluster does
+ * not delay other sources. Only consumer reads and read-backs need it; elsewhere use the
+ * non-blocking {@code BrokerWait}. Use it in try-with-resources; it may be nested. Thread safety:
+ * single-writer.
  */
 public final class ClusterWait implements AutoCloseable {
-  /** Who is told of the waits of this thread; nobody while it waits. */
+  /** Unset during a wait, so that nested waits are not reported. */
   private static final ThreadLocal<Waiter> WAITER = new ThreadLocal<>();
 
-  /** Is told, by the thread that waits. */
+  /** Notified on the blocking thread. */
   public interface Waiter {
-    /**
-     * Says that the thread does nothing but wait, from now on.
-     *
-     * @throws WhenceException {@code OVERLOADED} if too many wait already; then it does not wait
-     */
+    /** Throws {@code OVERLOADED} to prevent the wait if too many threads are blocked. */
     void waitBegins();
 
-    /** Says that it goes on. */
     void waitEnds();
   }
 
@@ -31,7 +26,7 @@ public final class ClusterWait implements AutoCloseable {
     this.waiter = waiter;
   }
 
-  /** Runs a task, of whose waits somebody is told. */
+  /** Runs a task and reports its waits to {@code waiter}. */
   public static void run(Runnable task, Waiter waiter) {
     WAITER.set(waiter);
     try {
@@ -42,10 +37,9 @@ public final class ClusterWait implements AutoCloseable {
   }
 
   /**
-   * Begins to wait; before anything is asked for.
+   * Call it before sending the request.
    *
-   * @throws WhenceException {@code OVERLOADED} on a thread that calls share, if too many of these
-   *     wait already
+   * @throws WhenceException {@code OVERLOADED} if too many of the pool's threads are blocked
    */
   public static ClusterWait begin() {
     Waiter waiter = WAITER.get();

@@ -14,7 +14,7 @@ import java.util.function.IntSupplier;
 /** The metrics of the services; docs/metrics.md lists them. Thread safety: thread-safe. */
 @Singleton
 public class CallMetrics implements CallListener {
-  /** Methods that are not ours, or not there: clients could name any. */
+  /** The label for all other methods, because clients can send arbitrary names. */
   static final String OTHER = "other";
 
   static final List<String> RPCS =
@@ -40,7 +40,7 @@ public class CallMetrics implements CallListener {
           "PlanReset",
           "ApplyReset");
 
-  /** What commits usually come to; other reasons appear when they happen. */
+  /** Common results. Others are registered on first use. */
   static final List<String> COMMIT_RESULTS =
       List.of(
           "committed",
@@ -58,7 +58,7 @@ public class CallMetrics implements CallListener {
           "storage_error",
           "storage_full");
 
-  /** What appends usually come to; other reasons appear when they happen. */
+  /** Common results. Others are registered on first use. */
   static final List<String> APPEND_RESULTS =
       List.of(
           "appended",
@@ -79,7 +79,7 @@ public class CallMetrics implements CallListener {
 
   CallMetrics(MeterRegistry registry) {
     this.registry = registry;
-    // From the start on, or alerts on growth would miss the first time.
+    // Register eagerly, or alerts on increase() would miss the first event.
     byRpc =
         RPCS.stream().collect(toUnmodifiableMap(rpc -> rpc, rpc -> new RpcMeters(registry, rpc)));
     other = new RpcMeters(registry, OTHER);
@@ -99,13 +99,7 @@ public class CallMetrics implements CallListener {
     return CallMetric.APPENDS.counter(registry, result);
   }
 
-  /**
-   * Notes the end of a call.
-   *
-   * @param rpc the name of the method
-   * @param status what its client saw
-   * @param nanos how long it took
-   */
+  /** Records a finished call with the status that its client saw. */
   public void ended(String rpc, String status, long nanos) {
     of(rpc).ended(status, nanos);
   }
@@ -150,11 +144,7 @@ public class CallMetrics implements CallListener {
     of(rpc).fault();
   }
 
-  /**
-   * Shows the state of a pool that answers calls.
-   *
-   * @param lane which calls these are
-   */
+  /** Registers a worker pool's gauges under the {@code lane} label. */
   public void watchWorkers(
       String lane, IntSupplier queueDepth, IntSupplier busy, IntSupplier callsInFlight) {
     CallMetric.WORKERS_QUEUE_DEPTH.gauge(registry, queueDepth::getAsInt, lane);
@@ -162,12 +152,10 @@ public class CallMetrics implements CallListener {
     CallMetric.CALLS_IN_FLIGHT.gauge(registry, callsInFlight::getAsInt, lane);
   }
 
-  /** Shows how many streams of requests there are. */
   public void watchStreams(IntSupplier streams) {
     CallMetric.STREAMS.gauge(registry, streams::getAsInt);
   }
 
-  /** Shows the state of the watches. */
   public void watchWatches(IntSupplier watches, IntSupplier partitions) {
     CallMetric.WATCHES.gauge(registry, watches::getAsInt);
     CallMetric.WATCHED_PARTITIONS.gauge(registry, partitions::getAsInt);

@@ -14,13 +14,13 @@ import io.whence.model.UnreadRecords;
 import io.whence.model.WindowResolution;
 
 /**
- * Answers questions about one snapshot of a log. Every answer equals the one of a brute-force scan
- * of the visible records (I5), or fails with a {@link io.whence.model.WhenceException}: {@code
- * DAMAGED_LOG}, {@code STORAGE_ERROR}, or {@code DEADLINE_EXCEEDED} from the cancellation. Reads
- * files where nothing else is said; not for an event loop then. Thread safety: thread-safe.
+ * Resolves lookups against one log snapshot. Every result equals that of a brute-force scan of the
+ * visible records (I5), or fails with {@code DAMAGED_LOG}, {@code STORAGE_ERROR} or, on
+ * cancellation, {@code DEADLINE_EXCEEDED}. All methods except {@link #resolveFromMemory} may read
+ * files and must not run on an event loop. Thread safety: thread-safe.
  */
 public final class LogResolver implements PartitionResolver {
-  /** Answers which offset a position stands for. */
+  /** Resolves from memory if possible, and otherwise from the log. */
   public Resolution resolve(
       LogSnapshot log, Position position, IsolationLevel isolation, Cancellation cancellation) {
     PositionAnswer answer = new PositionAnswer();
@@ -53,12 +53,7 @@ public final class LogResolver implements PartitionResolver {
     return new OffsetResolver(new RecordSearch(log, isolation, cancellation)).resolve(offset);
   }
 
-  /**
-   * Counts the visible records of a range of offsets, from the block figures in memory where these
-   * suffice.
-   *
-   * @param range clipped to what a reader may see
-   */
+  /** Counts records in the visible part of a range, from block statistics where possible. */
   public long countRecords(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
     RecordSearch search = new RecordSearch(log, isolation, cancellation);
@@ -68,10 +63,8 @@ public final class LogResolver implements PartitionResolver {
   }
 
   /**
-   * Sums up the visible records from an offset on. Reads the block of the first one, and those
-   * whose figures don't suffice.
-   *
-   * @param fromOffset 0 or above; what is below the log start counts from there
+   * Summarizes visible records from a non-negative offset, clamped to the log start. Reads the
+   * first record's block and any block whose statistics are insufficient.
    */
   public UnreadRecords unread(
       LogSnapshot log, long fromOffset, IsolationLevel isolation, Cancellation cancellation) {
@@ -81,12 +74,7 @@ public final class LogResolver implements PartitionResolver {
     return counter.sum();
   }
 
-  /**
-   * Sums up the times of the visible records of a range, from the block figures in memory where
-   * these suffice.
-   *
-   * @param range clipped to what a reader may see
-   */
+  /** Summarizes timestamps in the visible part of a range, from block statistics if possible. */
   public RecordTimes times(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
     RecordSearch search = new RecordSearch(log, isolation, cancellation);
@@ -96,10 +84,8 @@ public final class LogResolver implements PartitionResolver {
   }
 
   /**
-   * Finds what is unusual about the timestamps of all records that a reader of uncommitted records
-   * sees and that are here. Reads the blocks that have some.
-   *
-   * @param nowMs the clock; what lies after it is in the future
+   * Finds unusual timestamps in local records at READ_UNCOMMITTED, reading only the blocks that
+   * have some. Timestamps after {@code nowMs} count as future.
    */
   public TimestampSurvey surveyTimestamps(LogSnapshot log, long nowMs, Cancellation cancellation) {
     RecordSearch search = new RecordSearch(log, IsolationLevel.READ_UNCOMMITTED, cancellation);
@@ -112,7 +98,7 @@ public final class LogResolver implements PartitionResolver {
       RecordSearch search, long startOffset, long endOffset, RangeVisitor visitor) {
     long start = Math.max(startOffset, search.bounds().logStartOffset());
     long end = Math.min(endOffset, search.bounds().endOffset());
-    // What is next to a range of no offsets doesn't matter, whatever its state.
+    // An empty range succeeds even if adjacent records are unreadable.
     if (start < end) {
       search.requireReadable(start, end);
       search.visit(new OffsetRange(start, end), visitor);

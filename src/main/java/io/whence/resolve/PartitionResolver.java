@@ -9,27 +9,26 @@ import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
 
-/** What the services need of a resolver. Thread safety: implementations are thread-safe. */
+/** The lookups that the service layer uses. Thread safety: implementations are thread-safe. */
 public interface PartitionResolver {
   /**
-   * Answers which offset a position stands for, if that takes no file. Never waits, so an event
-   * loop may call it.
+   * Resolves a position without blocking, so an event loop may call it.
    *
-   * @param answer gets the answer; what is in it afterwards has no meaning if there is none
-   * @return whether there is an answer; if not, {@link #resolveFromLog} has it
+   * @param answer receives the result; undefined if this returns false
+   * @return false if the lookup needs {@link #resolveFromLog}
    */
   boolean resolveFromMemory(
       LogSnapshot log, Position position, IsolationLevel isolation, PositionAnswer answer);
 
-  /** Answers which offset a position stands for, where memory has no answer. Reads files. */
+  /** Resolves a position by reading files. */
   Resolution resolveFromLog(
       LogSnapshot log, Position position, IsolationLevel isolation, Cancellation cancellation);
 
-  /** Answers which offsets hold the records of a window. */
+  /** Returns the offset range that contains a window's records. */
   WindowResolution resolveWindow(
       LogSnapshot log, TimeWindow window, IsolationLevel isolation, Cancellation cancellation);
 
-  /** Answers which record lies at an offset, or next after it. */
+  /** Returns the first record at or after an offset. */
   OffsetResolution resolveOffset(
       LogSnapshot log, long offset, IsolationLevel isolation, Cancellation cancellation);
 }

@@ -14,56 +14,50 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A named set of topics whose logs can be asked. Thread safety: thread-safe.
+ * A named set of topics and their logs. Thread safety: thread-safe.
  *
  * <p>Topics that don't exist fail with {@code UNKNOWN_TOPIC}, partitions with {@code
  * UNKNOWN_PARTITION}, and everything before {@link #isReady()} with {@code NOT_READY}; all are
  * {@link WhenceException}s.
  */
 public interface LogSource {
-  /** Returns the name. */
   String name();
 
-  /** Returns the kind. */
   SourceKind kind();
 
   /** Returns whether the logs are loaded. */
   boolean isReady();
 
-  /** Returns how well it answers now. */
   default SourceHealth health() {
     return SourceHealth.of(isReady() ? SourceHealth.State.READY : SourceHealth.State.LOADING, "");
   }
 
-  /** Returns what the operator should know, such as directories that could not be read. */
+  /** Returns warnings for the operator, such as unreadable directories. */
   List<String> warnings();
 
   /** Returns all topics, by name. */
   List<TopicInfo> topics();
 
-  /** Returns one topic. */
   TopicInfo topic(String topic);
 
   /** Returns the logs of a topic. Takes no lock. */
   PartitionLogs logs(String topic);
 
-  /** Returns the log of a partition as it is at this moment. */
   default LogSnapshot snapshot(TopicPartition partition) {
     return logs(partition.topic()).snapshot(partition.partition());
   }
 
   /**
-   * Reads visible records, with keys and values; from the disk, or from where the source has them.
+   * Reads a snapshot's visible records with keys and values, from disk or from a broker.
    *
-   * @param log the partition as it is at this moment
-   * @throws WhenceException {@code STALE_TOPIC} if where they are there is another topic now
+   * @throws WhenceException {@code STALE_TOPIC} if the topic was recreated
    */
   default List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
     return log.read(
         range.offset(), range.maxRecords(), range.maxBytes(), range.isolation(), cancellation);
   }
 
-  /** Returns whether its logs follow others, which may have records that these have not yet. */
+  /** Returns whether the logs are replicas, which may lag their leaders. */
   default boolean isFollower() {
     return false;
   }
@@ -80,11 +74,8 @@ public interface LogSource {
   }
 
   /**
-   * Asks the cluster that the logs follow, where these can't tell: one that is not followed to its
-   * end yet, or that is followed from elsewhere than its beginning. Not for an event loop.
-   *
-   * @param questions any number; the same more than once, too
-   * @return an answer for each question, in that order
+   * Sends lookups to the brokers when a replica has not caught up or lacks the start of the log.
+   * Emits one result per lookup, in order; duplicates are allowed. Call it on a worker.
    */
   default Uni<List<ClusterAnswer>> askCluster(
       List<ClusterQuestion> questions, IsolationLevel isolation, BrokerWait wait) {
@@ -92,15 +83,14 @@ public interface LogSource {
   }
 
   /**
-   * Asks to be told of new records of a partition: each time that some are there of which one may
-   * be at or after a time, and when its topic is deleted; where there are transactions, also when
-   * one has ended; where logs follow others, also when one is answered for again that was not for a
-   * reason that passes, and now and then while one fails for another reason. Who asks looks at the
-   * {@link #snapshot} after this, not before, and misses nothing.
+   * Registers a listener for new records that may be at or after a timestamp. It also fires when
+   * the topic is deleted, a transaction completes or a replica recovers from a retriable error, and
+   * periodically during other replica errors. Take the {@link #snapshot} after registering, so that
+   * no record is missed.
    *
-   * @param targetMs the time, in epoch milliseconds
-   * @param onRecords is run by any thread, also before this returns; must return at once
-   * @throws WhenceException {@code UNSUPPORTED} where logs don't grow
+   * @param targetMs the timestamp, in epoch milliseconds
+   * @param onRecords runs on any thread, possibly before this returns, and must not block
+   * @throws WhenceException {@code UNSUPPORTED} if the logs never grow
    */
   default LogWatch watch(TopicPartition partition, long targetMs, Runnable onRecords) {
     throw WhenceException.of(
@@ -113,13 +103,11 @@ public interface LogSource {
   }
 
   /**
-   * Returns for how long, in milliseconds, the logs may have gone on without this source seeing it:
-   * 0 for logs that it owns, the time since it was opened for an archive; where partitions differ,
-   * {@link PartitionLogs#stalenessMs} tells.
+   * Returns how long the logs may have changed unobserved: 0 for owned logs, and the time since
+   * opening for an archive. See {@link PartitionLogs#stalenessMs} for per-partition values.
    */
   long stalenessMs();
 
-  /** Returns the same of one partition. */
   default long stalenessMs(TopicPartition partition) {
     return logs(partition.topic()).stalenessMs(partition.partition(), stalenessMs());
   }

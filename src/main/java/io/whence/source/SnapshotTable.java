@@ -5,14 +5,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots that one call has taken, by topic and partition: a hash table of plain arrays, used
- * again by later calls. Its size follows what a call asks for, not what topics have. Thread safety:
- * single-writer.
+ * A reusable open-addressing table of one call's snapshots, by topic and partition. It is sized by
+ * the request, not by the topics. Thread safety: single-writer.
  */
 public final class SnapshotTable {
   private static final int MAX_KEPT_SLOTS = 1 << 16;
 
-  /** The golden ratio: spreads numbers that follow each other. */
+  /** Fibonacci hashing spreads consecutive keys. */
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
   private long[] keys = new long[0];
@@ -33,7 +32,7 @@ public final class SnapshotTable {
     }
   }
 
-  /** Forgets all snapshots, so that nothing is kept from being freed. */
+  /** Drops all snapshots, so that they can be garbage collected. */
   public void clear() {
     if (keys.length > MAX_KEPT_SLOTS) {
       keys = new long[0];
@@ -46,11 +45,7 @@ public final class SnapshotTable {
     size = 0;
   }
 
-  /**
-   * Returns the slot of a partition, for {@link #get} and {@link #set}.
-   *
-   * @param topic a number that stands for the topic, 0 or above
-   */
+  /** Returns the slot for {@link #get} and {@link #set}. {@code topic} is a non-negative index. */
   int slot(int topic, int partition) {
     return slot(key(topic, partition));
   }

@@ -68,7 +68,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
     KeptAnswers ofOther = ask(modest, MANY_QUERIES);
     loop.runTurns();
 
-    assertOverloaded(refused, "requests of this connection take " + most + " bytes");
+    assertOverloaded(refused, "pending requests on this connection already use " + most + " bytes");
     assertThat(fromMemory.status()).isEqualTo("OK");
     assertThat(ofOther.status()).isEqualTo("OK");
     greedy.held().leave(most);
@@ -85,7 +85,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
 
     KeptAnswers refused = ask(modest, MANY_QUERIES);
 
-    assertOverloaded(refused, "requests that wait take " + most + " bytes");
+    assertOverloaded(refused, "pending requests already use " + most + " bytes");
     heldByAll.addAndGet(-most);
   }
 

@@ -248,7 +248,8 @@ class TimestampStreamTest {
     assertThat(client.status()).isEqualTo("UNAVAILABLE");
     KeptAnswers late = new KeptAnswers();
     streams.begin(late);
-    assertThat(Status.fromThrowable(late.failure).getDescription()).contains("server stops");
+    assertThat(Status.fromThrowable(late.failure).getDescription())
+        .contains("server is shutting down");
     assertThat(streams.openCount()).isZero();
   }
 
@@ -321,7 +322,7 @@ class TimestampStreamTest {
 
     assertThat(clients.get(13).status()).isNull();
     assertThat(clients.get(14).status()).isEqualTo("RESOURCE_EXHAUSTED");
-    assertThat(String.valueOf(clients.get(14).failure)).contains("has 14 calls in flight");
+    assertThat(String.valueOf(clients.get(14).failure)).contains("limit of 14 calls in flight");
     assertThat(streams.openCount()).isEqualTo(14);
     clients.forEach(each -> each.onCancel.run());
     assertThat(caller.connection().callsInFlight()).hasValue(0);

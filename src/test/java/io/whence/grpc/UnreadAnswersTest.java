@@ -24,26 +24,26 @@ class UnreadAnswersTest {
 
   @Test
   void clientThatReadsNothing_getsNoFurtherLargeAnswers_untilItReads() {
-    assertThat(unread.refusal()).isEmpty();
+    assertThat(unread.rejection()).isEmpty();
     unread.add(UnreadAnswers.MAX_BYTES);
-    assertThat(unread.refusal()).isEmpty();
+    assertThat(unread.rejection()).isEmpty();
 
     unread.add(1);
 
-    assertThat(unread.refusal()).get().asString().contains("33554433 bytes");
+    assertThat(unread.rejection()).get().asString().contains("33554433 bytes");
     unread.add(-1);
-    assertThat(unread.refusal()).isEmpty();
+    assertThat(unread.rejection()).isEmpty();
   }
 
   @Test
   void allClientsTogether_leaveTooMuchUnread_nobodyGetsMore() {
     unread.add(UnreadAnswers.MAX_BYTES);
     UnreadAnswers other = new UnreadAnswers(ofAll);
-    assertThat(other.refusal()).isEmpty();
+    assertThat(other.rejection()).isEmpty();
 
     ofAll.addAndGet(Runtime.getRuntime().maxMemory());
 
-    assertThat(other.refusal()).isPresent();
+    assertThat(other.rejection()).isPresent();
   }
 
   @Test

@@ -111,7 +111,8 @@ class WorkerPoolsTest {
     workers.work();
 
     assertThat(sixth.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
-    assertThat(sixth.failure().orElseThrow()).hasMessageContaining("connection has 5 calls");
+    assertThat(sixth.failure().orElseThrow())
+        .hasMessageContaining("connection has reached its limit of 5 calls");
     assertThat(modest.isCompleted()).isTrue();
     assertThat(call(LOOKUP, first).failureCode()).isEmpty();
   }

@@ -95,7 +95,7 @@ class CommitOffsetTest {
             .request(entry(topic, 0, 4), entry(topic, 0, 4).setGroup("other"))
             .setAtomic(true)
             .build(),
-        "atomic: the entries are of 2 groups; make one call for each group");
+        "atomic: the entries span 2 groups; send one request per group");
   }
 
   @Test

@@ -133,10 +133,10 @@ class GroupOffsetsServiceTest {
         fetch(query()).toBuilder().setHistory(101).build(), "history: 101 is not between 0 and");
     assertRefused(
         fetch(query(topics(topic, new int[20_001]))),
-        "queries[0].topics[0]: 20001 partitions; a call may have 20000");
+        "queries[0].topics[0]: 20001 partitions exceed the limit of 20000");
     assertRefused(
         fetch(query(topics(topic, new int[2_000]))).toBuilder().setHistory(100).build(),
-        "history: 200000 changes of offsets; a call may have 2000");
+        "history: 200000 history entries exceed the limit of 2000");
   }
 
   private void assertRefused(FetchOffsetRequest request, String start) {

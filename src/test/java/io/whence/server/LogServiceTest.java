@@ -238,7 +238,7 @@ class LogServiceTest {
     assertRefused(append(entry(topic, 0, 0)), "entries[0].records: ");
     assertRefused(append(entry(topic, -1, 1)), "entries[0].partition: ");
     assertRefused(
-        append(entry(topic, 0, 1001)), "entries[0].records: 1001 records; a call may have 1000");
+        append(entry(topic, 0, 1001)), "entries[0].records: 1001 records exceed the limit of 1000");
     assertRefused(
         append(
             entry(topic, 0, 1).toBuilder()

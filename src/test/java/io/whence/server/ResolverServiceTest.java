@@ -230,7 +230,8 @@ class ResolverServiceTest {
     TimestampQuery all = query("many-" + topic, atOrAfter(T));
     StatusRuntimeException failure = Client.failure(() -> ask(all, all, all));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-    assertThat(failure).hasMessageContaining("queries[2]: 30000 partitions; a call may have 20000");
+    assertThat(failure)
+        .hasMessageContaining("queries[2]: 30000 partitions exceed the limit of 20000");
     assertThat(Client.reason(failure)).isEqualTo("LIMIT_EXCEEDED");
   }
 

@@ -29,7 +29,7 @@ final class CallSpan implements CallTrace {
   }
 
   @Override
-  public CallListener heard(CallListener listener) {
+  public CallListener decorate(CallListener listener) {
     return span.isRecording() ? new HeardAnswers(this, listener) : listener;
   }
 

@@ -17,36 +17,36 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool with bounded room for tasks that wait, in which owners take turns: one with many tasks
- * waiting keeps another one waiting for one of them, not for all. While a task waits for a cluster
- * ({@link ClusterWait}), another one has its place. Thread safety: thread-safe.
+ * A bounded pool that schedules owners round-robin, so that one owner's backlog delays another by
+ * only one task. A task blocked in a {@link ClusterWait} frees its slot. Thread safety:
+ * thread-safe.
  */
 final class FairPool {
-  /** How much the last task says about the next ones: a sixteenth. */
+  /** The latest task has a weight of 1/16 in the moving average. */
   private static final int SMOOTHING_BITS = 4;
 
-  /** How many tasks may wait for clusters besides those that run; more are refused. */
+  /** Limits threads blocked on Kafka, which are additional to the running ones. */
   private static final int MAX_CLUSTER_WAITS = 256;
 
   private static final int IDLE_SECONDS = 60;
 
   private final Object lock = new Object();
   private final int threads;
-  private final int room;
+  private final int capacity;
   private final ThreadPoolExecutor pool;
 
-  /** The tasks that wait, by owner; no owner without a task. */
+  /** Queued tasks by owner. No queue is empty. */
   @GuardedBy("lock")
   private final Map<Object, Deque<Runnable>> byOwner = new IdentityHashMap<>();
 
-  /** The owners with tasks that wait, in the order of their turns. */
+  /** Owners with queued tasks, in scheduling order. */
   @GuardedBy("lock")
-  private final Deque<Object> turns = new ArrayDeque<>();
+  private final Deque<Object> rotation = new ArrayDeque<>();
 
   @GuardedBy("lock")
   private int waiting;
 
-  /** The tasks that run, and don't wait for a cluster. Above the threads after waits have ended. */
+  /** Running tasks not blocked on Kafka. May exceed {@code threads} after blocked ones resume. */
   @GuardedBy("lock")
   private int busy;
 
@@ -56,17 +56,12 @@ final class FairPool {
   @GuardedBy("lock")
   private long averageNanos;
 
-  /**
-   * Makes a pool.
-   *
-   * @param role names its threads
-   * @param room how many tasks may wait
-   */
-  FairPool(String role, int threads, int room) {
+  /** {@code role} prefixes the thread names, and {@code capacity} bounds the queue. */
+  FairPool(String role, int threads, int capacity) {
     this.threads = threads;
-    this.room = room;
+    this.capacity = capacity;
     AtomicInteger number = new AtomicInteger();
-    // There are never more than are started here: one for each task that runs or waits.
+    // startThread() bounds the pool: one thread per running or blocked task.
     this.pool =
         new ThreadPoolExecutor(
             0,
@@ -78,22 +73,22 @@ final class FairPool {
   }
 
   /**
-   * Runs a task.
+   * Queues a task. Owners are compared by identity.
    *
-   * @param owner on whose behalf, compared by identity
-   * @throws RejectedExecutionException if too many tasks wait, or the pool was stopped
+   * @throws RejectedExecutionException if the queue is full or the pool has stopped
    */
   void execute(Object owner, Runnable task) {
     synchronized (lock) {
-      // What comes while a thread is free only passes through.
-      if (waiting >= room || pool.isShutdown()) {
-        throw new RejectedExecutionException(room + " tasks are waiting, or the pool was stopped");
+      // Tasks pass through the queue even when a thread is free.
+      if (waiting >= capacity || pool.isShutdown()) {
+        throw new RejectedExecutionException(
+            capacity + " tasks are waiting, or the pool was stopped");
       }
       Deque<Runnable> tasks = byOwner.get(owner);
       if (tasks == null) {
         tasks = new ArrayDeque<>();
         byOwner.put(owner, tasks);
-        turns.add(owner);
+        rotation.add(owner);
       }
       tasks.add(task);
       waiting++;
@@ -101,7 +96,7 @@ final class FairPool {
     }
   }
 
-  /** Lets another task run, if there is one and a place for it. */
+  /** Starts a thread if a task is queued and a slot is free. */
   @GuardedBy("lock")
   private void startThread() {
     if (waiting > 0 && busy < threads && !pool.isShutdown()) {
@@ -119,7 +114,7 @@ final class FairPool {
       ended = true;
     } finally {
       if (!ended) {
-        leave();
+        replaceThread();
       }
     }
   }
@@ -137,75 +132,71 @@ final class FairPool {
     }
   }
 
-  /** Returns what to run; nothing, and leaves, if nothing waits or more run than should. */
+  /** Returns null and frees the slot if the queue is empty or too many tasks are running. */
   private @Nullable Runnable next() {
     synchronized (lock) {
-      if (turns.isEmpty() || busy > threads) {
+      if (rotation.isEmpty() || busy > threads) {
         busy--;
         return null;
       }
-      Object owner = turns.remove();
+      Object owner = rotation.remove();
       Deque<Runnable> tasks = byOwner.get(owner);
       if (tasks == null) {
-        throw new IllegalStateException("an owner has a turn and no task");
+        throw new IllegalStateException("a scheduled owner has no task");
       }
       Runnable task = tasks.remove();
       if (tasks.isEmpty()) {
         byOwner.remove(owner);
       } else {
-        turns.add(owner);
+        rotation.add(owner);
       }
       waiting--;
       return task;
     }
   }
 
-  /** A task failed, and with it its thread. */
-  private void leave() {
+  /** Replaces a thread whose task threw. */
+  private void replaceThread() {
     synchronized (lock) {
       busy--;
       startThread();
     }
   }
 
-  /** Returns how many tasks wait. */
   int waiting() {
     synchronized (lock) {
       return waiting;
     }
   }
 
-  /** Returns how many threads run a task that waits for no cluster. */
+  /** Excludes threads that are blocked on Kafka. */
   int busy() {
     synchronized (lock) {
       return busy;
     }
   }
 
-  /**
-   * Returns for how long a task that came now would wait, judging by how long tasks took lately; 0
-   * if it would be the first to wait.
-   */
+  /** Estimates queue time from recent task durations. Returns 0 if the queue is empty. */
   long expectedWaitNanos(Object owner) {
     synchronized (lock) {
       Deque<Runnable> own = byOwner.get(owner);
       long before =
-          own == null ? turns.size() : Math.min(waiting, (own.size() + 1L) * turns.size());
+          own == null ? rotation.size() : Math.min(waiting, (own.size() + 1L) * rotation.size());
       return busy < threads ? 0 : before * averageNanos / threads;
     }
   }
 
-  /** Takes no more tasks, waits for those that are there, and interrupts what is left then. */
-  void stop(Duration patience) throws InterruptedException {
+  /** Rejects new tasks, and interrupts those still running after the timeout. */
+  void stop(Duration timeout) throws InterruptedException {
     synchronized (lock) {
       pool.shutdown();
     }
-    if (!pool.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+    if (!pool.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
       pool.shutdownNow();
     }
   }
 
-  /** The waits of one task, which leaves its place meanwhile. Thread safety: single-writer. */
+  /** Frees a task's slot while it blocks on Kafka. Thread safety: single-writer. */
   private final class Waits implements ClusterWait.Waiter {
     private long beganNanos;
     private long nanos;
@@ -216,7 +207,7 @@ final class FairPool {
         if (clusterWaits >= MAX_CLUSTER_WAITS) {
           throw WhenceException.of(
               ErrorReason.OVERLOADED,
-              MAX_CLUSTER_WAITS + " calls wait for a cluster already; retry after a pause");
+              MAX_CLUSTER_WAITS + " calls are already waiting for Kafka brokers; retry later");
         }
         boolean begun = false;
         clusterWaits++;
@@ -225,7 +216,7 @@ final class FairPool {
           startThread();
           begun = true;
         } finally {
-          if (!begun) { // Such as no more threads: it keeps its place.
+          if (!begun) { // Starting a thread failed, so the task keeps its slot.
             clusterWaits--;
             busy++;
           }

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
 
-/** The bounded pools on which calls are answered, one a lane. Thread safety: thread-safe. */
+/** The bounded worker pools for lookups and writes. Thread safety: thread-safe. */
 @Singleton
 public class Workers implements CallWorkers {
   private static final int MIN_THREADS = 4;
@@ -28,36 +28,36 @@ public class Workers implements CallWorkers {
   }
 
   @Override
-  public void execute(WorkerPool lane, Object owner, Runnable task) {
-    pool(lane).execute(owner, task);
+  public void execute(WorkerPool kind, Object owner, Runnable task) {
+    pool(kind).execute(owner, task);
   }
 
   @Override
-  public long expectedWaitNanos(WorkerPool lane, Object owner) {
-    return pool(lane).expectedWaitNanos(owner);
+  public long expectedWaitNanos(WorkerPool kind, Object owner) {
+    return pool(kind).expectedWaitNanos(owner);
   }
 
-  private FairPool pool(WorkerPool lane) {
-    return lane == WorkerPool.WRITES ? writes : lookups;
+  private FairPool pool(WorkerPool kind) {
+    return kind == WorkerPool.WRITES ? writes : lookups;
   }
 
-  /** Shows the state of the pools. */
+  /** Registers the pool gauges. */
   public void watch(CallMetrics metrics, ToIntFunction<WorkerPool> callsInFlight) {
-    for (WorkerPool lane : WorkerPool.values()) {
+    for (WorkerPool kind : WorkerPool.values()) {
       metrics.watchWorkers(
-          lane.name().toLowerCase(Locale.ROOT),
-          pool(lane)::waiting,
-          pool(lane)::busy,
-          () -> callsInFlight.applyAsInt(lane));
+          kind.name().toLowerCase(Locale.ROOT),
+          pool(kind)::waiting,
+          pool(kind)::busy,
+          () -> callsInFlight.applyAsInt(kind));
     }
   }
 
-  /** Takes no more work, waits for what is there, and interrupts what is left then. */
-  public void stop(Duration patience) throws InterruptedException {
+  /** Rejects new tasks, and interrupts those still running after the timeout. */
+  public void stop(Duration timeout) throws InterruptedException {
     try {
-      lookups.stop(patience);
+      lookups.stop(timeout);
     } finally {
-      writes.stop(patience);
+      writes.stop(timeout);
     }
   }
 }

@@ -13,9 +13,9 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Waits for answers of Kafka's client, never without end. */
+/** Bounded waits for AdminClient responses. */
 final class AdminCalls {
-  /** The client itself says more of what it waited for; it may be a little late. */
+  /** Lets the AdminClient time out first, because its error is more specific. */
   private static final int GRACE_MS = 250;
 
   private AdminCalls() {}
@@ -45,28 +45,24 @@ final class AdminCalls {
     return get(response, 0);
   }
 
-  /**
-   * Waits for an answer; throws what the cluster answered instead.
-   *
-   * @throws TimeoutException if there is none until the deadline
-   */
-  static <T> T await(KafkaFuture<T> answer, Deadline deadline) {
-    return get(answer, (long) deadline.remainingMs() + GRACE_MS);
+  /** Blocks for a response. Throws the broker's error, or {@link TimeoutException}. */
+  static <T> T await(KafkaFuture<T> response, Deadline deadline) {
+    return get(response, (long) deadline.remainingMs() + GRACE_MS);
   }
 
-  private static <T> T get(KafkaFuture<T> answer, long timeoutMs) {
+  private static <T> T get(KafkaFuture<T> response, long timeoutMs) {
     try {
-      return answer.get(timeoutMs, TimeUnit.MILLISECONDS);
+      return response.get(timeoutMs, TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       Throwable cause = ClusterFailures.causeOf(e);
-      if (cause instanceof RuntimeException told) {
-        throw told;
+      if (cause instanceof RuntimeException unchecked) {
+        throw unchecked;
       }
       throw new IllegalStateException(cause);
     } catch (java.util.concurrent.TimeoutException e) {
       throw new TimeoutException("request timed out", e);
     } catch (InterruptedException e) {
-      // Sets the flag again.
+      // The constructor restores the interrupt flag.
       throw new InterruptException(e);
     }
   }

@@ -29,13 +29,12 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 
 /**
- * Reads groups of a cluster. Invariant: none is left out because it could not be read without that
- * being said. Those that the cluster does not show to this server are not there. Thread safety:
- * thread-safe.
+ * Reads a cluster's groups. Every unreadable group is reported as a failure, except that groups
+ * hidden by ACLs count as absent. Thread safety: thread-safe.
  */
 final class GroupDirectory {
-  /** One request to each coordinator; many groups at once cost little more than one. */
-  private static final int GROUPS_AT_ONCE = 500;
+  /** A batch needs one request per coordinator, so it costs little more than one group. */
+  private static final int BATCH_SIZE = 500;
 
   private static final String CONSUMERS = "consumer";
 
@@ -73,7 +72,7 @@ final class GroupDirectory {
                 AdminCalls.send(
                     wait,
                     deadline,
-                    () -> asked(listed, deadline),
+                    () -> fetchOffsets(listed, deadline),
                     batches -> batches.stream().flatMap(Batch::responses)))
         .map(
             batches -> {
@@ -109,18 +108,17 @@ final class GroupDirectory {
         .toList();
   }
 
-  /** Groups that were asked for together, and what is answered. */
+  /** One OffsetFetch batch and its pending result. */
   private record Batch(List<GroupListing> listed, ListConsumerGroupOffsetsResult result) {
     Stream<KafkaFuture<?>> responses() {
       return listed.stream().map(group -> result.partitionsToOffsetAndMetadata(group.groupId()));
     }
   }
 
-  private List<Batch> asked(List<GroupListing> listed, Deadline deadline) {
+  private List<Batch> fetchOffsets(List<GroupListing> listed, Deadline deadline) {
     List<Batch> batches = new ArrayList<>();
-    for (int from = 0; from < listed.size(); from += GROUPS_AT_ONCE) {
-      List<GroupListing> some =
-          listed.subList(from, Math.min(listed.size(), from + GROUPS_AT_ONCE));
+    for (int from = 0; from < listed.size(); from += BATCH_SIZE) {
+      List<GroupListing> some = listed.subList(from, Math.min(listed.size(), from + BATCH_SIZE));
       Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
       some.forEach(group -> specs.put(group.groupId(), new ListConsumerGroupOffsetsSpec()));
       batches.add(
@@ -162,7 +160,7 @@ final class GroupDirectory {
               AdminCalls.result(result.partitionsToOffsetAndMetadata(listed.groupId()))));
     } catch (RuntimeException e) {
       WhenceException failure = failures.ofGroup(e, listed.groupId());
-      // Gone since it was listed, or no longer shown to this server.
+      // Deleted or hidden by an ACL since it was listed.
       if (failure.reason() == ErrorReason.UNKNOWN_GROUP
           || failure.reason() == ErrorReason.NOT_AUTHORIZED) {
         return Optional.empty();
@@ -187,7 +185,7 @@ final class GroupDirectory {
     if (group.isSimpleConsumerGroup()) {
       return GroupKind.SIMPLE;
     }
-    // That of Kafka Streams is the consumer protocol with more in it.
+    // The Kafka Streams protocol extends the consumer protocol.
     return group.type().orElse(GroupType.CLASSIC) == GroupType.CLASSIC
         ? GroupKind.CLASSIC
         : GroupKind.CONSUMER;

@@ -12,28 +12,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out what resets would do, and changes nothing. A partition that can't be planned doesn't
- * keep the others from it. Reads files; not for an event loop. Thread safety: thread-safe.
+ * Plans resets without changing offsets. Each partition fails independently. Reads files, so it
+ * must not run on an event loop. Thread safety: thread-safe.
  */
 public final class ResetPlanner {
   private final LogResolver resolver;
   private final InstantSource clock;
 
-  /**
-   * Makes a planner.
-   *
-   * @param clock tells which timestamps are in the future
-   */
+  /** The clock determines which timestamps are in the future. */
   public ResetPlanner(LogResolver resolver, InstantSource clock) {
     this.resolver = resolver;
     this.clock = clock;
   }
 
-  /**
-   * Plans a reset.
-   *
-   * @return one element for each partition of the request, in that order
-   */
+  /** Emits one result per partition, in request order. */
   public Uni<List<PlannedReset>> plan(
       ResetRequest request, LogSource source, BrokerWait wait, PartitionFaults faults) {
     Cancellation cancellation = wait.cancellation();
@@ -60,10 +52,10 @@ public final class ResetPlanner {
       ResetRequest request,
       PartitionReads reads,
       PartitionSnapshots snapshots,
-      @Nullable SourceGroupFinder elsewhere,
+      @Nullable SourceGroupFinder sourceGroup,
       Cancellation cancellation,
       PartitionFaults faults) {
-    TargetFinder targets = new TargetFinder(resolver, request, elsewhere, cancellation);
+    TargetFinder targets = new TargetFinder(resolver, request, sourceGroup, cancellation);
     EffectCounter effects = new EffectCounter(resolver, request.isolation(), cancellation);
     PartitionPlanner partitions =
         new PartitionPlanner(request, reads, snapshots, targets, effects, clock.millis());

@@ -4,9 +4,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the calls that wait or are in work, and says when these are too many: of all, of a lane,
- * of a connection. No lane may take all that there is room for, or the other one starved. Thread
- * safety: thread-safe.
+ * Limits calls in flight per server, worker pool and connection. Neither pool may use the whole
+ * limit, which would starve the other. Thread safety: thread-safe.
  */
 final class CallAdmission {
 
@@ -18,27 +17,26 @@ final class CallAdmission {
     this.limits = limits;
   }
 
-  /** Counts a call; returns why there is no room for it, if so. It is to leave in either case. */
-  Optional<String> enter(WorkerPool lane, Connection connection) {
+  /** Counts a call and returns the rejection reason, if any. Always call {@link #leave}. */
+  Optional<String> enter(WorkerPool pool, Connection connection) {
     int ofConnection = connection.callsInFlight().incrementAndGet();
-    int ofLane = count(lane).incrementAndGet();
+    int ofPool = count(pool).incrementAndGet();
     if (ofConnection > limits.callsInFlightPerConnection()) {
       return Optional.of(connectionIsFull());
     }
-    return ofLane > limits.callsInFlightPerLane() || callsInFlight() > limits.callsInFlight()
+    return ofPool > limits.callsInFlightPerPool() || callsInFlight() > limits.callsInFlight()
         ? Optional.of(Overload.FULL)
         : Optional.empty();
   }
 
-  /** Counts a call no longer. */
-  void leave(WorkerPool lane, Connection connection) {
+  void leave(WorkerPool pool, Connection connection) {
     connection.callsInFlight().decrementAndGet();
-    count(lane).decrementAndGet();
+    count(pool).decrementAndGet();
   }
 
   /**
-   * Counts an open stream, as a call of its connection alone: it may be idle for long. Returns why
-   * there is no room for it, if so. It is to leave in either case.
+   * Counts a stream against its connection only, because it may be idle for long. Returns the
+   * rejection reason, if any. Always call {@link #leaveStream}.
    */
   Optional<String> enterStream(Connection connection) {
     return connection.callsInFlight().incrementAndGet() > limits.callsInFlightPerConnection()
@@ -46,26 +44,25 @@ final class CallAdmission {
         : Optional.empty();
   }
 
-  /** Counts a stream no longer. */
   void leaveStream(Connection connection) {
     connection.callsInFlight().decrementAndGet();
   }
 
   private String connectionIsFull() {
-    return "this connection has "
+    return "this connection has reached its limit of "
         + limits.callsInFlightPerConnection()
-        + " calls in flight, and may not have more";
+        + " calls in flight";
   }
 
   int callsInFlight() {
     return lookups.get() + writes.get();
   }
 
-  int callsInFlight(WorkerPool lane) {
-    return count(lane).get();
+  int callsInFlight(WorkerPool pool) {
+    return count(pool).get();
   }
 
-  private AtomicInteger count(WorkerPool lane) {
-    return lane == WorkerPool.WRITES ? writes : lookups;
+  private AtomicInteger count(WorkerPool pool) {
+    return pool == WorkerPool.WRITES ? writes : lookups;
   }
 }

@@ -3,14 +3,13 @@ package io.whence.service.call;
 import java.time.Duration;
 
 /**
- * What one call may ask for. Thread safety: immutable.
+ * Limits on request size and concurrency. Thread safety: immutable.
  *
- * @param partitions how many partitions a call may ask about, in all its queries together
- * @param offsets how many offsets a ResolveOffset call may ask about
- * @param appendRecords how many records an Append call may carry
- * @param callsInFlight how many calls may be waiting or in work at one time
- * @param callsInFlightPerConnection how many of these may be of one connection
- * @param defaultDeadline how long a call without a deadline may take
+ * @param partitions per call, across all queries
+ * @param offsets per ResolveOffset call
+ * @param appendRecords per Append call
+ * @param callsInFlight queued and running calls, across all connections
+ * @param defaultDeadline applies to calls without a deadline
  */
 public record CallLimits(
     int partitions,
@@ -19,22 +18,21 @@ public record CallLimits(
     int callsInFlight,
     int callsInFlightPerConnection,
     Duration defaultDeadline) {
-  /** Rejects limits that let nothing through. */
   public CallLimits {
     if (partitions < 1
         || offsets < 1
         || appendRecords < 1
         || callsInFlight < 1
         || callsInFlightPerConnection < 1) {
-      throw new IllegalArgumentException("limits of calls must be positive");
+      throw new IllegalArgumentException("call limits must be positive");
     }
     if (defaultDeadline.isNegative() || defaultDeadline.isZero()) {
       throw new IllegalArgumentException("the default deadline must be positive");
     }
   }
 
-  /** Returns how many calls of one lane may be in flight: a quarter is kept for the other one. */
-  int callsInFlightPerLane() {
+  /** Reserves a quarter of the limit for the other pool. */
+  int callsInFlightPerPool() {
     return Math.max(1, callsInFlight - callsInFlight / 4);
   }
 }

@@ -1,55 +1,33 @@
 package io.whence.service.call;
 
-/** Is told what the services do, for metrics. Thread safety: implementations are thread-safe. */
+/** Receives service events for metrics. Thread safety: implementations are thread-safe. */
 public interface CallListener {
-  /** Listens to nothing. */
   CallListener NOOP = new CallListener() {};
 
   /**
-   * A call gave answers.
-   *
-   * @param rpc the name of the method
-   * @param position the kind of position asked for, such as {@code at_or_after}; {@code none} where
-   *     the method has none
-   * @param outcome what they came to, such as {@code found}
-   * @param count how many did so, above 0
+   * Counts results by position kind, such as {@code at_or_after} or {@code none}, and by outcome,
+   * such as {@code found}. Counts of results, lookups, commits and appends are positive.
    */
   default void onAnswers(String rpc, String position, String outcome, long count) {}
 
-  /**
-   * A call gave answers that came from somewhere.
-   *
-   * @param rpc the name of the method
-   * @param path where they came from, such as {@code memory}
-   * @param count how many did so, above 0
-   */
+  /** Counts lookups by the path that served them, such as {@code memory}. */
   default void onLookups(String rpc, String path, long count) {}
 
-  /** A call asked about so many partitions. */
+  /** Records the number of partitions in a request. */
   default void onPartitions(String rpc, int count) {}
 
-  /**
-   * Commits came to a result.
-   *
-   * @param result what they came to: an outcome, the reason of a refusal, or {@code replayed}
-   * @param count how many did so, above 0
-   */
+  /** {@code result} is a commit outcome, an error reason or {@code replayed}. */
   default void onCommits(String result, int count) {}
 
-  /**
-   * Entries of appends came to a result.
-   *
-   * @param result what they came to: {@code appended}, or the reason of a refusal
-   * @param count how many did so, above 0
-   */
+  /** Counts append entries. {@code result} is {@code appended} or an error reason. */
   default void onAppends(String result, int count) {}
 
-  /** A call was turned away because more work was waiting than the server takes. */
+  /** A call was rejected because the server is overloaded. */
   default void onOverload(String rpc) {}
 
-  /** A call was given up by its client, or passed its deadline, before its work was done. */
+  /** A call was cancelled or passed its deadline before completing. */
   default void onAbandoned(String rpc) {}
 
-  /** A call or a partition failed by a fault of the server. */
+  /** A call or partition failed with an internal error. */
   default void onFault(String rpc) {}
 }

@@ -44,35 +44,33 @@ public record CallScope(
     return slice.isOver();
   }
 
-  /** Returns all sources, whether they answer now or not. */
+  /** Returns all sources, including those that are not ready. */
   public SourceCatalog catalog() {
     return sources.catalog();
   }
 
-  /** Returns a source that answers now. */
+  /** Returns a source, or throws {@code NOT_READY} while it loads. */
   public LogSource source(String name) {
     return ready(catalog().source(name));
   }
 
-  /** Returns a source that can be written to now. */
+  /** Like {@link #source}, but requires a writable source. */
   public WritableLogSource writable(String name) {
     return ready(catalog().writable(name));
   }
 
-  /** Returns what the groups of a source have committed. */
   public GroupOffsets groupOffsets(LogSource source) {
     GroupOffsets groups = sources.groupOffsets().get(source.name());
     if (groups == null) {
       throw WhenceException.of(
           ErrorReason.UNSUPPORTED,
-          "source: '" + source.name() + "' keeps no offsets of groups",
+          "source: '" + source.name() + "' does not store group offsets; use another source",
           "source",
           source.name());
     }
     return groups;
   }
 
-  /** Returns what the operator should know of the offsets of groups of a source. */
   public List<String> groupWarnings(LogSource source) {
     GroupOffsets groups = sources.groupOffsets().get(source.name());
     return groups == null ? List.of() : groups.warnings();
@@ -80,11 +78,11 @@ public record CallScope(
 
   private <S extends LogSource> S ready(S source) {
     caller().trace().source(source.name());
-    // One that follows others answers for each partition as soon as it can, and else says why not.
+    // A Kafka source reports readiness per partition.
     if (!source.isReady() && !source.isFollower()) {
       throw WhenceException.of(
           ErrorReason.NOT_READY,
-          "source '" + source.name() + "' is still loading",
+          "source '" + source.name() + "' is still loading; retry later",
           "source",
           source.name());
     }

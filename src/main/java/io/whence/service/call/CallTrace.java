@@ -1,15 +1,14 @@
 package io.whence.service.call;
 
-/** Follows one call, for traces. Thread safety: implementations are thread-safe. */
+/** Records one call for tracing. Thread safety: implementations are thread-safe. */
 public interface CallTrace {
-  /** Follows nothing. */
   CallTrace NONE = new CallTrace() {};
 
-  /** The call is about a source. */
+  /** Records the source that the call uses. */
   default void source(String name) {}
 
-  /** Returns a listener that is to be told in place of another one, and tells that one. */
-  default CallListener heard(CallListener listener) {
+  /** Returns a listener that traces events and forwards them. */
+  default CallListener decorate(CallListener listener) {
     return listener;
   }
 }

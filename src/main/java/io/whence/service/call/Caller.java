@@ -17,7 +17,7 @@ public record Caller(@Nullable SocketAddress address, Connection connection, Cal
     this(address, connection, CallTrace.NONE);
   }
 
-  /** Returns the address and port of the other end of the connection; empty when not known. */
+  /** Returns the remote host and port, or an empty string if unknown. */
   public String name() {
     SocketAddress known = address;
     if (known == null) {

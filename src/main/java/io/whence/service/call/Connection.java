@@ -3,10 +3,7 @@ package io.whence.service.call;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A connection of a client, with what it has in work; gone when the connection is. Thread safety:
- * thread-safe.
- */
+/** Quota usage for the lifetime of one client connection. Thread safety: thread-safe. */
 public final class Connection {
 
   private final UnreadAnswers unread;
@@ -15,12 +12,12 @@ public final class Connection {
   private final AtomicInteger watches = new AtomicInteger();
   private final AtomicInteger watchedPartitions = new AtomicInteger();
 
-  /** Makes a connection that shares nothing with others. */
+  /** Creates a connection that shares no quota. */
   public Connection() {
     this(new AtomicLong(), new AtomicLong());
   }
 
-  /** Makes a connection that shares these counts of bytes with others. */
+  /** Creates a connection that also charges these server-wide counters. */
   public Connection(AtomicLong unreadBytesOfAll, AtomicLong heldBytesOfAll) {
     unread = new UnreadAnswers(unreadBytesOfAll);
     held = new HeldRequests(heldBytesOfAll);

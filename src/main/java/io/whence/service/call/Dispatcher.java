@@ -140,7 +140,7 @@ public final class Dispatcher {
         sources.get(),
         wait,
         limits,
-        context.caller().trace().heard(listener));
+        context.caller().trace().decorate(listener));
   }
 
   private static <Q, R> Uni<R> runOnWorker(

@@ -3,12 +3,12 @@ package io.whence.service.call;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** One event loop: what it runs must not wait. Thread safety: implementations are thread-safe. */
+/** An event loop. Tasks must not block. Thread safety: implementations are thread-safe. */
 public interface EventLoop extends Executor {
   /** Returns whether the current thread is this loop's. */
   boolean isCurrent();
 
-  /** Runs a task later: after what is waiting now, also when called by a task of this loop. */
+  /** Always queues the task, even when called on this loop. */
   @Override
   void execute(Runnable task);
 
@@ -21,10 +21,6 @@ public interface EventLoop extends Executor {
     }
   }
 
-  /**
-   * Runs a task after a while.
-   *
-   * @return takes the task back, unless it has run
-   */
+  /** Runs a task after a delay, and returns an action that cancels it. */
   Runnable schedule(Runnable task, Duration delay);
 }

@@ -8,28 +8,23 @@ import java.util.Queue;
 import java.util.function.Predicate;
 
 /**
- * Work that waits, by owners in turn: each gives one piece, in the order in which they came. What
- * has ended meanwhile is passed over. Thread safety: single-writer.
+ * A queue that is round-robin across connections and FIFO within each. It skips tasks that have
+ * ended. Thread safety: single-writer.
  */
 final class FairQueue {
-  /** In the order of turns; compared by identity, as connections are. */
+  /** In scheduling order. Connections compare by identity. */
   private final Map<Connection, Queue<PendingTask>> waiting = new LinkedHashMap<>();
 
-  /** Adds work that waits. */
   void add(PendingTask work) {
     waiting.computeIfAbsent(work.owner(), key -> new ArrayDeque<>()).add(work);
   }
 
-  /**
-   * Takes the next piece, whose owner goes behind the others.
-   *
-   * @param mayBegin which owners may begin one
-   */
+  /** Claims the first eligible connection's next task, and moves that connection to the back. */
   Optional<PendingTask> take(Predicate<Connection> mayBegin) {
     Optional<Connection> owner = first(mayBegin);
     while (owner.isPresent()) {
       PendingTask work = removeFirst(owner.get());
-      // It may end by that, and who is told may add another one.
+      // Claiming may end a cancelled task, whose subscriber may add another.
       if (work.claim()) {
         return Optional.of(work);
       }
@@ -45,7 +40,7 @@ final class FairQueue {
   private PendingTask removeFirst(Connection owner) {
     Queue<PendingTask> queue = waiting.remove(owner);
     if (queue == null) {
-      throw new IllegalStateException("an owner has a turn and no work");
+      throw new IllegalStateException("a scheduled connection has no task");
     }
     PendingTask first = queue.remove();
     if (!queue.isEmpty()) {

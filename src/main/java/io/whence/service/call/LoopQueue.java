@@ -5,26 +5,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The work of one event loop that takes more than one slice. One piece after the other has the
- * loop, by connections in turn, and others have it between the slices. A piece that needs files
- * goes on to a worker; {@value #MAX_AT_WORKERS} are there at the most, {@value
- * #MAX_AT_WORKERS_OF_ONE} of one connection. Where there is no room it gives back what it works
- * with and waits, by connections in turn, to be done by a worker from its beginning. So one piece
- * on the loop and these at the workers have memory for large answers, and no piece that memory can
- * answer ever waits for a disk. What waits holds its request, which {@link HeldRequests} counts,
- * and a small answer if it began one. Thread safety: thread-safe.
+ * Schedules one event loop's multi-slice tasks, one at a time and round-robin by connection. Other
+ * loop work runs between slices. A task that needs I/O moves to a worker: at most {@value
+ * #MAX_AT_WORKERS} in total and {@value #MAX_AT_WORKERS_OF_ONE} per connection. Beyond that, it
+ * releases its buffers and queues to restart on a worker. Thus only active tasks hold large
+ * buffers, and in-memory lookups never wait for I/O. A queued task holds its request, which {@link
+ * HeldRequests} counts, and at most a small partial response. Thread safety: thread-safe.
  */
 public final class LoopQueue {
-  /** Of all connections together. */
   public static final int MAX_AT_WORKERS = 4;
 
-  /** Of one connection. */
   static final int MAX_AT_WORKERS_OF_ONE = 2;
 
   private final CallThreads threads;
   private final EventLoop loop;
 
-  // Of the event loop alone.
+  // Confined to the event loop.
   private final FairQueue forLoop = new FairQueue();
   private final FairQueue forWorkers = new FairQueue();
   private final Map<Connection, Integer> atWorkers = new IdentityHashMap<>();
@@ -36,7 +32,6 @@ public final class LoopQueue {
     this.loop = loop;
   }
 
-  /** Goes on with work when its turn has come. */
   void add(PendingTask work) {
     loop.runOrExecute(
         () -> {
@@ -48,12 +43,12 @@ public final class LoopQueue {
 
   private void beginNext() {
     if (!loopIsTaken) {
-      // Taking one may end others, and that may add some.
+      // take() may end cancelled tasks, whose subscribers may call add().
       loopIsTaken = true;
       Optional<PendingTask> next = forLoop.take(owner -> true);
       loopIsTaken = next.isPresent();
-      // Measured: a worker takes longer to wake up than the loop to come back, and its queue is for
-      // those who wait for a disk.
+      // Stay on the loop: waking a worker measured slower, and the worker queue is meant
+      // for tasks that need I/O.
       next.ifPresent(work -> loop.execute(() -> advance(work)));
     }
   }
@@ -73,7 +68,7 @@ public final class LoopQueue {
     }
   }
 
-  /** Lets the next piece have the loop, whatever becomes of telling the end of this one. */
+  /** Starts the next task even if {@code end} throws. */
   private void leaveLoop(Runnable end) {
     try {
       end.run();
@@ -84,7 +79,7 @@ public final class LoopQueue {
   }
 
   private void needsIo(PendingTask work) {
-    if (hasRoom(work.owner())) {
+    if (hasCapacity(work.owner())) {
       handOver(work);
     } else {
       work.task().reset();
@@ -94,7 +89,7 @@ public final class LoopQueue {
     }
   }
 
-  private boolean hasRoom(Connection owner) {
+  private boolean hasCapacity(Connection owner) {
     return allAtWorkers < MAX_AT_WORKERS
         && atWorkers.getOrDefault(owner, 0) < MAX_AT_WORKERS_OF_ONE;
   }
@@ -107,20 +102,20 @@ public final class LoopQueue {
     allAtWorkers++;
     atWorkers.merge(owner, 1, Integer::sum);
     if (!work.finishOnWorker(threads, () -> loop.runOrExecute(() -> leftWorkers(owner)))) {
-      forget(owner);
+      releaseSlot(owner);
     }
   }
 
   private void leftWorkers(Connection owner) {
-    forget(owner);
-    Optional<PendingTask> next = forWorkers.take(this::hasRoom);
+    releaseSlot(owner);
+    Optional<PendingTask> next = forWorkers.take(this::hasCapacity);
     while (next.isPresent()) {
       handOver(next.get());
-      next = forWorkers.take(this::hasRoom);
+      next = forWorkers.take(this::hasCapacity);
     }
   }
 
-  private void forget(Connection owner) {
+  private void releaseSlot(Connection owner) {
     allAtWorkers--;
     atWorkers.computeIfPresent(owner, (key, count) -> count == 1 ? null : count - 1);
   }

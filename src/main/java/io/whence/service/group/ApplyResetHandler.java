@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Applies plans. Thread safety: thread-safe. */
+/** Handles ApplyReset. Thread safety: thread-safe. */
 public final class ApplyResetHandler {
   private final ResetPlans plans;
   private final ResetApplier applier;
@@ -54,7 +54,8 @@ public final class ApplyResetHandler {
 
   private static void check(ApplyResetRequest request, CallLimits limits) {
     if (request.getPlanId().isEmpty()) {
-      throw BadRequests.missing(FieldPath.of("plan_id"), "give the plan_id that PlanReset gave");
+      throw BadRequests.missing(
+          FieldPath.of("plan_id"), "specify the plan_id returned by PlanReset");
     }
     GroupChecks.requireWriter(request.getWriter());
     PartitionBudget budget = new PartitionBudget(limits.partitions(), "partitions");
@@ -73,7 +74,7 @@ public final class ApplyResetHandler {
           throw BadRequests.invalid(
               FieldPath.of("fallbacks"),
               request.getFallbacksValue(),
-              request.getFallbacksValue() + " is no choice");
+              request.getFallbacksValue() + " is not a valid FallbackChoice");
     };
   }
 
@@ -82,14 +83,18 @@ public final class ApplyResetHandler {
     if (!plan.source().equals(source.name())) {
       throw WhenceException.of(
           ErrorReason.UNKNOWN_PLAN,
-          "plan_id: the plan is of source '" + plan.source() + "', not '" + source.name() + "'",
+          "plan_id: the plan belongs to source '"
+              + plan.source()
+              + "', not '"
+              + source.name()
+              + "'",
           "plan_id",
           id);
     }
     return plan;
   }
 
-  /** Returns what is accepted by name; a name that the plan doesn't have is taken for a mistake. */
+  /** Returns the partitions with an accepted fallback. Rejects any that is not in the plan. */
   private static Set<TopicPartition> accepted(
       ApplyResetRequest request, ResetPlan plan, CallLimits limits) {
     Map<String, Set<TopicPartition>> planned = new HashMap<>();

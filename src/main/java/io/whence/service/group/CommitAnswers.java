@@ -13,7 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 
-/** Puts the results of groups back into the order of the request. Thread safety: immutable. */
+/** Restores request order to per-group commit results. Thread safety: immutable. */
 final class CommitAnswers {
   private final CommitOffsetRequest request;
   private final CallScope scope;
@@ -28,11 +28,7 @@ final class CommitAnswers {
     this.batches = batches;
   }
 
-  /**
-   * Returns the answer to the call.
-   *
-   * @param groups one for each batch, in order
-   */
+  /** {@code groups} has one element per batch, in order. */
   CommitOffsetResponse response(List<GroupAnswer> groups) {
     CommitOffsetResponse.Builder response =
         CommitOffsetResponse.newBuilder()
@@ -50,7 +46,7 @@ final class CommitAnswers {
     return response.build();
   }
 
-  /** Tells the metrics what became of the commits; those of a dry run were never made. */
+  /** Records commit outcomes in metrics, except for a dry run. */
   void count(List<GroupAnswer> groups) {
     if (request.getDryRun()) {
       return;

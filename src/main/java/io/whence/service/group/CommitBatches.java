@@ -17,11 +17,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a CommitOffset request, checked, and sorted by group in one pass. Batches keep the
- * order of the request, so that results can be put back in order. Thread safety: single-writer.
+ * Validates CommitOffset entries and batches them by group in one pass. Batches preserve request
+ * order, so that results can be merged back. Thread safety: single-writer.
  */
 final class CommitBatches {
-  /** In Kafka's format a group has 32,767 bytes; three times as many as this has in UTF-8. */
+  /** At three UTF-8 bytes per character, this fits Kafka's limit of 32,767 bytes. */
   static final int MAX_GROUP_CHARS = 1024;
 
   private static final int MAX_REQUEST_ID_CHARS = 128;
@@ -30,10 +30,10 @@ final class CommitBatches {
   private final List<Batch> batches = new ArrayList<>();
   private final Map<String, Batch> byGroup = new HashMap<>();
 
-  /** The number of the batch of each entry. */
+  /** The batch index of each entry. */
   private final int[] batchOfEntry;
 
-  /** The one before, which is mostly the one that comes next too. */
+  /** Cached because consecutive entries usually share a group. */
   private @Nullable Batch lastBatch;
 
   private String lastTopic = "";
@@ -45,12 +45,12 @@ final class CommitBatches {
     batchOfEntry = new int[request.getEntriesCount()];
   }
 
-  /** Checks and sorts; the first entry that breaks a rule fails the call. */
+  /** The first invalid entry fails the call. */
   static CommitBatches of(CommitOffsetRequest request, CallLimits limits) {
     int count = request.getEntriesCount();
     FieldPath entries = FieldPath.of("entries");
     if (count == 0) {
-      throw BadRequests.missing(entries, "give at least one");
+      throw BadRequests.missing(entries, "specify at least one");
     }
     if (count > limits.partitions()) {
       throw BadRequests.tooMany(entries, count, limits.partitions(), "entries");
@@ -71,7 +71,6 @@ final class CommitBatches {
     return batches;
   }
 
-  /** Returns the number of the batch of an entry. */
   int batchOf(int entry) {
     return batchOfEntry[entry];
   }
@@ -119,28 +118,28 @@ final class CommitBatches {
     FieldPath field = ofRequest ? FieldPath.of("group") : path(index, "group");
     if (group.isEmpty()) {
       throw BadRequests.missing(
-          path(index, "group"), "name the group, here or in group for all entries");
+          path(index, "group"), "specify a group on the entry or on the request");
     }
     GroupChecks.requireShort(group, MAX_GROUP_CHARS, field);
   }
 
   private static void check(int index, io.whence.v1.CommitEntry entry) {
     if (entry.getTopic().isEmpty()) {
-      throw BadRequests.missing(path(index, "topic"), "give the name of a topic");
+      throw BadRequests.missing(path(index, "topic"), "specify a topic name");
     }
     if (entry.getPartition() < 0) {
-      throw negative(index, "partition", entry.getPartition(), "partitions count from 0");
+      throw negative(index, "partition", entry.getPartition(), "partition numbers start at 0");
     }
     if (!entry.hasNextOffset()) {
       throw BadRequests.missing(
-          path(index, "next_offset"), "give the offset of the next record to read");
+          path(index, "next_offset"), "specify the offset of the next record to read");
     }
     if (entry.getNextOffset() < 0) {
       throw negative(
           index,
           "next_offset",
           entry.getNextOffset(),
-          "give the offset of the next record to read, or leave the entry out");
+          "specify the offset of the next record to read, or omit the entry");
     }
     checkGuards(index, entry);
   }
@@ -154,14 +153,14 @@ final class CommitBatches {
     }
     if (entry.hasExpectedOffset() && entry.getExpectNoOffset()) {
       throw BadRequests.invalid(
-          path(index, "expect_no_offset"), true, "expected_offset is set too; set only one");
+          path(index, "expect_no_offset"), true, "expected_offset is also set; set only one");
     }
     if (entry.getExpectedOffset() < 0) {
       throw negative(
           index,
           "expected_offset",
           entry.getExpectedOffset(),
-          "set expect_no_offset if nothing should be committed");
+          "set expect_no_offset to require that no offset is committed yet");
     }
   }
 
@@ -174,7 +173,7 @@ final class CommitBatches {
         : Expected.ANYTHING;
   }
 
-  /** One string for all entries of a topic in a row: its hash is worked out once. */
+  /** Reuses one string for consecutive entries of a topic, so that it is hashed once. */
   private String topic(io.whence.v1.CommitEntry entry) {
     if (!entry.getTopic().equals(lastTopic)) {
       lastTopic = entry.getTopic();
@@ -193,7 +192,7 @@ final class CommitBatches {
         throw BadRequests.invalid(
             path(index, "topic_id"),
             text,
-            "no topic id, which has 22 characters of URL-safe base64; take it from DescribeTopic");
+            "not a topic id (22 characters of URL-safe base64); get it from DescribeTopic");
       }
       lastIdText = text;
     }
@@ -212,9 +211,9 @@ final class CommitBatches {
             + partition.partition()
             + " of topic '"
             + BadRequests.shown(partition.topic())
-            + "' is in entries["
+            + "' duplicates entries["
             + first
-            + "] too; give one entry for each partition of a group");
+            + "]; specify each partition once per group");
   }
 
   private boolean isOf(int index, TopicPartition partition) {
@@ -228,14 +227,14 @@ final class CommitBatches {
       throw BadRequests.invalid(
           FieldPath.of("atomic"),
           true,
-          "the entries are of "
+          "the entries span "
               + batches.size()
-              + " groups; make one call for each group, or leave atomic out");
+              + " groups; send one request per group, or omit atomic");
     }
   }
 
-  private static RuntimeException negative(int index, String name, long value, String wayOut) {
-    return BadRequests.invalid(path(index, name), value, value + " is negative; " + wayOut);
+  private static RuntimeException negative(int index, String name, long value, String remedy) {
+    return BadRequests.invalid(path(index, name), value, value + " is negative; " + remedy);
   }
 
   private static FieldPath path(int index, String name) {
@@ -256,7 +255,6 @@ final class CommitBatches {
       partitions = new HashSet<>(expectedCount * 2);
     }
 
-    /** Returns the group. */
     String group() {
       return group;
     }

@@ -22,13 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jboss.logging.Logger;
 
 /**
- * Commits offsets: one request for each group. A group that is refused, at once or by the disk,
- * leaves the others alone; where all are, nothing was done, and the call as a whole fails. Thread
- * safety: immutable; one for each call.
+ * Handles one CommitOffset call, with one commit per group. Groups fail independently, on
+ * validation or on write. If all fail, nothing was committed and the call fails. Thread safety:
+ * immutable.
  */
 public final class CommitHandler {
-  /** Refusals that no look at what the group has explains; it would only wait. */
-  private static final Set<ErrorReason> UNSEEN =
+  /** After these errors, reading back the group's offsets would only block. */
+  private static final Set<ErrorReason> SKIP_READ_BACK =
       EnumSet.of(
           ErrorReason.LEADER_UNAVAILABLE,
           ErrorReason.OVERLOADED,
@@ -58,36 +58,36 @@ public final class CommitHandler {
     CommitBatches batches = CommitBatches.of(request, scope.limits());
     CommitHandler call = new CommitHandler(request, scope, batches);
     scope.listener().onPartitions(scope.rpc(), request.getEntriesCount());
-    return call.answer();
+    return call.result();
   }
 
-  private Uni<CommitOffsetResponse> answer() {
-    List<GroupAnswer> hoped = new ArrayList<>(batches.all().size());
+  private Uni<CommitOffsetResponse> result() {
+    List<GroupAnswer> predicted = new ArrayList<>(batches.all().size());
     List<CompletableFuture<GroupAnswer>> durable = new ArrayList<>(batches.all().size());
-    boolean foreseen = true;
+    boolean predictable = true;
     for (CommitBatches.Batch batch : batches.all()) {
       scope.cancellation().check();
       try {
         CommitReply reply = groups.commit(request(batch), scope.cancellation());
         if (reply.isForeseen()) {
-          hoped.add(GroupAnswer.of(reply));
+          predicted.add(GroupAnswer.of(reply));
         } else {
-          foreseen = false;
+          predictable = false;
         }
         durable.add(durable(batch, reply));
       } catch (RuntimeException e) {
-        GroupAnswer refused = refused(batch, e);
-        hoped.add(refused);
-        durable.add(CompletableFuture.completedFuture(refused));
+        GroupAnswer rejected = rejected(batch, e);
+        predicted.add(rejected);
+        durable.add(CompletableFuture.completedFuture(rejected));
       }
     }
-    if (!foreseen) {
-      return allOf(durable).map(done -> told(durable));
+    if (!predictable) {
+      return allOf(durable).map(done -> actualResponse(durable));
     }
-    failIfAllRefused(hoped);
-    // Made while the disk works: mostly it is what holds once the disk has answered.
-    CommitOffsetResponse response = answers.response(hoped);
-    return allOf(durable).map(done -> held(response, hoped, durable));
+    failIfAllRejected(predicted);
+    // Build the response during the fsync, because the prediction usually holds.
+    CommitOffsetResponse response = answers.response(predicted);
+    return allOf(durable).map(done -> confirmedResponse(response, predicted, durable));
   }
 
   private static Uni<Void> allOf(List<CompletableFuture<GroupAnswer>> durable) {
@@ -95,28 +95,28 @@ public final class CommitHandler {
         .completionStage(CompletableFuture.allOf(durable.toArray(CompletableFuture<?>[]::new)));
   }
 
-  /** Answers where nothing could be foreseen. */
-  private CommitOffsetResponse told(List<CompletableFuture<GroupAnswer>> durable) {
-    List<GroupAnswer> real = durable.stream().map(CompletableFuture::join).toList();
-    failIfAllRefused(real);
-    answers.count(real);
-    return answers.response(real);
+  /** Builds the response when the results could not be predicted. */
+  private CommitOffsetResponse actualResponse(List<CompletableFuture<GroupAnswer>> durable) {
+    List<GroupAnswer> actual = durable.stream().map(CompletableFuture::join).toList();
+    failIfAllRejected(actual);
+    answers.count(actual);
+    return answers.response(actual);
   }
 
-  private CommitOffsetResponse held(
+  private CommitOffsetResponse confirmedResponse(
       CommitOffsetResponse response,
-      List<GroupAnswer> hoped,
+      List<GroupAnswer> predicted,
       List<CompletableFuture<GroupAnswer>> durable) {
-    List<GroupAnswer> real = new ArrayList<>(durable.size());
+    List<GroupAnswer> actual = new ArrayList<>(durable.size());
     boolean same = true;
     for (int i = 0; i < durable.size(); i++) {
-      GroupAnswer answer = durable.get(i).join();
-      same &= answer.isRefused() == hoped.get(i).isRefused();
-      real.add(answer);
+      GroupAnswer result = durable.get(i).join();
+      same &= result.isRejected() == predicted.get(i).isRejected();
+      actual.add(result);
     }
-    failIfAllRefused(real);
-    answers.count(real);
-    return same ? response : answers.response(real);
+    failIfAllRejected(actual);
+    answers.count(actual);
+    return same ? response : answers.response(actual);
   }
 
   private CommitRequest request(CommitBatches.Batch batch) {
@@ -134,25 +134,26 @@ public final class CommitHandler {
     return reply
         .durable()
         .handle(
-            (done, failure) -> failure == null ? GroupAnswer.of(reply) : refused(batch, failure))
+            (done, failure) -> failure == null ? GroupAnswer.of(reply) : rejected(batch, failure))
         .toCompletableFuture();
   }
 
-  private GroupAnswer refused(CommitBatches.Batch batch, Throwable failure) {
-    WhenceException refusal = known(batch, failure);
-    Optional<Group> now = UNSEEN.contains(refusal.reason()) ? Optional.empty() : now(batch.group());
-    return GroupAnswer.refused(batch.entries(), now, refusal);
+  private GroupAnswer rejected(CommitBatches.Batch batch, Throwable failure) {
+    WhenceException rejection = known(batch, failure);
+    Optional<Group> current =
+        SKIP_READ_BACK.contains(rejection.reason()) ? Optional.empty() : readBack(batch.group());
+    return GroupAnswer.rejected(batch.entries(), current, rejection);
   }
 
   /**
-   * Returns what a refused group has committed. What refuses a commit may keep it from being read,
-   * too; the refusal says so already, and the other groups have their results all the same.
+   * Reads a rejected group's offsets. The same fault may break this read; the rejection already
+   * reports it, and other groups must still get their results.
    */
-  private Optional<Group> now(String group) {
+  private Optional<Group> readBack(String group) {
     try {
       return groups.group(group);
     } catch (RuntimeException e) {
-      LOG.debugf(e, "group that refused a commit can't be read: group=%s", group);
+      LOG.debugf(e, "cannot read group after a rejected commit: group=%s", group);
       return Optional.empty();
     }
   }
@@ -167,10 +168,10 @@ public final class CommitHandler {
     return CallErrors.internal();
   }
 
-  /** Fails the call as a whole, so that a client that retries by the status does so. */
-  private void failIfAllRefused(List<GroupAnswer> groups) {
-    WhenceException first = groups.get(0).refusal();
-    if (first != null && groups.stream().allMatch(GroupAnswer::isRefused)) {
+  /** Fails the whole call, so that status-based client retries apply. */
+  private void failIfAllRejected(List<GroupAnswer> groups) {
+    WhenceException first = groups.get(0).rejection();
+    if (first != null && groups.stream().allMatch(GroupAnswer::isRejected)) {
       answers.count(groups);
       throw first;
     }

@@ -20,14 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/**
- * Shows what groups have committed. A group that can't be read leaves the others alone. Thread
- * safety: single-writer; one for each call.
- */
+/** Handles one FetchOffset call. Groups fail independently. Thread safety: single-writer. */
 public final class FetchHandler {
   private static final int MAX_HISTORY = 100;
 
-  /** Each reads a batch of the log; a call must not keep a worker for long. */
+  /** Each change reads a log batch, so this bounds the time on a worker. */
   private static final int MAX_CHANGES = 2_000;
 
   private final FetchOffsetRequest request;
@@ -35,7 +32,7 @@ public final class FetchHandler {
   private final FetchedGroups groups;
   private final OffsetAnswers answers;
 
-  /** What is asked for without being listed counts too. */
+  /** Also counts partitions that a query selects implicitly. */
   private final PartitionBudget partitions;
 
   private final PartitionBudget changes;
@@ -48,7 +45,7 @@ public final class FetchHandler {
     answers = new OffsetAnswers(scope, source, scope.groupOffsets(source), request.getHistory());
     partitions = new PartitionBudget(scope.limits().partitions(), "partitions");
     changes =
-        new PartitionBudget(Math.min(MAX_CHANGES, scope.limits().offsets()), "changes of offsets");
+        new PartitionBudget(Math.min(MAX_CHANGES, scope.limits().offsets()), "history entries");
   }
 
   public static Uni<FetchOffsetResponse> fetch(FetchOffsetRequest request, CallScope scope) {
@@ -90,14 +87,14 @@ public final class FetchHandler {
     return PartitionGuard.group(
         scope,
         query.getGroup(),
-        () -> told(query, field),
+        () -> readGroup(query, field),
         error -> {
           answers.countFailed();
           return GroupOffsetsResult.newBuilder().setGroup(query.getGroup()).setError(error).build();
         });
   }
 
-  private GroupOffsetsResult told(GroupQuery query, FieldPath field) {
+  private GroupOffsetsResult readGroup(GroupQuery query, FieldPath field) {
     Optional<Group> found = groups.group(query.getGroup());
     Group group = found.orElseGet(() -> Group.empty(query.getGroup()));
     GroupOffsetsResult.Builder result =
@@ -134,7 +131,7 @@ public final class FetchHandler {
       all.add(partition);
     }
     if (all.isEmpty()) {
-      // Or nothing would say that there is no such topic.
+      // One result is needed to report the unknown topic.
       all.add(0);
     }
     return List.copyOf(all);

@@ -13,40 +13,35 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of the entries of one group. Thread safety: immutable.
+ * The commit results of one group. Thread safety: immutable.
  *
- * @param results one for each entry, in order
+ * @param results one per entry, in order
  * @param replayed whether these are the results of an earlier request
- * @param refusal why none of the entries was taken; null if they were
+ * @param rejection why the whole group was rejected, or null
  */
 record GroupAnswer(
-    List<CommitResult> results, boolean replayed, @Nullable WhenceException refusal) {
+    List<CommitResult> results, boolean replayed, @Nullable WhenceException rejection) {
 
-  /** Returns what a reply says. */
   static GroupAnswer of(CommitReply reply) {
     return new GroupAnswer(reply.results(), reply.replayed(), null);
   }
 
-  /**
-   * Returns that none of the entries was taken.
-   *
-   * @param now the group, whose offsets are what they were
-   */
-  static GroupAnswer refused(
-      List<CommitEntry> entries, Optional<Group> now, WhenceException refusal) {
+  /** Fails every entry and reports the group's unchanged offsets. */
+  static GroupAnswer rejected(
+      List<CommitEntry> entries, Optional<Group> current, WhenceException rejection) {
     List<CommitResult> results = new ArrayList<>(entries.size());
     for (CommitEntry entry : entries) {
       long committed =
-          now.flatMap(group -> group.offset(entry.partition()))
+          current
+              .flatMap(group -> group.offset(entry.partition()))
               .map(CommittedOffset::nextOffset)
               .orElse(-1L);
-      results.add(new CommitResult(CommitOutcome.FAILED, committed, committed, refusal));
+      results.add(new CommitResult(CommitOutcome.FAILED, committed, committed, rejection));
     }
-    return new GroupAnswer(results, false, refusal);
+    return new GroupAnswer(results, false, rejection);
   }
 
-  /** Returns whether none of the entries was taken. */
-  boolean isRefused() {
-    return refusal != null;
+  boolean isRejected() {
+    return rejection != null;
   }
 }

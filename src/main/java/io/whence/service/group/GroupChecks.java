@@ -13,15 +13,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The rules that many requests about groups share, and what their lists of partitions stand for.
- */
+/** Validation and partition selection shared by group operations. */
 final class GroupChecks {
   private static final int MAX_WRITER_CHARS = 255;
 
   private GroupChecks() {}
 
-  /** Refuses no queries, what is wrong with one whatever there is, and too many partitions. */
+  /** Rejects an empty list, malformed queries and too many partitions. */
   static void requireQueries(List<GroupQuery> queries, CallLimits limits) {
     QueryChecks.requireSome(queries, "queries");
     PartitionBudget budget = new PartitionBudget(limits.partitions(), "partitions");
@@ -38,31 +36,29 @@ final class GroupChecks {
     }
   }
 
-  /** Refuses a missing group. */
   static void requireGroup(String group, FieldPath field) {
     if (group.isEmpty()) {
-      throw BadRequests.missing(field, "give the name of a group");
+      throw BadRequests.missing(field, "specify a group name");
     }
   }
 
-  /** Refuses a missing topic, negative partitions and too many of them. */
+  /** Rejects a missing topic, negative partitions and too many of them. */
   static void requireTopic(TopicPartitions topic, FieldPath field, PartitionBudget budget) {
     QueryChecks.requireTopic(topic.getTopic(), field);
     QueryChecks.requirePartitions(topic.getPartitionsList(), field);
-    // All of a topic are one at least: be it that the topic isn't there.
+    // A whole topic yields at least one result, even if it does not exist.
     budget.take(Math.max(1, topic.getPartitionsCount()), field);
   }
 
-  /** Refuses the name of a writer that is too long. */
   static void requireWriter(String writer) {
     requireShort(writer, MAX_WRITER_CHARS, FieldPath.of("writer"));
   }
 
-  /** Refuses text of more characters, in UTF-16, than the limit. */
+  /** The limit is in UTF-16 code units. */
   static void requireShort(String text, int limit, FieldPath field) {
     if (text.length() > limit) {
       throw BadRequests.invalid(
-          field, text, "has " + text.length() + " characters; at most " + limit + " are taken");
+          field, text, "has " + text.length() + " characters; at most " + limit + " are allowed");
     }
   }
 

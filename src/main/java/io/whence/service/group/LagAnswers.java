@@ -6,11 +6,11 @@ import io.whence.service.request.Protos;
 import io.whence.v1.LagSum;
 import io.whence.v1.PartitionLag;
 
-/** Lags to answers. */
+/** Converts lag to protobuf. */
 final class LagAnswers {
   private LagAnswers() {}
 
-  /** Returns the answer of one partition; the error of a failed one is not in it. */
+  /** The caller adds the error of a failed partition. */
   static PartitionLag.Builder partition(
       TopicPartition partition, io.whence.commit.lag.PartitionLag lag) {
     PartitionLag.Builder answer =
@@ -31,7 +31,6 @@ final class LagAnswers {
     return answer;
   }
 
-  /** Returns the answer of all partitions together. */
   static LagSum sum(io.whence.commit.lag.LagSum sum) {
     LagSum.Builder answer =
         LagSum.newBuilder()

@@ -33,10 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Answers GetGroupLag. A group that can't be read leaves the others alone. Thread safety:
- * thread-safe.
- */
+/** Handles GetGroupLag. Groups fail independently. Thread safety: thread-safe. */
 public final class LagHandler {
   private final LagReader reader;
 
@@ -53,24 +50,20 @@ public final class LagHandler {
     return scope
         .groupOffsets(call.logs.source())
         .fetch(queries.stream().map(GroupQuery::getGroup).toList(), scope.brokerWait())
-        .chain(groups -> call.respond(call.asked(queries, groups)));
+        .chain(groups -> call.respond(call.select(queries, groups)));
   }
 
-  /**
-   * A query with the group as it was at one moment, and the partitions that it means; of one that
-   * can't be told, the error.
-   */
+  /** A query's group snapshot and partitions, or the error from reading the group. */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private record Asked(
+  private record Selection(
       String name,
       Optional<Group> group,
       List<TopicPartition> partitions,
       @Nullable PartitionError error) {}
 
-  /** A lag; of a failed one, the row that says why. */
+  /** A partition's lag and its protobuf form, which includes any error. */
   private record Row(PartitionLag lag, io.whence.v1.PartitionLag answer) {}
 
-  /** One call in work. */
   private final class Call {
     private final CallScope scope;
     private final PartitionReads logs;
@@ -86,66 +79,69 @@ public final class LagHandler {
     }
 
     /**
-     * Reads all groups, before the first log: logs only grow, so that what was committed before
-     * lies in them. Refuses too much before any work.
+     * Reads all groups before any log: logs only grow, so later snapshots cover the committed
+     * offsets. Enforces the partition limit before any lookup.
      */
-    List<Asked> asked(List<GroupQuery> queries, FetchedGroups offsets) {
+    List<Selection> select(List<GroupQuery> queries, FetchedGroups offsets) {
       LagPartitions partitions = new LagPartitions(logs, budget);
-      List<Asked> asked = new ArrayList<>(queries.size());
+      List<Selection> selected = new ArrayList<>(queries.size());
       for (int i = 0; i < queries.size(); i++) {
         GroupQuery query = queries.get(i);
         scope.cancellation().check();
         FieldPath field = FieldPath.of("queries", i);
-        asked.add(
+        selected.add(
             PartitionGuard.group(
                 scope,
                 query.getGroup(),
-                () -> asked(query, offsets, partitions, field),
-                error -> new Asked(query.getGroup(), Optional.empty(), List.of(), error)));
+                () -> select(query, offsets, partitions, field),
+                error -> new Selection(query.getGroup(), Optional.empty(), List.of(), error)));
       }
-      return asked;
+      return selected;
     }
 
     /** Confirms log ends first, because a replica may not have reached the committed offset. */
-    Uni<GetGroupLagResponse> respond(List<Asked> asked) {
+    Uni<GetGroupLagResponse> respond(List<Selection> selected) {
       return logs.confirm(
               () ->
-                  asked.stream().flatMap(query -> query.partitions().stream()).distinct().toList(),
+                  selected.stream()
+                      .flatMap(query -> query.partitions().stream())
+                      .distinct()
+                      .toList(),
               scope.brokerWait())
-          .replaceWith(() -> response(asked));
+          .replaceWith(() -> response(selected));
     }
 
-    private GetGroupLagResponse response(List<Asked> asked) {
+    private GetGroupLagResponse response(List<Selection> selected) {
       GetGroupLagResponse.Builder response =
           GetGroupLagResponse.newBuilder()
               .setSource(logs.source().name())
               .setServerTimeMs(scope.serverTimeMs());
-      asked.forEach(query -> response.addResults(result(query)));
+      selected.forEach(query -> response.addResults(result(query)));
       report();
       return response.build();
     }
 
-    private Asked asked(
+    private Selection select(
         GroupQuery query, FetchedGroups offsets, LagPartitions partitions, FieldPath field) {
       Optional<Group> group = offsets.group(query.getGroup()).filter(known -> !known.isEmpty());
-      return new Asked(query.getGroup(), group, partitions.of(query, group, field), null);
+      return new Selection(query.getGroup(), group, partitions.of(query, group, field), null);
     }
 
-    GroupLag result(Asked asked) {
-      PartitionError error = asked.error();
+    GroupLag result(Selection selected) {
+      PartitionError error = selected.error();
       if (error != null) {
         tally.merge(LagStatus.FAILED, 1L, Long::sum);
-        return GroupLag.newBuilder().setGroup(asked.name()).setError(error).build();
+        return GroupLag.newBuilder().setGroup(selected.name()).setError(error).build();
       }
       GroupLag.Builder result =
-          GroupLag.newBuilder().setGroup(asked.name()).setExists(asked.group().isPresent());
+          GroupLag.newBuilder().setGroup(selected.name()).setExists(selected.group().isPresent());
       LagSum sum = new LagSum();
       Set<TopicPartition> counted = new HashSet<>();
-      for (TopicPartition partition : asked.partitions()) {
-        Row row = row(partition, asked.group().flatMap(group -> group.offset(partition)));
+      for (TopicPartition partition : selected.partitions()) {
+        Row row = row(partition, selected.group().flatMap(group -> group.offset(partition)));
         tally.merge(row.lag().status(), 1L, Long::sum);
         result.addPartitions(row.answer());
-        // A partition that was asked for twice has two answers, but is behind only once.
+        // A partition requested twice has two results but counts once in the sum.
         if (counted.add(partition)) {
           sum.add(row.lag());
         }
@@ -176,7 +172,7 @@ public final class LagHandler {
       Optional<TopicId> topicId;
       try {
         log = logs.snapshot(partition);
-        // As it is after the log was read: the topic that the call saw first could be gone.
+        // Read the id after the log, because the topic may have been recreated.
         topicId = logs.source().topic(partition.topic()).topicId();
       } catch (WhenceException e) {
         return PartitionLag.none(statusWithoutLog(e, partition, committed), committed);
@@ -191,7 +187,7 @@ public final class LagHandler {
         case UNKNOWN_TOPIC -> LagStatus.UNKNOWN_TOPIC;
         case UNKNOWN_PARTITION ->
             isStale(partition, committed)
-                ? LagStatus.STALE_TOPIC // Made anew with fewer partitions.
+                ? LagStatus.STALE_TOPIC // Recreated with fewer partitions.
                 : LagStatus.UNKNOWN_PARTITION;
         default -> throw failure;
       };

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the partitions that queries about the lag of groups mean: all of a topic, but never without
- * those that an offset is committed for, be the topic there or not. Thread safety: single-writer.
+ * Expands lag queries to partitions. A whole topic includes every partition with a committed
+ * offset, even if it no longer exists. Thread safety: single-writer.
  */
 final class LagPartitions {
   private final PartitionReads logs;
@@ -56,7 +56,7 @@ final class LagPartitions {
       String topic, List<Integer> committed, List<TopicPartition> partitions, FieldPath field) {
     int count = partitionCount(topic);
     List<Integer> beyond = committed.stream().filter(partition -> partition >= count).toList();
-    // A topic that was asked for and that nothing is known of is shown as one that isn't there.
+    // An unknown topic without offsets needs one result to report it.
     int shown = count == 0 && beyond.isEmpty() ? 1 : count;
     budget.take(shown + beyond.size(), field);
     for (int partition = 0; partition < shown; partition++) {

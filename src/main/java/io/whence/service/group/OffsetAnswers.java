@@ -26,8 +26,8 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Committed offsets as they are shown: whether they can be used, when they expire, how they came to
- * be. A topic is looked up once for each call. Thread safety: single-writer.
+ * Converts committed offsets to results with status, expiry and history. Looks up each topic once
+ * per call. Thread safety: single-writer.
  */
 final class OffsetAnswers {
   private static final String STATUS_PREFIX = "OFFSET_STATUS_";
@@ -41,11 +41,7 @@ final class OffsetAnswers {
       histories = new HashMap<>();
   private final EnumMap<OffsetStatus, Integer> counts = new EnumMap<>(OffsetStatus.class);
 
-  /**
-   * Makes answers.
-   *
-   * @param history how many changes to show of each offset
-   */
+  /** {@code history} is the number of changes to return per offset. */
   OffsetAnswers(CallScope scope, LogSource source, GroupOffsets groups, int history) {
     this.scope = scope;
     this.source = source;
@@ -58,7 +54,7 @@ final class OffsetAnswers {
     try {
       return topic(topic).map(TopicInfo::partitionCount).orElse(0);
     } catch (RuntimeException e) {
-      return 0; // Each partition is going to say so itself.
+      return 0; // Each partition reports the error.
     }
   }
 
@@ -70,7 +66,7 @@ final class OffsetAnswers {
             scope,
             topic,
             partition,
-            () -> told(group, topic, partition),
+            () -> describe(group, topic, partition),
             error ->
                 start(topic, partition)
                     .setStatus(OffsetStatus.OFFSET_STATUS_FAILED)
@@ -80,12 +76,11 @@ final class OffsetAnswers {
     return result;
   }
 
-  /** Counts a group that could not be told. */
+  /** Counts an unreadable group. */
   void countFailed() {
     counts.merge(OffsetStatus.OFFSET_STATUS_FAILED, 1, Integer::sum);
   }
 
-  /** Tells the listener what the answers came to. */
   void report() {
     counts.forEach(
         (status, count) ->
@@ -98,12 +93,12 @@ final class OffsetAnswers {
                     count));
   }
 
-  private OffsetResult told(Group group, String topic, int partition) {
+  private OffsetResult describe(Group group, String topic, int partition) {
     Optional<CommittedOffset> committed = group.offset(topic, partition);
     OffsetResult.Builder result =
         start(topic, partition).setStatus(status(topic(topic), partition, committed));
     if (committed.isPresent() && result.getStatus() == OffsetStatus.OFFSET_STATUS_CURRENT) {
-      cutOffAt(new TopicPartition(topic, partition), committed.get())
+      truncatedAt(new TopicPartition(topic, partition), committed.get())
           .ifPresent(
               end -> result.setStatus(OffsetStatus.OFFSET_STATUS_TRUNCATED).setSafeNextOffset(end));
     }
@@ -117,8 +112,8 @@ final class OffsetAnswers {
     return result.build();
   }
 
-  /** Returns where the log was cut off below what was read, if so and if that can be told. */
-  private OptionalLong cutOffAt(TopicPartition partition, CommittedOffset offset) {
+  /** Returns the truncation point if the log is known to be truncated below the offset. */
+  private OptionalLong truncatedAt(TopicPartition partition, CommittedOffset offset) {
     if (offset.leaderEpoch().isEmpty()) {
       return OptionalLong.empty();
     }
@@ -126,7 +121,7 @@ final class OffsetAnswers {
     try {
       log = source.snapshot(partition);
     } catch (WhenceException e) {
-      return OptionalLong.empty(); // The offset is known, if not its log.
+      return OptionalLong.empty(); // Return the offset even if its log is unavailable.
     }
     OptionalLong end = log.leaderEpochs().endOf(offset.leaderEpoch().getAsInt());
     return end.isPresent() && end.getAsLong() < offset.nextOffset() ? end : OptionalLong.empty();
@@ -138,7 +133,7 @@ final class OffsetAnswers {
     } catch (WhenceException e) {
       scope.cancellation().check();
       return partition -> {
-        throw e; // The same for each, and not asked for each anew.
+        throw e; // Fail every partition without repeating the read.
       };
     }
   }

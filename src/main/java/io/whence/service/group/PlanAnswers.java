@@ -11,11 +11,10 @@ import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.service.request.Protos;
 
-/** Plans and what became of them to protobuf. */
+/** Converts planned and applied resets to protobuf. */
 final class PlanAnswers {
   private PlanAnswers() {}
 
-  /** Returns what a plan does to one partition. */
   static io.whence.v1.PlannedReset planned(PlannedReset reset) {
     io.whence.v1.PlannedReset.Builder answer =
         io.whence.v1.PlannedReset.newBuilder()
@@ -25,7 +24,7 @@ final class PlanAnswers {
             .setReason(reset.reason())
             .addAllWarnings(reset.warnings());
     reset.offsetBefore().ifPresent(answer::setOffsetBefore);
-    addPlace(reset, answer);
+    addPosition(reset, answer);
     ResetEffect effect = reset.effect();
     if (effect != null) {
       answer
@@ -40,7 +39,7 @@ final class PlanAnswers {
     return answer.build();
   }
 
-  private static void addPlace(PlannedReset reset, io.whence.v1.PlannedReset.Builder answer) {
+  private static void addPosition(PlannedReset reset, io.whence.v1.PlannedReset.Builder answer) {
     LogBounds bounds = reset.bounds();
     if (bounds != null) {
       answer.setBounds(Protos.bounds(bounds));
@@ -55,7 +54,6 @@ final class PlanAnswers {
     }
   }
 
-  /** Returns what was done to one partition. */
   static io.whence.v1.AppliedReset applied(AppliedReset reset) {
     io.whence.v1.AppliedReset.Builder answer =
         io.whence.v1.AppliedReset.newBuilder()

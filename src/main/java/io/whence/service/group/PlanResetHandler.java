@@ -26,8 +26,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Answers PlanReset. What the groups have committed is read before the logs, which only grow.
- * Thread safety: thread-safe.
+ * Handles PlanReset. Reads committed offsets before the logs, which only grow. Thread safety:
+ * thread-safe.
  */
 public final class PlanResetHandler {
   private final ResetPlanner planner;

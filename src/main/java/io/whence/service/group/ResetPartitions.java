@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Finds the partitions that a plan is about. */
+/** Selects the partitions of a reset plan. */
 final class ResetPartitions {
   private static final FieldPath TOPICS = FieldPath.of("topics");
 
   private ResetPartitions() {}
 
-  /** Refuses what is wrong with a request whatever there is, and what asks for too much. */
+  /** Rejects malformed or oversized requests without reading the source. */
   static void check(PlanResetRequest request, CallLimits limits) {
     PartitionBudget budget = budget(limits);
     for (int i = 0; i < request.getTopicsCount(); i++) {
@@ -34,7 +34,7 @@ final class ResetPartitions {
       throw BadRequests.invalid(
           TOPICS,
           request.getTopicsCount() + " topics",
-          "target.offsets says which partitions; leave topics empty");
+          "target.offsets already selects the partitions; omit topics");
     }
     if (listed) {
       budget.take(
@@ -61,19 +61,19 @@ final class ResetPartitions {
     if (request.getTopicsCount() > 0) {
       return named(request.getTopicsList(), source, budget(limits));
     }
-    Group committed = followed(target, group);
+    Group committed = referenceGroup(target, group);
     if (committed.isEmpty()) {
       throw BadRequests.missing(
           TOPICS,
           "group '"
               + BadRequests.shown(committed.name())
-              + "' has committed nothing, so that there is nothing to reset; name topics");
+              + "' has no committed offsets; specify topics");
     }
     budget(limits).take(committed.offsetCount(), TOPICS);
     return committed.partitions();
   }
 
-  private static Group followed(ResetTarget target, Group group) {
+  private static Group referenceGroup(ResetTarget target, Group group) {
     if (target instanceof ResetTarget.OfGroup other) {
       return other.group();
     }
@@ -95,7 +95,7 @@ final class ResetPartitions {
       for (int number : numbers) {
         TopicPartition partition = new TopicPartition(topic.getTopic(), number);
         if (!partitions.add(partition)) {
-          throw twice(field, partition);
+          throw duplicate(field, partition);
         }
       }
     }
@@ -109,8 +109,7 @@ final class ResetPartitions {
     return IntStream.range(0, source.topic(topic.getTopic()).partitionCount()).boxed().toList();
   }
 
-  /** Makes the failure of a partition that is listed twice. */
-  static WhenceException twice(FieldPath field, TopicPartition partition) {
+  static WhenceException duplicate(FieldPath field, TopicPartition partition) {
     return BadRequests.invalid(
         field,
         partition,

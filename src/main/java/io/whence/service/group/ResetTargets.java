@@ -21,7 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Targets of resets from protobuf, checked. */
+/** Validates and converts protobuf reset targets. */
 final class ResetTargets {
   private static final FieldPath TARGET = FieldPath.of("target");
 
@@ -51,8 +51,8 @@ final class ResetTargets {
       case KIND_NOT_SET ->
           throw BadRequests.missing(
               TARGET,
-              "give one of at_or_after, earliest, latest, max_timestamp, offset, shift_by, current,"
-                  + " group, offsets and source_group");
+              "specify one of at_or_after, earliest, latest, max_timestamp, offset, shift_by, current,"
+                  + " group, offsets or source_group");
     };
   }
 
@@ -74,7 +74,7 @@ final class ResetTargets {
       String name = BadRequests.shown(group.name());
       throw WhenceException.of(
           ErrorReason.UNKNOWN_GROUP,
-          field + ": group '" + name + "' has committed nothing",
+          field + ": group '" + name + "' has no committed offsets; check its name",
           "group",
           name);
     }
@@ -85,14 +85,14 @@ final class ResetTargets {
     ResetToSourceGroup target = request.getTarget().getSourceGroup();
     FieldPath field = TARGET.child("source_group").child("source");
     if (target.getSource().isEmpty()) {
-      throw BadRequests.missing(field, "name the other source");
+      throw BadRequests.missing(field, "specify the source to copy from");
     }
     LogSource other = scope.source(target.getSource());
     if (other.name().equals(scope.source(request.getSource()).name())) {
       throw BadRequests.invalid(
           field,
           target.getSource(),
-          "is the source of the reset itself; use target.group, which takes offsets as they are");
+          "is the source being reset; use target.group to copy offsets within a source");
     }
     String name = target.getGroup().isEmpty() ? request.getGroup() : target.getGroup();
     return fetchGroup(other, name, scope)
@@ -110,7 +110,7 @@ final class ResetTargets {
   private static ResetTarget shift(long distance) {
     if (distance == 0) {
       throw BadRequests.invalid(
-          TARGET.child("shift_by"), distance, "0 leads nowhere; use current to see what is there");
+          TARGET.child("shift_by"), distance, "must not be 0; use current to keep the offsets");
     }
     return new ResetTarget.ShiftBy(distance);
   }
@@ -118,7 +118,7 @@ final class ResetTargets {
   private static ResetTarget offsets(ResetToOffsets target) {
     FieldPath field = TARGET.child("offsets");
     if (target.getOffsetsCount() == 0) {
-      throw BadRequests.missing(field.child("offsets"), "give at least one");
+      throw BadRequests.missing(field.child("offsets"), "specify at least one");
     }
     Map<TopicPartition, Long> offsets = new HashMap<>();
     for (int i = 0; i < target.getOffsetsCount(); i++) {
@@ -129,7 +129,7 @@ final class ResetTargets {
       QueryChecks.requireOffset(given.getOffset(), own.child("offset"));
       TopicPartition partition = new TopicPartition(given.getTopic(), given.getPartition());
       if (offsets.put(partition, given.getOffset()) != null) {
-        throw ResetPartitions.twice(own, partition);
+        throw ResetPartitions.duplicate(own, partition);
       }
     }
     return new ResetTarget.Offsets(offsets);

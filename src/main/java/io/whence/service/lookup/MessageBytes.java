@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Protobuf fields in bytes that grow and are used again. Numbers are written without a look at the
- * room that is left: who writes calls {@link #ensure} before. Thread safety: single-writer.
+ * Writes protobuf fields to a reusable, growing buffer. Numeric writes do not check capacity, so
+ * call {@link #ensure} first. Thread safety: single-writer.
  */
 final class MessageBytes {
-  /** A tag and a number take so much at the most, with fields below 16. */
+  /** The maximum size of a tag and a varint, for field numbers below 16. */
   static final int MAX_NUMBER_BYTES = 1 + 10;
 
   private static final int INITIAL_BYTES = 4096;
@@ -29,45 +29,41 @@ final class MessageBytes {
     return bytes;
   }
 
-  /** Returns where the next byte goes. */
   int position() {
     return position;
   }
 
-  /** Goes on elsewhere. */
   void moveTo(int newPosition) {
     position = newPosition;
   }
 
-  /** Makes room for so many bytes. */
-  void ensure(int room) {
-    if (bytes.length - position < room) {
-      int needed = Math.addExact(position, room);
-      // As much again, up to what an array can have.
+  void ensure(int extraBytes) {
+    if (bytes.length - position < extraBytes) {
+      int needed = Math.addExact(position, extraBytes);
+      // Double, up to the maximum array size.
       long doubled = Math.min(2L * bytes.length, Integer.MAX_VALUE - Long.BYTES);
       bytes = Arrays.copyOf(bytes, (int) Math.max(needed, doubled));
     }
   }
 
-  /** Writes a number that is there even if it is 0. */
+  /** Writes a field with explicit presence. */
   void number(int field, long value) {
     bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
     varint(value);
   }
 
-  /** Writes a number, unless it is 0: then it is not there, and its absence means 0. */
+  /** Writes a field with implicit presence. */
   void numberUnlessZero(int field, long value) {
     if (value != 0) {
       number(field, value);
     }
   }
 
-  /** Writes that something holds. */
   void flag(int field) {
     number(field, 1);
   }
 
-  /** Writes a text, unless it is empty; makes room for it. */
+  /** Writes a string unless it is empty. Grows the buffer. */
   void text(int field, String text) {
     if (!text.isEmpty()) {
       byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
@@ -78,7 +74,7 @@ final class MessageBytes {
     }
   }
 
-  /** Writes a message; makes room for it. */
+  /** Writes a message. Grows the buffer. */
   void message(int field, MessageLite message) {
     int size = message.getSerializedSize();
     ensure(1 + LENGTH_BYTES + size);
@@ -91,7 +87,7 @@ final class MessageBytes {
     position += size;
   }
 
-  /** Writes what comes before a nested message. */
+  /** Writes a tag and a length prefix. */
   void lengthDelimited(int field, int length) {
     bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
     varint(length);
@@ -103,7 +99,6 @@ final class MessageBytes {
     return position;
   }
 
-  /** Ends it. */
   void endShort(int begun) {
     bytes[begun - 1] = (byte) (position - begun);
   }

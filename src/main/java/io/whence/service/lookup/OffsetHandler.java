@@ -29,7 +29,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Answers ResolveOffset. Thread safety: thread-safe. */
+/** Handles ResolveOffset. Thread safety: thread-safe. */
 public final class OffsetHandler {
   private final PartitionResolver resolver;
 
@@ -62,7 +62,7 @@ public final class OffsetHandler {
       QueryChecks.requireTopic(query.getTopic(), field);
       QueryChecks.requirePartition(query.getPartition(), field.child("partition"));
       if (query.getOffsetsCount() == 0) {
-        throw BadRequests.missing(field.child("offsets"), "give at least one");
+        throw BadRequests.missing(field.child("offsets"), "specify at least one");
       }
       for (int j = 0; j < query.getOffsetsCount(); j++) {
         QueryChecks.requireOffset(query.getOffsets(j), field.child("offsets", j));
@@ -72,7 +72,6 @@ public final class OffsetHandler {
     }
   }
 
-  /** One call in work. */
   private final class Call {
     private final CallScope scope;
     private final PartitionReads logs;
@@ -85,7 +84,7 @@ public final class OffsetHandler {
       this.isolation = isolation;
     }
 
-    /** Offsets at the end or behind it may be there at the leader. */
+    /** The leader may already have offsets at or after the local log end. */
     Set<TopicPartition> partitionsToConfirm(List<OffsetQuery> queries) {
       Set<TopicPartition> due = new LinkedHashSet<>();
       for (OffsetQuery query : queries) {
@@ -96,7 +95,7 @@ public final class OffsetHandler {
           }
         } catch (RuntimeException e) {
           scope.cancellation().check();
-          // Its answer says so.
+          // The query's result reports the error.
         }
       }
       return due;
@@ -124,14 +123,14 @@ public final class OffsetHandler {
           scope,
           query.getTopic(),
           query.getPartition(),
-          () -> answered(index, query),
+          () -> resolve(index, query),
           error -> {
             tally.failed(PositionKind.POSITION_KIND_UNSPECIFIED);
             return start(index, query).setError(error).build();
           });
     }
 
-    private OffsetQueryResult answered(int index, OffsetQuery query) {
+    private OffsetQueryResult resolve(int index, OffsetQuery query) {
       LogSnapshot log = logs.snapshot(partition(query));
       OffsetQueryResult.Builder result =
           start(index, query).setBounds(Protos.bounds(log.bounds(isolation)));
@@ -150,7 +149,7 @@ public final class OffsetHandler {
           scope,
           query.getTopic(),
           query.getPartition(),
-          () -> answered(log, query, offset),
+          () -> resolve(log, query, offset),
           (PartitionError error) ->
               OffsetAnswer.newBuilder()
                   .setOffset(offset)
@@ -159,7 +158,7 @@ public final class OffsetHandler {
                   .build());
     }
 
-    private OffsetAnswer answered(LogSnapshot log, OffsetQuery query, long offset) {
+    private OffsetAnswer resolve(LogSnapshot log, OffsetQuery query, long offset) {
       OffsetResolution resolution =
           resolver.resolveOffset(log, offset, isolation, scope.cancellation());
       logs.requireFresh(partition(query), resolution);

@@ -4,22 +4,20 @@ import com.google.protobuf.CodedOutputStream;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.TimestampQuery;
 
-/**
- * How much memory a request takes, judged by what it takes on the wire. Thread safety: immutable.
- */
+/** Estimates a request's heap size from its wire size. Thread safety: immutable. */
 public final class RequestBytes {
   /**
-   * Measured: 12 for queries of one partition and a time, 20 for the smallest queries that there
-   * are; 32 at the most, for fields that the protos don't know.
+   * Measured: 12 for queries with one partition and a timestamp, 20 for minimal queries, and up to
+   * 32 for unknown fields.
    */
-  private static final int OF_EACH_BYTE = 20;
+  private static final int PER_WIRE_BYTE = 20;
 
   /** Measured: less than 6. */
-  private static final int OF_EACH_PARTITION = 8;
+  private static final int PER_PARTITION = 8;
 
   private RequestBytes() {}
 
-  /** Returns about how many bytes a request takes in memory; too many rather than too few. */
+  /** Errs on the high side. */
   public static long of(ResolveTimestampRequest request) {
     long partitions = 0;
     long partitionBytes = 0;
@@ -30,7 +28,7 @@ public final class RequestBytes {
         partitionBytes += CodedOutputStream.computeInt32SizeNoTag(query.getPartitions(i));
       }
     }
-    return OF_EACH_BYTE * (request.getSerializedSize() - partitionBytes)
-        + OF_EACH_PARTITION * partitions;
+    return PER_WIRE_BYTE * (request.getSerializedSize() - partitionBytes)
+        + PER_PARTITION * partitions;
   }
 }

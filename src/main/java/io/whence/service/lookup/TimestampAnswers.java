@@ -10,14 +10,13 @@ import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampAnswer;
 
 /**
- * Resolutions to answers. Thread safety: immutable.
+ * Converts resolutions to protobuf. Thread safety: immutable.
  *
- * @param serverTimeMs the clock of the server, in epoch milliseconds
- * @param stalenessMs how old the copy that answers is, in milliseconds
+ * @param serverTimeMs the server's clock, in epoch milliseconds
+ * @param stalenessMs the staleness of the replica that served the lookup
  */
 public record TimestampAnswers(long serverTimeMs, long stalenessMs) {
 
-  /** Returns the answer of one partition. */
   public TimestampAnswer answer(int partition, Target target, Resolution resolution) {
     TimestampAnswer.Builder answer =
         TimestampAnswer.newBuilder()
@@ -45,7 +44,6 @@ public record TimestampAnswers(long serverTimeMs, long stalenessMs) {
     return answer.build();
   }
 
-  /** Returns the answer of a partition that failed. */
   public static TimestampAnswer failed(int partition, PartitionError error) {
     return TimestampAnswer.newBuilder()
         .setPartition(partition)
@@ -54,7 +52,7 @@ public record TimestampAnswers(long serverTimeMs, long stalenessMs) {
         .build();
   }
 
-  /** Saturates: with unusual times, a target may be as far away as a long allows. */
+  /** Saturates, because allow_unusual_time permits any long as the target. */
   static long distance(long timestampMs, long targetMs) {
     long distance = timestampMs - targetMs;
     boolean overflow = ((timestampMs ^ targetMs) & (timestampMs ^ distance)) < 0;

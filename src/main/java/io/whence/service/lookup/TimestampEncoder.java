@@ -14,14 +14,12 @@ import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQueryResult;
 
 /**
- * Writes a {@link ResolveTimestampResponse} straight to bytes that are used again, without an
- * object for each partition. Invariant: the bytes are those that the generated classes would write.
- * Fields are written in the order of their numbers, as these do.
+ * Encodes a {@link ResolveTimestampResponse} into a reusable buffer without allocating per
+ * partition. The bytes equal those of the generated classes, so fields are in number order.
  *
- * <p>What is not known before the end is put in front at the end: lengths of nested messages of
- * less than 128 bytes into the one byte that was left for them, the length of a result into a gap
- * that is closed then, the head of a stream's message into the room before the first byte. Thread
- * safety: single-writer.
+ * <p>Prefixes are backfilled: the length of a message under 128 bytes into one reserved byte, a
+ * result's length into a gap that is then closed, and a stream message's header into space reserved
+ * at the start. Thread safety: single-writer.
  */
 public final class TimestampEncoder {
   /** Two tags, a tag number and a length of a stream's message. */
@@ -33,7 +31,7 @@ public final class TimestampEncoder {
   /** An answer without an error takes less than 128 bytes, its tag and length included. */
   private static final int MAX_ANSWER_BYTES = 128;
 
-  /** What all fields of a result but topic, answers and error take at the most. */
+  /** The maximum size of a result's fields, excluding topic, answers and error. */
   private static final int MAX_RESULT_FIELDS_BYTES = 64;
 
   private final MessageBytes out = new MessageBytes();
@@ -41,11 +39,6 @@ public final class TimestampEncoder {
   private int resultStart;
   private long serverTimeMs;
 
-  /**
-   * Begins a response.
-   *
-   * @param newServerTimeMs the clock of the server, in epoch milliseconds
-   */
   void begin(String source, long newServerTimeMs) {
     serverTimeMs = newServerTimeMs;
     start = HEAD_ROOM;
@@ -55,7 +48,6 @@ public final class TimestampEncoder {
     out.numberUnlessZero(ResolveTimestampResponse.SERVER_TIME_MS_FIELD_NUMBER, serverTimeMs);
   }
 
-  /** Begins the result of a query. */
   void beginResult(int queryIndex, String topic, Target target) {
     out.ensure(GAP + MAX_RESULT_FIELDS_BYTES);
     resultStart = out.position() + GAP;
@@ -69,17 +61,12 @@ public final class TimestampEncoder {
     }
   }
 
-  /** Writes how many partitions the topic of the query has; before all answers. */
+  /** Call it before writing the query's answers. */
   void partitionCount(int count) {
     out.ensure(MessageBytes.MAX_NUMBER_BYTES);
     out.number(TimestampQueryResult.PARTITION_COUNT_FIELD_NUMBER, count);
   }
 
-  /**
-   * Writes the answer of a partition.
-   *
-   * @param stalenessMs how old the copy that answers is, in milliseconds
-   */
   void answer(int partition, Target target, PositionAnswer answer, long stalenessMs) {
     out.ensure(MAX_ANSWER_BYTES);
     int begun = out.beginShort(TimestampQueryResult.ANSWERS_FIELD_NUMBER);
@@ -100,18 +87,17 @@ public final class TimestampEncoder {
     out.endShort(begun);
   }
 
-  /** Writes the answer of a partition that failed. */
   void failedAnswer(int partition, PartitionError error) {
     out.message(
         TimestampQueryResult.ANSWERS_FIELD_NUMBER, TimestampAnswers.failed(partition, error));
   }
 
-  /** Writes why the query as a whole has no answers. */
+  /** Writes the error of a whole query. */
   void failedResult(PartitionError error) {
     out.message(TimestampQueryResult.ERROR_FIELD_NUMBER, error);
   }
 
-  /** Ends the result of a query: closes the gap before it, by a move of what is shorter. */
+  /** Ends a result, and closes the gap before it by moving the shorter side. */
   void endResult() {
     int end = out.position();
     int length = end - resultStart;
@@ -131,7 +117,7 @@ public final class TimestampEncoder {
     }
   }
 
-  /** Returns the response. Its bytes are good until the next one is begun. */
+  /** The returned bytes are valid until the next {@link #begin}. */
   EncodedMessage response() {
     return new EncodedMessage(out.array(), start, out.position() - start);
   }
@@ -149,7 +135,6 @@ public final class TimestampEncoder {
     return new EncodedMessage(out.array(), first, end - first);
   }
 
-  /** Returns how many bytes of memory it keeps. */
   public int capacityBytes() {
     return out.array().length;
   }

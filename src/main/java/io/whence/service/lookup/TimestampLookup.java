@@ -86,7 +86,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       CallScope scope,
       Workspaces workspaces) {
     if (!message.hasRequest()) {
-      throw BadRequests.missing(FieldPath.of("request"), "give the request");
+      throw BadRequests.missing(FieldPath.of("request"), "specify the request");
     }
     TimestampLookup lookup = new TimestampLookup(resolver, message.getRequest(), scope, workspaces);
     lookup.streamTag = OptionalLong.of(message.getTag());
@@ -155,7 +155,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       return false;
     }
     if (queries.partitionCount() > LARGE) {
-      Optional<String> unread = scope.caller().connection().unread().refusal();
+      Optional<String> unread = scope.caller().connection().unread().rejection();
       if (unread.isPresent()) {
         throw Overload.error(unread.get(), 0);
       }

@@ -8,11 +8,10 @@ import io.whence.v1.Outcome;
 import io.whence.v1.PartitionError;
 import io.whence.v1.WindowAnswer;
 
-/** Window resolutions to answers. */
+/** Converts window resolutions to protobuf. */
 final class WindowAnswers {
   private WindowAnswers() {}
 
-  /** Returns the answer of one partition. */
   static WindowAnswer answer(int partition, WindowResolution resolution, long stalenessMs) {
     WindowAnswer.Builder answer =
         WindowAnswer.newBuilder()
@@ -39,7 +38,6 @@ final class WindowAnswers {
     return answer.build();
   }
 
-  /** Returns the answer of a partition that failed. */
   static WindowAnswer failed(int partition, PartitionError error) {
     return WindowAnswer.newBuilder()
         .setPartition(partition)

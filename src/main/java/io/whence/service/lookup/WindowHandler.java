@@ -31,7 +31,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Answers ResolveWindow. Thread safety: thread-safe. */
+/** Handles ResolveWindow. Thread safety: thread-safe. */
 public final class WindowHandler {
   private final PartitionResolver resolver;
 
@@ -76,12 +76,13 @@ public final class WindowHandler {
       throw BadRequests.invalid(
           field.child("to"),
           toMs,
-          Instant.ofEpochMilli(toMs) + " lies before from, " + Instant.ofEpochMilli(fromMs));
+          Instant.ofEpochMilli(toMs)
+              + " is before the window start, "
+              + Instant.ofEpochMilli(fromMs));
     }
     return new TimeWindow(fromMs, toMs);
   }
 
-  /** One call in work. */
   private final class Call {
     private final CallScope scope;
     private final PartitionReads logs;
@@ -96,7 +97,7 @@ public final class WindowHandler {
       budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     }
 
-    /** Before any work: a call that is refused must not cost what it asked for. */
+    /** Runs before any lookup, so that a rejected call is cheap. */
     void requireWithinLimit(List<WindowQuery> queries) {
       for (int i = 0; i < queries.size(); i++) {
         WindowQuery query = queries.get(i);

@@ -5,10 +5,7 @@ import io.whence.resolve.PositionAnswer;
 import io.whence.service.request.AnswerTally;
 import io.whence.source.SnapshotTable;
 
-/**
- * The memory in which a lookup of timestamps works, for one after the other. Thread safety:
- * single-writer; it goes with its call from thread to thread.
- */
+/** Reusable buffers for timestamp lookups. Thread safety: one thread at a time. */
 public final class Workspace {
   private static final int MAX_KEPT_BYTES = 1 << 20;
 
@@ -38,11 +35,7 @@ public final class Workspace {
     return lookAhead;
   }
 
-  /**
-   * Forgets the call.
-   *
-   * @return whether it is small enough to be kept for another one
-   */
+  /** Clears the state, and returns whether the workspace is small enough to pool. */
   boolean clear() {
     snapshots.clear();
     tally.clear();

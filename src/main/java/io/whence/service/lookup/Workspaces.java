@@ -2,15 +2,13 @@ package io.whence.service.lookup;
 
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/**
- * Workspaces that are used again, a few at the most. Thread safety: thread-safe, without a lock.
- */
+/** A small lock-free pool of workspaces. Thread safety: thread-safe. */
 public final class Workspaces {
   private static final int KEPT = 16;
 
   private final AtomicReferenceArray<Workspace> kept = new AtomicReferenceArray<>(KEPT);
 
-  /** Returns a workspace that nobody else has. */
+  /** Returns a workspace for exclusive use. */
   public Workspace take() {
     int first = first();
     for (int i = 0; i < KEPT; i++) {
@@ -25,7 +23,7 @@ public final class Workspaces {
     return new Workspace();
   }
 
-  /** Takes a workspace back that is not used any more. */
+  /** Returns a workspace to the pool. */
   public void give(Workspace workspace) {
     if (workspace.clear()) {
       int first = first();
@@ -37,7 +35,7 @@ public final class Workspaces {
     }
   }
 
-  /** Threads begin at different places, so that they meet seldom. */
+  /** Threads start at different slots to reduce contention. */
   private static int first() {
     return (int) (Thread.currentThread().getId() % KEPT);
   }

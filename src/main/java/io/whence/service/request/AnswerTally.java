@@ -10,34 +10,30 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Counts the answers of one call, so that metrics are touched once and counting leaves no garbage.
- * Thread safety: single-writer.
+ * Counts a call's results without allocating, so that metrics are updated once. Thread safety:
+ * single-writer.
  */
 public final class AnswerTally {
-  /** By number. */
+  /** Labels are indexed by protobuf enum number. */
   private static final String[] POSITIONS = labels(PositionKind.getDescriptor(), "POSITION_KIND_");
 
-  /** By number. */
   private static final String[] OUTCOMES = labels(Outcome.getDescriptor(), "OUTCOME_");
 
-  /** By number. */
   private static final String[] PATHS = labels(Origin.getDescriptor(), "ORIGIN_");
 
   private final long[] counts = new long[POSITIONS.length * OUTCOMES.length];
   private final long[] lookups = new long[PATHS.length];
 
-  /** Counts one answer that came from nowhere. */
+  /** Counts a failure, which has no origin. */
   public void failed(PositionKind position) {
     count(position, Outcome.OUTCOME_FAILED, Origin.ORIGIN_UNSPECIFIED);
   }
 
-  /** Counts one answer. */
   public void count(PositionKind position, Outcome outcome, Origin origin) {
     lookups[origin.getNumber()]++;
     counts[position.getNumber() * OUTCOMES.length + outcome.getNumber()]++;
   }
 
-  /** Tells the listener. */
   public void report(CallScope scope, int partitions) {
     scope.listener().onPartitions(scope.rpc(), partitions);
     for (int i = 0; i < counts.length; i++) {
@@ -54,7 +50,6 @@ public final class AnswerTally {
     }
   }
 
-  /** Forgets what was counted. */
   public void clear() {
     Arrays.fill(lookups, 0);
     Arrays.fill(counts, 0);

@@ -3,7 +3,7 @@ package io.whence.service.request;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Recognises numbers that are given as epoch milliseconds and look like something else. */
+/** Detects epoch millisecond values that appear to be in another unit. */
 final class EpochUnits {
   /** Below: seconds. As milliseconds, this is March 1973. */
   private static final long MIN_MS = 100_000_000_000L;
@@ -22,13 +22,13 @@ final class EpochUnits {
 
   private EpochUnits() {}
 
-  /** Returns what is odd about the value, for people; nothing if it looks like milliseconds. */
+  /** Returns an error message, or empty if the value looks like milliseconds. */
   static Optional<String> problem(long value) {
     if (value < 0) {
       return Optional.of(negative(value));
     }
     if (value == 0) {
-      return Optional.of("0 is the start of 1970; to start at the log start, ask for earliest");
+      return Optional.of("0 is the start of 1970; to start at the log start, use earliest");
     }
     if (value < MIN_MS) {
       return Optional.of(

@@ -5,20 +5,11 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/**
- * Where a page of a list ended: the last name on it. What a client gets is opaque: the version,
- * then the name, in URL-safe base64.
- *
- * @param lastName the last name on the page
- */
+/** An opaque cursor: a version and the last name on the page, in URL-safe base64. */
 public record PageToken(String lastName) {
   private static final String VERSION = "1:";
 
-  /**
-   * Reads what {@link #text()} gave.
-   *
-   * @param prefix what the names start with that the list is of
-   */
+  /** Parses {@link #text()}. The name must match the listing's {@code prefix}. */
   public static PageToken parse(String text, String prefix, FieldPath field) {
     String content = decoded(text, field);
     if (!content.startsWith(VERSION)) {
@@ -31,7 +22,6 @@ public record PageToken(String lastName) {
     return token;
   }
 
-  /** Returns what a client gets. */
   public String text() {
     return Base64.getUrlEncoder()
         .withoutPadding()
@@ -53,7 +43,7 @@ public record PageToken(String lastName) {
     return BadRequests.invalid(
         field,
         text,
-        "no token of this list; take next_page_token of an answer to the same request, or leave it"
-            + " empty to begin anew");
+        "invalid token; use next_page_token from a response to the same request, or omit it"
+            + " for the first page");
   }
 }

@@ -1,16 +1,14 @@
 package io.whence.service.request;
 
-/**
- * Counts what the queries of one call ask for and refuses too much. Thread safety: single-writer.
- */
+/** Enforces a limit across all queries of a call. Thread safety: single-writer. */
 public final class PartitionBudget {
   private final long limit;
-  private final String what;
+  private final String unit;
   private long taken;
 
-  public PartitionBudget(long limit, String what) {
+  public PartitionBudget(long limit, String unit) {
     this.limit = limit;
-    this.what = what;
+    this.unit = unit;
   }
 
   /** Counts, or fails the call with {@code LIMIT_EXCEEDED}. */
@@ -18,15 +16,14 @@ public final class PartitionBudget {
     take(count, 1, field);
   }
 
-  /** Counts so many of each of several, or fails the call with {@code LIMIT_EXCEEDED}. */
-  public void take(int count, int ofEach, FieldPath field) {
-    taken += (long) count * ofEach;
+  /** Counts {@code count * weight}, or fails the call with {@code LIMIT_EXCEEDED}. */
+  public void take(int count, int weight, FieldPath field) {
+    taken += (long) count * weight;
     if (taken > limit) {
-      throw BadRequests.tooMany(field, taken, limit, what);
+      throw BadRequests.tooMany(field, taken, limit, unit);
     }
   }
 
-  /** Returns how many were asked for so far. */
   public int taken() {
     return (int) taken;
   }

@@ -9,16 +9,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
-/** Keeps the failure of one partition or group from its neighbours. Thread safety: immutable. */
+/** Isolates the failure of one partition or group. Thread safety: immutable. */
 public final class PartitionGuard {
-  private static final Logger LOG = Logger.getLogger("io.whence.service.request.PartitionGuard");
+  private static final Logger LOG = Logger.getLogger("io.whence.grpc.PartitionGuard");
 
   private PartitionGuard() {}
 
-  /**
-   * Returns the answer of the work, or the one that tells its failure. Only a passed deadline goes
-   * on to the caller, because it ends the whole call.
-   */
+  /** Converts a failure into a result. Only {@code DEADLINE_EXCEEDED} fails the whole call. */
   public static <A> A answer(
       CallScope scope,
       String topic,
@@ -37,11 +34,7 @@ public final class PartitionGuard {
     }
   }
 
-  /**
-   * Returns the failure of a query as a whole.
-   *
-   * @throws WhenceException the failure itself, where it concerns the whole call
-   */
+  /** Converts a query's failure, or rethrows it if it applies to the whole call. */
   public static PartitionError queryError(WhenceException failure) {
     return switch (failure.reason()) {
       case DEADLINE_EXCEEDED, LIMIT_EXCEEDED, NOT_READY -> throw failure;
@@ -49,11 +42,7 @@ public final class PartitionGuard {
     };
   }
 
-  /**
-   * Returns the answer about a group, or the one that tells why it can't be told.
-   *
-   * @throws WhenceException the failure itself, where it concerns the whole call
-   */
+  /** Converts a group's failure into a result, or rethrows it if it applies to the whole call. */
   public static <A> A group(
       CallScope scope, String group, Supplier<A> work, Function<PartitionError, A> failed) {
     try {
@@ -67,7 +56,7 @@ public final class PartitionGuard {
     }
   }
 
-  /** Returns what a client is told; logs what is a fault of the server. */
+  /** Returns the error for the client, and logs unexpected exceptions. */
   public static PartitionError error(
       CallScope scope, String topic, int partition, Throwable failure) {
     if (failure instanceof WhenceException known) {

@@ -13,18 +13,18 @@ import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRulesProvider;
 import java.util.regex.Pattern;
 
-/** Tells the instant of a date and time on the clocks of a place. */
+/** Converts a local date and time in a time zone to an instant. */
 final class PlaceTimes {
   private static final Pattern OFFSET = Pattern.compile("Z|[+-][0-9]{2}:[0-9]{2}");
 
   private PlaceTimes() {}
 
-  /** Returns the instant, or refuses texts that are wrong, ambiguous or never shown by a clock. */
+  /** Rejects malformed times, and ambiguous or skipped times without a choice. */
   static Instant instant(LocalTime time, FieldPath field) {
     ZoneId zone = zone(time.getZone(), field.child("zone"));
     FieldPath textField = field.child("date_time");
     if (time.getDateTime().isEmpty()) {
-      throw BadRequests.missing(textField, "give a date and time, such as 2024-03-09T14:00:00");
+      throw BadRequests.missing(textField, "specify a date and time, such as 2024-03-09T14:00:00");
     }
     try {
       return instant(Rfc3339.local(time.getDateTime()), zone, time, textField);
@@ -78,7 +78,7 @@ final class PlaceTimes {
 
   private static ZoneId zone(String name, FieldPath field) {
     if (name.isEmpty()) {
-      throw BadRequests.missing(field, "give an IANA time zone, such as Asia/Shanghai or UTC");
+      throw BadRequests.missing(field, "specify an IANA time zone, such as Asia/Shanghai or UTC");
     }
     try {
       if (OFFSET.matcher(name).matches()) {

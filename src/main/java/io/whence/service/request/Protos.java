@@ -9,7 +9,7 @@ import io.whence.v1.IsolationLevel;
 import io.whence.v1.OffsetRange;
 import io.whence.v1.RecordInfo;
 
-/** Model values to protobuf values, and the isolation level back. */
+/** Conversions between model and protobuf values. */
 public final class Protos {
   private Protos() {}
 
@@ -20,7 +20,7 @@ public final class Protos {
       case ISOLATION_LEVEL_READ_COMMITTED -> io.whence.model.IsolationLevel.READ_COMMITTED;
       case UNRECOGNIZED ->
           throw BadRequests.invalid(
-              FieldPath.of("isolation_level"), number, number + " is no isolation level");
+              FieldPath.of("isolation_level"), number, number + " is not a valid isolation level");
     };
   }
 

@@ -10,9 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the texts of times: RFC 3339 with an offset, and ISO 8601 dates and times without one.
- * Strict, and the same in every locale. Failures are {@link DateTimeException}s with a message for
- * people that starts with the text.
+ * A strict, locale-independent parser for RFC 3339 timestamps and ISO 8601 local times. Throws
+ * {@link DateTimeException} with a user-facing message that starts with the input.
  */
 final class Rfc3339 {
   private static final Pattern INSTANT =
@@ -68,7 +67,7 @@ final class Rfc3339 {
 
   private static String localProblem(String text) {
     return INSTANT.matcher(text).matches()
-        ? " has an offset; use rfc3339 for it, or leave the offset out"
+        ? " has an offset; use rfc3339 for it, or omit the offset"
         : " is not an ISO 8601 date and time, such as 2024-03-09T14:00:00 or 2024-03-09";
   }
 
@@ -100,7 +99,7 @@ final class Rfc3339 {
     int hours = Integer.parseInt(offset.substring(1, 3));
     int minutes = Integer.parseInt(offset.substring(4));
     if (hours > 23 || minutes > 59) {
-      throw new DateTimeException(quoted(text) + " has an impossible offset " + offset);
+      throw new DateTimeException(quoted(text) + " has an invalid offset " + offset);
     }
     long seconds = hours * 3600L + minutes * 60L;
     return offset.charAt(0) == '-' ? -seconds : seconds;
@@ -114,11 +113,6 @@ final class Rfc3339 {
     return "'" + BadRequests.shown(text) + "'";
   }
 
-  /**
-   * A date and time without a place.
-   *
-   * @param dateTime the date and time; midnight for a date alone
-   * @param dateOnly whether the text had no time of day
-   */
+  /** A date and time without a zone. The time is midnight if {@code dateOnly}. */
   record Local(LocalDateTime dateTime, boolean dateOnly) {}
 }

@@ -2,7 +2,7 @@ package io.whence.service.request;
 
 import java.time.Instant;
 
-/** How a fraction of a millisecond is rounded, so that an answer stays right. */
+/** How to round a fraction of a millisecond without changing a lookup's result. */
 public enum Rounding {
   /** For "at or after", "all after" and both ends of a window. */
   UP,
@@ -11,11 +11,7 @@ public enum Rounding {
 
   private static final int NANOS_PER_MS = 1_000_000;
 
-  /**
-   * Returns the instant in epoch milliseconds.
-   *
-   * @throws ArithmeticException if it lies outside the range of a long
-   */
+  /** Throws {@link ArithmeticException} on overflow. */
   long toEpochMs(Instant instant) {
     long floor =
         Math.addExact(

@@ -6,15 +6,15 @@ import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
 import java.util.Optional;
 
-/** Tells a topic from another one of its name. Thread safety: thread-safe. */
+/** Detects a topic that was recreated under the same name. Thread safety: thread-safe. */
 public final class SameTopic {
   private SameTopic() {}
 
   /**
-   * Requires that a topic is the one that it was; to be called after its log was read.
+   * Verifies the topic id. Call it after reading the log.
    *
-   * @param before the id that it had before its log was taken; empty if it had none
-   * @throws WhenceException {@code STALE_TOPIC} if not, {@code UNKNOWN_TOPIC} if there is none
+   * @param before the id before the snapshot was taken, if the topic had one
+   * @throws WhenceException {@code STALE_TOPIC} if recreated, {@code UNKNOWN_TOPIC} if deleted
    */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   public static void require(LogSource source, String topic, Optional<TopicId> before) {
@@ -22,7 +22,9 @@ public final class SameTopic {
     if (!now.equals(before)) {
       throw WhenceException.of(
           ErrorReason.STALE_TOPIC,
-          "topic '" + topic + "' was deleted and made anew meanwhile",
+          "topic '"
+              + topic
+              + "' was deleted and recreated during the call; retry to use the new topic",
           "topic",
           topic,
           "topic_id",

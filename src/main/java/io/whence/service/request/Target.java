@@ -4,16 +4,13 @@ import io.whence.model.Position;
 import io.whence.v1.PositionKind;
 
 /**
- * A position that a query asks for, its time resolved. Thread safety: immutable.
+ * A query's position with its timestamp resolved. Thread safety: immutable.
  *
- * @param kind the kind, as echoed
- * @param position the position
- * @param timestampMs the time in epoch milliseconds; 0 where {@code timed} is not set
- * @param timed whether the position has a time
+ * @param kind echoed in the response
+ * @param timestampMs epoch milliseconds if {@code timed}, otherwise 0
  */
 public record Target(PositionKind kind, Position position, long timestampMs, boolean timed) {
 
-  /** Reads a position, or refuses it. */
   public static Target of(io.whence.v1.Position position, TimePoints times, FieldPath field) {
     return switch (position.getKindCase()) {
       case AT_OR_AFTER -> {
@@ -36,7 +33,7 @@ public record Target(PositionKind kind, Position position, long timestampMs, boo
       case KIND_NOT_SET ->
           throw BadRequests.missing(
               field,
-              "give one of at_or_after, at_or_before, all_after, earliest, latest and"
+              "specify one of at_or_after, at_or_before, all_after, earliest, latest or"
                   + " max_timestamp");
     };
   }

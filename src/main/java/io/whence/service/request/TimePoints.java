@@ -11,15 +11,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * CoalescingTask the times of one request into epoch milliseconds, once, at the edge. Thread
- * safety: immutable.
+ * Converts a request's times to epoch milliseconds, once, on entry. Thread safety: immutable.
  *
- * @param serverTimeMs the clock of the server when the request arrived, in epoch milliseconds
- * @param allowUnusual takes epoch milliseconds that look like another unit as they are
+ * @param serverTimeMs the server's clock when the request arrived
+ * @param allowUnusual accepts epoch milliseconds that look like another unit
  */
 public record TimePoints(long serverTimeMs, boolean allowUnusual) {
 
-  /** Returns the time in epoch milliseconds, or refuses it with {@code INVALID_TIME}. */
+  /** Rejects an invalid time with {@code INVALID_TIME}. */
   public long epochMs(TimePoint point, Rounding rounding, FieldPath field) {
     return switch (point.getFormCase()) {
       case EPOCH_MS -> checked(point.getEpochMs(), field.child("epoch_ms"));
@@ -30,7 +29,7 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
       case AGO -> ago(point.getAgo(), rounding, field.child("ago"));
       case FORM_NOT_SET ->
           throw BadRequests.missing(
-              field, "give one of epoch_ms, timestamp, rfc3339, local_time and ago");
+              field, "specify one of epoch_ms, timestamp, rfc3339, local_time or ago");
     };
   }
 
@@ -49,7 +48,7 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
       throw BadRequests.invalidTime(
           field,
           shown,
-          shown + " lies outside years 1 to 9999, or its nanoseconds outside 0 to 999999999");
+          shown + " is outside years 1 to 9999, or has nanoseconds outside 0 to 999999999");
     }
     return rounding.toEpochMs(Instant.ofEpochSecond(timestamp.getSeconds(), timestamp.getNanos()));
   }
@@ -64,7 +63,7 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
 
   private long ago(Duration duration, Rounding rounding, FieldPath field) {
     if (!Durations.isValid(duration)) {
-      throw badAgo(duration, field, " is no valid duration");
+      throw badAgo(duration, field, " is not a valid duration");
     }
     if (duration.getSeconds() < 0 || duration.getNanos() < 0) {
       throw badAgo(duration, field, " is negative, which would be in the future");
@@ -74,7 +73,7 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
             .minusSeconds(duration.getSeconds())
             .minusNanos(duration.getNanos());
     if (instant.isBefore(Instant.EPOCH)) {
-      throw badAgo(duration, field, " before now lies before 1970");
+      throw badAgo(duration, field, " before now is before 1970; use a shorter duration");
     }
     return rounding.toEpochMs(instant);
   }

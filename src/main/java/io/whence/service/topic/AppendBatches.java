@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the entries of an Append call and turns them into batches. */
 final class AppendBatches {
-  /** Tells the log to set the timestamp. */
+  /** The log assigns the timestamp. */
   private static final long NO_TIMESTAMP = -1;
 
   private AppendBatches() {}
@@ -42,7 +42,7 @@ final class AppendBatches {
     QueryChecks.requireTopic(entry.getTopic(), field);
     QueryChecks.requirePartition(entry.getPartition(), field.child("partition"));
     if (entry.getRecordsCount() == 0) {
-      throw BadRequests.missing(field.child("records"), "give at least one");
+      throw BadRequests.missing(field.child("records"), "specify at least one");
     }
     List<SourceRecord> records = new ArrayList<>(entry.getRecordsCount());
     for (int i = 0; i < entry.getRecordsCount(); i++) {
@@ -56,7 +56,7 @@ final class AppendBatches {
       throw BadRequests.invalid(
           entry.child("records", index).child("timestamp_ms"),
           data.getTimestampMs(),
-          data.getTimestampMs() + " is negative; leave it out for the server's clock");
+          data.getTimestampMs() + " is negative; omit it to use the server's clock");
     }
     return new SourceRecord(
         data.hasTimestampMs() ? data.getTimestampMs() : NO_TIMESTAMP,
@@ -85,7 +85,7 @@ final class AppendBatches {
           throw BadRequests.invalid(
               field.child("compression"),
               entry.getCompressionValue(),
-              entry.getCompressionValue() + " is no compression");
+              entry.getCompressionValue() + " is not a valid compression codec");
     };
   }
 }

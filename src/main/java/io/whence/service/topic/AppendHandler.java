@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Appends batches: all entries at once, results in the order of the request. */
+/** Appends all entries concurrently, and returns results in request order. */
 public final class AppendHandler {
   private AppendHandler() {}
 
@@ -56,7 +56,7 @@ public final class AppendHandler {
         .toCompletableFuture();
   }
 
-  /** Tells the metrics what became of an entry: its failure is none of the call. */
+  /** Counts each entry's outcome, because a failed entry does not fail the call. */
   private static AppendResult counted(AppendResult result, CallScope scope) {
     String reason =
         result.hasError()

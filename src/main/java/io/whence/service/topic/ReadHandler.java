@@ -25,7 +25,7 @@ import io.whence.v1.RecordHeader;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads a few records. */
+/** Handles Read. */
 public final class ReadHandler {
   private static final int DEFAULT_RECORDS = 10;
   private static final int MAX_RECORDS = 10_000;
@@ -36,7 +36,7 @@ public final class ReadHandler {
 
   public static ReadResponse read(ReadRequest request, CallScope scope) {
     if (request.getTopic().isEmpty()) {
-      throw BadRequests.missing(FieldPath.of("topic"), "give the name of a topic");
+      throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
     }
     QueryChecks.requirePartition(request.getPartition(), FieldPath.of("partition"));
     QueryChecks.requireOffset(request.getOffset(), FieldPath.of("offset"));
@@ -94,7 +94,7 @@ public final class ReadHandler {
     return response.build();
   }
 
-  /** Nobody changes what was read: it is not copied once more. */
+  /** Wraps the arrays without copying, because they are never modified. */
   private static ReadRecord record(StoredRecord stored) {
     ReadRecord.Builder record = ReadRecord.newBuilder().setInfo(Protos.record(stored.stamp()));
     byte[] key = stored.key();

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Tells which records of a partition have unusual timestamps. Thread safety: immutable. */
+/** Reports a partition's unusual timestamps. Thread safety: immutable. */
 final class TimestampReports {
   private final LogResolver resolver = new LogResolver();
   private final CallScope scope;
@@ -31,7 +31,7 @@ final class TimestampReports {
     this.retention = RetentionRule.of(source, topic.config());
   }
 
-  /** Reports; what can't be read is said in the report. */
+  /** A read failure becomes the report's error. */
   TimestampReport report(TopicPartition partition, LogSnapshot log) {
     return PartitionGuard.answer(
         scope,
@@ -81,10 +81,9 @@ final class TimestampReports {
   }
 
   /**
-   * What of the settings of a topic decides which segments age deletes.
+   * The topic settings that govern time-based retention.
    *
-   * @param deletesByAge whether it deletes any
-   * @param futureBlocks whether a timestamp after the clock keeps a segment
+   * @param futureBlocks whether a future timestamp prevents a segment's deletion
    */
   record RetentionRule(boolean deletesByAge, boolean futureBlocks) {
     static RetentionRule of(LogSource source, Map<String, String> config) {
@@ -98,7 +97,7 @@ final class TimestampReports {
       return config.getOrDefault(setting.key(), setting.defaultValue());
     }
 
-    /** Returns the base offset of the first segment that age can't delete now, however old. */
+    /** Returns the base offset of the first segment whose timestamps block retention. */
     OptionalLong heldFrom(List<SegmentInfo> segments, long nowMs) {
       return deletesByAge
           ? segments.stream()

@@ -24,13 +24,13 @@ import io.whence.v1.SegmentDescription;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Shows topics in full. */
+/** Handles DescribeTopic. */
 public final class TopicDescriptions {
   private TopicDescriptions() {}
 
   public static DescribeTopicResponse describe(DescribeTopicRequest request, CallScope scope) {
     if (request.getTopic().isEmpty()) {
-      throw BadRequests.missing(FieldPath.of("topic"), "give the name of a topic");
+      throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
     }
     List<Integer> listed = request.getPartitionsList();
     for (int i = 0; i < listed.size(); i++) {

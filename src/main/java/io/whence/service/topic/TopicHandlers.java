@@ -21,7 +21,7 @@ import io.whence.v1.TopicSummary;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes, removes and lists topics. */
+/** Creates, deletes and lists topics. */
 public final class TopicHandlers {
   private static final int MAX_PARTITIONS = 10_000;
 
@@ -38,13 +38,13 @@ public final class TopicHandlers {
     int count = request.hasPartitionCount() ? request.getPartitionCount() : 1;
     QueryChecks.requireBetween1And(MAX_PARTITIONS, count, FieldPath.of("partition_count"));
     WritableLogSource source = scope.writable(request.getSource());
-    TopicInfo made = source.createTopic(request.getTopic(), count, request.getConfigMap());
-    return CreateTopicResponse.newBuilder().setTopic(summary(source, made)).build();
+    TopicInfo created = source.createTopic(request.getTopic(), count, request.getConfigMap());
+    return CreateTopicResponse.newBuilder().setTopic(summary(source, created)).build();
   }
 
   public static DeleteTopicResponse delete(DeleteTopicRequest request, CallScope scope) {
     if (request.getTopic().isEmpty()) {
-      throw BadRequests.missing(FieldPath.of("topic"), "give the name of a topic");
+      throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
     }
     Optional<TopicId> expected = topicId(request.getTopicId());
     WritableLogSource source = scope.writable(request.getSource());
@@ -68,7 +68,6 @@ public final class TopicHandlers {
     return response.build();
   }
 
-  /** Returns a topic in short. */
   static TopicSummary summary(LogSource source, TopicInfo topic) {
     return TopicSummary.newBuilder()
         .setSource(source.name())

@@ -14,7 +14,7 @@ import io.whence.v1.TrimLogRequest;
 import io.whence.v1.TrimLogResponse;
 import io.whence.v1.TrimResult;
 
-/** Raises log starts. */
+/** Handles TrimLog, which advances log start offsets. */
 public final class TrimHandler {
   private TrimHandler() {}
 
@@ -40,7 +40,7 @@ public final class TrimHandler {
       QueryChecks.requireTopic(entry.getTopic(), field);
       QueryChecks.requirePartition(entry.getPartition(), field.child("partition"));
       if (!entry.hasBeforeOffset()) {
-        throw BadRequests.missing(field.child("before_offset"), "give the new log start offset");
+        throw BadRequests.missing(field.child("before_offset"), "specify the new log start offset");
       }
       QueryChecks.requireOffset(entry.getBeforeOffset(), field.child("before_offset"));
     }

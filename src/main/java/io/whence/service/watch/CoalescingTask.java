@@ -6,44 +6,39 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs something on an executor, one turn at a time: however often it is asked for meanwhile, one
- * more turn follows, and none is lost. Thread safety: thread-safe.
+ * Runs a task serially on an executor. Requests during a run coalesce into one more run, and none
+ * is lost. Thread safety: thread-safe.
  */
 final class CoalescingTask implements Runnable {
   private final Executor executor;
-  private final BooleanSupplier turn;
+  private final BooleanSupplier task;
 
-  /** How often a turn was asked for since the one that is taken or waits; 0 if there is none. */
-  private final AtomicInteger asks = new AtomicInteger();
+  /** Nonzero while a run is pending or in progress. */
+  private final AtomicInteger requests = new AtomicInteger();
 
-  private volatile boolean refused;
+  private volatile boolean rejected;
 
-  /**
-   * Makes turns.
-   *
-   * @param turn takes one turn; returns whether it needs another one
-   */
-  CoalescingTask(Executor executor, BooleanSupplier turn) {
+  /** {@code task} returns whether it needs another run. */
+  CoalescingTask(Executor executor, BooleanSupplier task) {
     this.executor = executor;
-    this.turn = turn;
+    this.task = task;
   }
 
-  /** Asks for a turn that begins after this; returns at once. */
-  void ask() {
-    if (asks.getAndIncrement() == 0) {
+  /** Requests a run that starts after this call. Does not block. */
+  void schedule() {
+    if (requests.getAndIncrement() == 0) {
       submit();
     }
   }
 
-  /** Returns whether the executor refused the turn that was asked for. */
-  boolean isRefused() {
-    return refused;
+  boolean isRejected() {
+    return rejected;
   }
 
-  /** Asks again where the executor refused; one thread does that, from time to time. */
+  /** Resubmits a rejected run. One thread calls it periodically. */
   void retry() {
-    if (refused) {
-      refused = false;
+    if (rejected) {
+      rejected = false;
       submit();
     }
   }
@@ -52,15 +47,15 @@ final class CoalescingTask implements Runnable {
     try {
       executor.execute(this);
     } catch (RejectedExecutionException e) {
-      refused = true;
+      rejected = true;
     }
   }
 
   @Override
   public void run() {
-    int seen = asks.get();
-    boolean more = turn.getAsBoolean();
-    if (more || !asks.compareAndSet(seen, 0)) {
+    int seen = requests.get();
+    boolean more = task.getAsBoolean();
+    if (more || !requests.compareAndSet(seen, 0)) {
       submit();
     }
   }

@@ -20,20 +20,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One WatchTimestamp call. Whatever happens only marks what is to be looked at and asks for a turn;
- * turns are taken on a worker, and do the lookups and send. Once it has ended it looks at no log
- * any more; what it holds is let go at once, or in one more turn when the client left, as the event
- * loop has no time for that. Thread safety: thread-safe.
+ * One WatchTimestamp call. Callbacks only mark partitions and schedule a worker task, which does
+ * the lookups and emits events. An ended watch reads no more logs. It releases its resources
+ * immediately or, after cancellation, on a worker to keep that cost off the event loop. Thread
+ * safety: thread-safe.
  */
 final class TimestampWatch {
-  /** How many partitions are looked at before other calls get their turn. */
-  private static final int LOOKS_PER_TURN = 256;
+  /** Partitions checked before yielding the worker to other calls. */
+  private static final int CHECKS_PER_RUN = 256;
 
   private final WatchTimestampRequest request;
   private final WatchEvents events;
   private final Watches watches;
   private final CallScope scope;
-  private final CoalescingTask turns;
+  private final CoalescingTask task;
   private final Queue<WatchTarget> marked = new ConcurrentLinkedQueue<>();
   private final AtomicInteger heldPartitions = new AtomicInteger();
   private final AtomicBoolean ended = new AtomicBoolean();
@@ -41,57 +41,52 @@ final class TimestampWatch {
   private final PositionAnswer memory = new PositionAnswer();
   private volatile @Nullable WatchPlan plan;
 
-  // These are of the thread that ticks.
+  // Confined to the timer thread.
   private boolean ticked;
   private long nextProgressNanos;
   private long blockedAtSent = WatchEvents.NOT_BLOCKED;
   private long blockedSinceNanos;
 
-  /**
-   * Makes a watch that has not begun.
-   *
-   * @param scope what it may use
-   */
   TimestampWatch(
       WatchTimestampRequest request, WatchEvents events, Watches watches, CallScope scope) {
     this.request = request;
     this.events = events;
     this.watches = watches;
     this.scope = scope;
-    this.turns = new CoalescingTask(watches.workers(), this::turn);
+    this.task = new CoalescingTask(watches.workers(), this::process);
   }
 
-  /** Asks for a turn; returns false if there is no room for even the first. */
+  /** Schedules the first run. Returns false if the worker queue is full. */
   boolean begin() {
-    turns.ask();
-    return !turns.isRefused();
+    task.schedule();
+    return !task.isRejected();
   }
 
-  /** The client takes more. */
+  /** The subscriber requested more events. */
   void ready() {
-    turns.ask();
+    task.schedule();
   }
 
-  /** The client has left, or its deadline has passed. */
+  /** The client cancelled, or its deadline passed. */
   void cancelled() {
     if (ended.compareAndSet(false, true)) {
       scope.listener().onAbandoned(scope.rpc());
       if (plan == null) {
         release();
       } else {
-        turns.ask(); // Where no worker takes it, the next tick asks again.
+        task.schedule(); // If rejected, the next tick retries.
       }
     }
   }
 
-  /** Ends it with a failure of the whole call. */
+  /** Fails the whole call. */
   void fail(Throwable failure) {
     if (end()) {
       events.fail(failure);
     }
   }
 
-  /** Lets go of all that it holds; returns whether it had not ended before. */
+  /** Releases all resources. Returns false if the watch had already ended. */
   private boolean end() {
     if (!ended.compareAndSet(false, true)) {
       return false;
@@ -104,9 +99,9 @@ final class TimestampWatch {
     if (released.compareAndSet(false, true)) {
       WatchPlan current = plan;
       if (current != null) {
-        current.targets().forEach(WatchTarget::letGo);
+        current.targets().forEach(WatchTarget::close);
       }
-      watches.givePartitionsBack(heldPartitions.getAndSet(0), connection());
+      watches.releasePartitions(heldPartitions.getAndSet(0), connection());
       watches.remove(this, connection());
     }
   }
@@ -115,8 +110,8 @@ final class TimestampWatch {
     return scope.caller().connection();
   }
 
-  /** Returns whether another turn is needed. */
-  private boolean turn() {
+  /** Returns whether another run is needed. */
+  private boolean process() {
     if (ended.get()) {
       release();
       return false;
@@ -124,7 +119,7 @@ final class TimestampWatch {
     try {
       scope.cancellation().check();
       WatchPlan current = plan;
-      lookAtMarked(current == null ? plan() : current);
+      checkMarked(current == null ? plan() : current);
       if (events.send()) {
         end();
       }
@@ -139,40 +134,40 @@ final class TimestampWatch {
   }
 
   private WatchPlan plan() {
-    WatchPlan made = WatchPlan.of(request, scope);
-    int count = made.targets().size();
-    watches.takePartitions(count, scope);
+    WatchPlan created = WatchPlan.of(request, scope);
+    int count = created.targets().size();
+    watches.reservePartitions(count, scope);
     heldPartitions.set(count);
-    plan = made;
+    plan = created;
     if (ended.get()) {
-      watches.givePartitionsBack(heldPartitions.getAndSet(0), connection());
+      watches.releasePartitions(heldPartitions.getAndSet(0), connection());
     }
-    events.begin(made);
-    made.targets().forEach(this::mark);
-    return made;
+    events.begin(created);
+    created.targets().forEach(this::mark);
+    return created;
   }
 
-  /** Called by whoever published records, among others. */
+  /** Also called by threads that append records. */
   private void mark(WatchTarget target) {
     if (target.mark()) {
       marked.add(target);
-      turns.ask();
+      task.schedule();
     }
   }
 
-  private void lookAtMarked(WatchPlan current) {
-    for (int i = 0; i < LOOKS_PER_TURN && !ended.get(); i++) {
+  private void checkMarked(WatchPlan current) {
+    for (int i = 0; i < CHECKS_PER_RUN && !ended.get(); i++) {
       WatchTarget target = marked.poll();
       if (target == null) {
         return;
       }
-      if (!target.isLetGo()) {
-        look(target, current);
+      if (!target.isClosed()) {
+        check(target, current);
       }
     }
   }
 
-  private void look(WatchTarget target, WatchPlan current) {
+  private void check(WatchTarget target, WatchPlan current) {
     int partition = target.partition().partition();
     Optional<TimestampAnswer> answer =
         PartitionGuard.answer(
@@ -180,11 +175,11 @@ final class TimestampWatch {
             target.partition().topic(),
             partition,
             () ->
-                target.look(
+                target.check(
                     current.source(), () -> mark(target), log -> answer(target, log, current)),
             error -> Optional.of(TimestampAnswers.failed(partition, error)));
     if (answer.isPresent()) {
-      target.letGo();
+      target.close();
       events.add(target, answer.get());
       boolean found = answer.get().getOutcome() == io.whence.v1.Outcome.OUTCOME_FOUND;
       scope.listener().onAnswers(scope.rpc(), "at_or_after", found ? "found" : "failed", 1);
@@ -214,9 +209,9 @@ final class TimestampWatch {
         : Optional.empty();
   }
 
-  /** Sees to what is due, some times a second. */
+  /** Retries a rejected run, schedules progress events and detects a stalled client. */
   void tick(long nowNanos) {
-    turns.retry();
+    task.retry();
     WatchPlan current = plan;
     if (current != null && current.progressNanos() > 0) {
       tickProgress(nowNanos, current.progressNanos());
@@ -231,7 +226,7 @@ final class TimestampWatch {
               ErrorReason.OVERLOADED,
               "events were not read for "
                   + watches.limits().stall().toSeconds()
-                  + " s; watch again and read them"));
+                  + " s; restart the watch and keep reading its events"));
     }
   }
 
@@ -239,7 +234,7 @@ final class TimestampWatch {
     if (!ticked || nowNanos - nextProgressNanos >= 0) {
       if (ticked) {
         events.addProgress();
-        turns.ask();
+        task.schedule();
       }
       ticked = true;
       nextProgressNanos = nowNanos + intervalNanos;

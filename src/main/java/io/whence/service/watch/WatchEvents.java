@@ -15,12 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watch has to tell its client, as state and not as a queue: however long the client doesn't
- * read, there is one answer for each partition and no more. Sends only what the client takes.
- * Thread safety: thread-safe.
+ * Holds a watch's pending events as state rather than a queue, so a slow client costs at most one
+ * result per partition. Emits only on demand. Thread safety: thread-safe.
  */
 final class WatchEvents {
-  /** The client takes what there is. */
+  /** No event is waiting for demand. */
   static final long NOT_BLOCKED = -1;
 
   private final Object lock = new Object();
@@ -60,13 +59,12 @@ final class WatchEvents {
   @GuardedBy("lock")
   private long sent;
 
-  /** Makes the events of a watch that has not begun. */
   WatchEvents(MultiEmitter<? super WatchTimestampResponse> emitter, InstantSource clock) {
     this.emitter = emitter;
     this.clock = clock;
   }
 
-  /** Says that the watch has begun: the first event. */
+  /** Prepares the initial WatchStarted event. */
   void begin(WatchPlan plan) {
     synchronized (lock) {
       isBegun = true;
@@ -81,7 +79,7 @@ final class WatchEvents {
     }
   }
 
-  /** Keeps the answer of a partition, the only one. */
+  /** Stores a partition's single result. */
   void add(WatchTarget target, TimestampAnswer answer) {
     synchronized (lock) {
       answers[target.number()] = answer;
@@ -94,18 +92,14 @@ final class WatchEvents {
     }
   }
 
-  /** Asks for an event of progress; one that was not sent yet is enough. */
+  /** Requests a progress event. Unsent ones coalesce. */
   void addProgress() {
     synchronized (lock) {
       progressDue = true;
     }
   }
 
-  /**
-   * Sends what the client takes now.
-   *
-   * @return whether the call is closed, as everything was sent or it failed
-   */
+  /** Emits events while there is demand. Returns whether the stream has completed or failed. */
   boolean send() {
     synchronized (lock) {
       while (!isClosed && hasNext() && emitter.requested() > 0) {
@@ -195,10 +189,7 @@ final class WatchEvents {
     }
   }
 
-  /**
-   * Returns how many events were sent when the client takes no more and there are some; {@link
-   * #NOT_BLOCKED} otherwise.
-   */
+  /** Returns the number sent if events are waiting for demand, otherwise {@link #NOT_BLOCKED}. */
   long sentUntilBlocked() {
     synchronized (lock) {
       return !isClosed && hasNext() && emitter.requested() == 0 ? sent : NOT_BLOCKED;

@@ -27,13 +27,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a watch is to do, checked. Thread safety: immutable.
+ * A validated watch request. Thread safety: immutable.
  *
- * @param source the source
- * @param isolation which records count
- * @param timesMs the moments, in epoch milliseconds, by query
- * @param targets the partitions, in the order of the queries
- * @param progressNanos how often to tell of progress, in nanoseconds; 0 for never
+ * @param timesMs each query's timestamp, in epoch milliseconds
+ * @param targets the partitions, in query order
+ * @param progressNanos the progress interval, or 0 for none
  */
 record WatchPlan(
     LogSource source,
@@ -48,7 +46,7 @@ record WatchPlan(
     targets = List.copyOf(targets);
   }
 
-  /** Checks a request. What is wrong with it as a whole fails it. */
+  /** Throws if the request as a whole is invalid. */
   static WatchPlan of(WatchTimestampRequest request, CallScope scope) {
     QueryChecks.requireSome(request.getQueriesList(), "queries");
     IsolationLevel isolation =
@@ -74,7 +72,9 @@ record WatchPlan(
     if (!Durations.isValid(interval) || interval.getSeconds() < 1) {
       String shown = interval.getSeconds() + " s and " + interval.getNanos() + " ns";
       throw BadRequests.invalid(
-          FieldPath.of("progress_interval"), shown, shown + "; at least 1 s, or leave it out");
+          FieldPath.of("progress_interval"),
+          shown,
+          shown + " is invalid; specify at least 1 s, or omit it");
     }
     long seconds = Math.min(MAX_PROGRESS_SECONDS, interval.getSeconds());
     return TimeUnit.SECONDS.toNanos(seconds) + interval.getNanos();
@@ -93,7 +93,7 @@ record WatchPlan(
     return timesMs;
   }
 
-  /** Before any work: a call that is refused must not cost what it asked for. */
+  /** Runs before any lookup, so that a rejected call is cheap. */
   private static void requireWithinLimit(
       List<WatchQuery> queries, PartitionReads logs, CallScope scope) {
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
@@ -126,7 +126,7 @@ record WatchPlan(
     try {
       return Optional.of(logs.info(name));
     } catch (WhenceException e) {
-      return Optional.empty(); // Each partition is going to say so itself.
+      return Optional.empty(); // Each partition reports the error.
     }
   }
 }

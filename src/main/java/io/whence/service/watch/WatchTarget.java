@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition of a watch. Its log is watched from the first look until it is let go, and never
- * again after that. Thread safety: thread-safe, but only one thread at a time may look.
+ * One partition of a watch. It listens to the log from the first check until it is closed, and
+ * never afterwards. Thread safety: thread-safe, but checks must not overlap.
  */
 final class WatchTarget {
-  private static final LogWatch LET_GO = () -> {};
+  private static final LogWatch CLOSED = () -> {};
 
   private final int number;
   private final int queryIndex;
@@ -30,12 +30,8 @@ final class WatchTarget {
   private final AtomicReference<@Nullable LogWatch> watch = new AtomicReference<>();
 
   /**
-   * Makes a target.
-   *
-   * @param number which one it is of its watch, from 0
-   * @param queryIndex the index of its query
-   * @param topic the topic when the watch began, which is the one that is watched; empty if there
-   *     was none
+   * {@code number} is the index within the watch. {@code topic} pins the topic that existed when
+   * the watch started, if any.
    */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   WatchTarget(
@@ -67,33 +63,32 @@ final class WatchTarget {
     return target;
   }
 
-  /** Notes that it is to be looked at; returns whether that was not noted yet. */
+  /** Marks the partition for a check. Returns false if it was already marked. */
   boolean mark() {
     return marked.compareAndSet(false, true);
   }
 
   /**
-   * Looks at the log as it is now, and goes on watching it.
+   * Searches the current snapshot and keeps listening.
    *
-   * @param onRecords is called when it is to be looked at again
-   * @param find finds the answer in a log, if it is there
-   * @return the answer; empty if there may be one later
-   * @throws WhenceException if there is none and never will be
+   * @param onRecords called when another check is needed
+   * @return the result, or empty if there may be one later
+   * @throws WhenceException if there will never be a result
    */
-  <A> Optional<A> look(LogSource source, Runnable onRecords, Find<A> find) {
-    // First: whatever comes from here on asks for another look.
+  <A> Optional<A> check(LogSource source, Runnable onRecords, Find<A> find) {
+    // Clear the mark first, so that any later append triggers another check.
     marked.set(false);
-    Optional<WhenceException> refusal = watch(source, onRecords);
+    Optional<WhenceException> failure = watch(source, onRecords);
     Optional<LogSnapshot> log = snapshot(source);
     SameTopic.require(source, partition.topic(), topic.flatMap(TopicInfo::topicId));
     Optional<A> found = log.filter(WatchTarget::isKnown).flatMap(find::in);
-    if (found.isEmpty() && refusal.isPresent()) {
-      throw refusal.get();
+    if (found.isEmpty() && failure.isPresent()) {
+      throw failure.get();
     }
     return found;
   }
 
-  /** A log that follows another tells its watchers when it is answered for again. */
+  /** An unavailable replica notifies its listeners when it recovers. */
   private Optional<LogSnapshot> snapshot(LogSource source) {
     try {
       return Optional.of(source.snapshot(partition));
@@ -105,21 +100,21 @@ final class WatchTarget {
     }
   }
 
-  /** What a log lacks at its beginning is found out about soon, and then its watchers are told. */
+  /** An unreplicated prefix soon gets a timestamp bound, and listeners are then notified. */
   private static boolean isKnown(LogSnapshot log) {
     UnfollowedHead head = log.head();
     return head == null || head.belowMs() < Long.MAX_VALUE;
   }
 
-  /** Watches the log unless it does already; returns why that can't be. */
+  /** Registers the listener once, and returns the failure, if any. */
   private Optional<WhenceException> watch(LogSource source, Runnable onRecords) {
     if (watch.get() != null) {
       return Optional.empty();
     }
     try {
-      LogWatch made = source.watch(partition, target.timestampMs(), onRecords);
-      if (!watch.compareAndSet(null, made)) {
-        made.close(); // Let go meanwhile.
+      LogWatch registration = source.watch(partition, target.timestampMs(), onRecords);
+      if (!watch.compareAndSet(null, registration)) {
+        registration.close(); // Closed concurrently.
       }
       return Optional.empty();
     } catch (WhenceException e) {
@@ -127,27 +122,21 @@ final class WatchTarget {
     }
   }
 
-  /** Returns whether it was let go: nobody looks at it any more. */
-  boolean isLetGo() {
-    return watch.get() == LET_GO;
+  boolean isClosed() {
+    return watch.get() == CLOSED;
   }
 
-  /** Watches the log no longer; returns at once. */
-  void letGo() {
-    LogWatch made = watch.getAndSet(LET_GO);
-    if (made != null) {
-      made.close();
+  /** Stops listening without blocking. */
+  void close() {
+    LogWatch registration = watch.getAndSet(CLOSED);
+    if (registration != null) {
+      registration.close();
     }
   }
 
-  /**
-   * Finds an answer.
-   *
-   * @param <A> the answer
-   */
+  /** Searches a snapshot for a result. */
   @FunctionalInterface
   interface Find<A> {
-    /** Returns the answer if the log has it. */
     Optional<A> in(LogSnapshot log);
   }
 }

@@ -19,13 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The WatchTimestamp calls of the server: admits as many as there may be, sees to what is due, and
- * ends them when the server stops. A watch that has ended leaves nothing behind. Thread safety:
- * thread-safe.
+ * Admits WatchTimestamp calls, drives their timers and closes them at shutdown. An ended watch
+ * leaves no state. Thread safety: thread-safe.
  */
 public final class Watches {
 
-  /** Watches end seldom: who is turned away should not come back at once. */
+  /** Watches are long-lived, so an immediate retry would fail again. */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Executor workers;
@@ -68,39 +67,35 @@ public final class Watches {
       watch.fail(connectionIsFull(limits.watchesPerConnection() + " watches"));
     } else if (open.size() > limits.watches() || !watch.begin()) {
       scope.listener().onOverload(scope.rpc());
-      watch.fail(Overload.error("there are more watches than this server takes", RETRY_NANOS));
+      watch.fail(Overload.error("server overloaded: too many watches", RETRY_NANOS));
     }
   }
 
-  /** Takes partitions, or fails with {@code OVERLOADED}. */
-  void takePartitions(int more, CallScope scope) {
+  /** Reserves quota, or fails with {@code OVERLOADED}. */
+  void reservePartitions(int count, CallScope scope) {
     Connection connection = scope.caller().connection();
-    if (connection.watchedPartitions().addAndGet(more) > limits.partitionsPerConnection()) {
-      connection.watchedPartitions().addAndGet(-more);
+    if (connection.watchedPartitions().addAndGet(count) > limits.partitionsPerConnection()) {
+      connection.watchedPartitions().addAndGet(-count);
       scope.listener().onOverload(scope.rpc());
       throw connectionIsFull(limits.partitionsPerConnection() + " watched partitions");
     }
-    if (partitions.addAndGet(more) > limits.partitions()) {
-      partitions.addAndGet(-more);
-      connection.watchedPartitions().addAndGet(-more);
+    if (partitions.addAndGet(count) > limits.partitions()) {
+      partitions.addAndGet(-count);
+      connection.watchedPartitions().addAndGet(-count);
       scope.listener().onOverload(scope.rpc());
-      throw Overload.error("more partitions are watched than this server takes", RETRY_NANOS);
+      throw Overload.error("server overloaded: too many watched partitions", RETRY_NANOS);
     }
   }
 
-  /** Gives back what was taken. */
-  void givePartitionsBack(int fewer, Connection connection) {
-    partitions.addAndGet(-fewer);
-    connection.watchedPartitions().addAndGet(-fewer);
+  void releasePartitions(int count, Connection connection) {
+    partitions.addAndGet(-count);
+    connection.watchedPartitions().addAndGet(-count);
   }
 
-  private static WhenceException connectionIsFull(String most) {
-    return Overload.error(
-        "a connection may have " + most + " of those that this server takes, and not more",
-        RETRY_NANOS);
+  private static WhenceException connectionIsFull(String limit) {
+    return Overload.error("this connection would exceed its limit of " + limit, RETRY_NANOS);
   }
 
-  /** Forgets a watch that has ended. */
   void remove(TimestampWatch watch, Connection connection) {
     if (open.remove(watch)) {
       connection.watches().decrementAndGet();
@@ -124,33 +119,30 @@ public final class Watches {
   }
 
   /**
-   * Sees to what is due: progress, clients that don't read. One thread calls it, some times a
-   * second.
-   *
-   * @param nowNanos a clock that only rises, in nanoseconds
+   * Drives progress events and stall detection. One thread calls it several times a second with a
+   * monotonic time.
    */
   public void tick(long nowNanos) {
     open.forEach(watch -> watch.tick(nowNanos));
   }
 
-  /** Ends all watches, and refuses new ones: the server stops. */
+  /** Closes all watches for shutdown, and rejects new ones. */
   public void drain() {
     draining = true;
     open.forEach(watch -> watch.fail(draining()));
   }
 
-  /** Returns how many watches there are. */
   public int watchCount() {
     return open.size();
   }
 
-  /** Returns how many partitions they watch, together. */
   public int partitionCount() {
     return partitions.get();
   }
 
   private static WhenceException draining() {
     return WhenceException.of(
-        ErrorReason.DRAINING, "the server stops; watch again, on another one or after its start");
+        ErrorReason.DRAINING,
+        "the server is shutting down; retry on another instance or after the restart");
   }
 }

@@ -27,36 +27,39 @@ class CommitBatchesTest {
 
   static Stream<Arguments> badRequests() {
     return Stream.of(
-        bad("entries: give at least one", r -> r.clearEntries()),
+        bad("entries: specify at least one", r -> r.clearEntries()),
         bad(
-            "entries: 4 entries; a call may have 3",
+            "entries: 4 entries exceed the limit of 3",
             r -> r.addEntries(entry("t", 1, 0)).addEntries(entry("t", 2, 0)).addEntries(GOOD)),
-        bad("entries[0].group: name the group, here or in group", r -> r.clearGroup()),
+        bad(
+            "entries[0].group: specify a group on the entry or on the request",
+            r -> r.clearGroup()),
         bad("group: has 1025 characters; at most 1024", r -> r.setGroup("g".repeat(1025))),
         bad("request_id: has 129 characters; at most 128", r -> r.setRequestId("i".repeat(129))),
         bad("writer: has 256 characters; at most 255", r -> r.setWriter("w".repeat(256))),
         bad(
-            "atomic: the entries are of 2 groups; make one call for each",
+            "atomic: the entries span 2 groups; send one request per group",
             r -> r.setAtomic(true).addEntries(entry("t", 1, 0).toBuilder().setGroup("other"))),
-        badEntry("[1].topic: give the name", e -> e.clearTopic()),
-        badEntry("[1].partition: -1 is negative; partitions count", e -> e.setPartition(-1)),
-        badEntry("[1].next_offset: give the offset of the next", e -> e.clearNextOffset()),
-        badEntry("[1].next_offset: -1 is negative; give the offset", e -> e.setNextOffset(-1)),
+        badEntry("[1].topic: specify a topic name", e -> e.clearTopic()),
+        badEntry("[1].partition: -1 is negative; partition numbers", e -> e.setPartition(-1)),
+        badEntry("[1].next_offset: specify the offset of the next", e -> e.clearNextOffset()),
+        badEntry("[1].next_offset: -1 is negative; specify the offset", e -> e.setNextOffset(-1)),
         badEntry("[1].leader_epoch: -1 is negative; leave it unset", e -> e.setLeaderEpoch(-1)),
         badEntry("[1].writer_epoch: -7 is negative; leave it unset", e -> e.setWriterEpoch(-7)),
         badEntry(
             "[1].expected_offset: -1 is negative; set expect_no_offset",
             e -> e.setExpectedOffset(-1)),
         badEntry(
-            "[1].expect_no_offset: expected_offset is set too; set only one",
+            "[1].expect_no_offset: expected_offset is also set; set only one",
             e -> e.setExpectedOffset(0).setExpectNoOffset(true)),
-        badEntry("[1].topic_id: no topic id, which has 22", e -> e.setTopicId("x!")),
-        badEntry("[1].topic_id: no topic id, which has 22", e -> e.setTopicId("AAAA")),
+        badEntry("[1].topic_id: not a topic id (22 characters", e -> e.setTopicId("x!")),
+        badEntry("[1].topic_id: not a topic id (22 characters", e -> e.setTopicId("AAAA")),
         badEntry("[1].group: has 1025 characters", e -> e.setGroup("g".repeat(1025))),
         badEntry(
-            "[1]: partition 0 of topic 't' is in entries[0] too; give one", e -> e.setPartition(0)),
+            "[1]: partition 0 of topic 't' duplicates entries[0]; specify each",
+            e -> e.setPartition(0)),
         badEntry(
-            "[1]: partition 0 of topic 't' is in entries[0] too; give one",
+            "[1]: partition 0 of topic 't' duplicates entries[0]; specify each",
             e -> e.setPartition(0).setGroup("g")));
   }
 

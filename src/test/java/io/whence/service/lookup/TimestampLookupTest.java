@@ -177,7 +177,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
 
     assertThat(answers.status()).isEqualTo("INVALID_ARGUMENT");
     assertThat(String.valueOf(answers.failure))
-        .contains("queries[20000]: 20001 partitions; a call may have 20000");
+        .contains("queries[20000]: 20001 partitions exceed the limit of 20000");
     assertThat(logs.topicLookups).isZero();
   }
 }

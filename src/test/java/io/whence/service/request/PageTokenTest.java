@@ -47,6 +47,6 @@ class PageTokenTest {
   private static void assertRefused(String text, String prefix) {
     assertThatThrownBy(() -> PageToken.parse(text, prefix, FIELD))
         .isInstanceOf(WhenceException.class)
-        .hasMessageStartingWith("page_token: no token of this list; take next_page_token");
+        .hasMessageStartingWith("page_token: invalid token; use next_page_token");
   }
 }

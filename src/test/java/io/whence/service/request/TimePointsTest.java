@@ -107,8 +107,8 @@ class TimePointsTest {
           2024-04-31T00:00:00Z            | does not exist
           2024-13-01T00:00:00Z            | does not exist
           2024-00-01T00:00:00Z            | does not exist
-          2024-03-09T14:00:00+24:00       | has an impossible offset +24:00
-          2024-03-09T14:00:00+08:60       | has an impossible offset +08:60
+          2024-03-09T14:00:00+24:00       | has an invalid offset +24:00
+          2024-03-09T14:00:00+08:60       | has an invalid offset +08:60
           yesterday                       | is not RFC 3339
           1717200000000                   | is not RFC 3339
           """)
@@ -178,8 +178,8 @@ class TimePointsTest {
     "2024-03-09T14:00:00,  asia/shanghai,  t.local_time.zone: 'asia/shanghai' is not a time zone",
     "2024-03-09T14:00:00,  UTC+8,          t.local_time.zone: 'UTC+8' is not a time zone",
     "2024-03-09T14:00:00,  +25:00,         t.local_time.zone: '+25:00' is not a time zone",
-    "2024-03-09T14:00:00,  '',             t.local_time.zone: give an IANA time zone",
-    "'',                   UTC,            t.local_time.date_time: give a date and time",
+    "2024-03-09T14:00:00,  '',             t.local_time.zone: specify an IANA time zone",
+    "'',                   UTC,            t.local_time.date_time: specify a date and time",
     "2024-03-09T14:00:00Z, UTC,            t.local_time.date_time: '2024-03-09T14:00:00Z' has an offset",
     "2024-02-30,           UTC,            t.local_time.date_time: '2024-02-30' does not exist",
     "09.03.2024,           UTC,            t.local_time.date_time: '09.03.2024' is not an ISO 8601",
@@ -237,10 +237,10 @@ class TimePointsTest {
   @CsvSource({
     "-1, 0, is negative",
     "0, -1, is negative",
-    "1, -1, is no valid duration",
-    "1717200000, 1, before now lies before 1970",
-    "9223372036854775807, 999999999, is no valid duration",
-    "-9223372036854775808, 0, is no valid duration",
+    "1, -1, is not a valid duration",
+    "1717200000, 1, before now is before 1970",
+    "9223372036854775807, 999999999, is not a valid duration",
+    "-9223372036854775808, 0, is not a valid duration",
   })
   void badAgo_refused(long seconds, int nanos, String message) {
     assertThat(refused(ago(seconds, nanos)))
@@ -252,7 +252,7 @@ class TimePointsTest {
   void noForm_refused() {
     WhenceException failure = refused(TimePoint.getDefaultInstance());
     assertThat(failure)
-        .hasMessage("t: give one of epoch_ms, timestamp, rfc3339, local_time and ago");
+        .hasMessage("t: specify one of epoch_ms, timestamp, rfc3339, local_time or ago");
     assertThat(failure.reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
   }
 

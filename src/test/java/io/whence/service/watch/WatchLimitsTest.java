@@ -205,7 +205,7 @@ class WatchLimitsTest {
   void noQueriesOrNoTime_refused() {
     harness.begin();
     assertThat(harness.call.failure().orElseThrow())
-        .hasMessageContaining("queries: give at least one");
+        .hasMessageContaining("queries: specify at least one");
 
     RecordingCall<WatchTimestampResponse> other = new RecordingCall<>();
     GrpcCalls.watch(
@@ -230,9 +230,9 @@ class WatchLimitsTest {
 
     assertThat(wide.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(wide.failure().orElseThrow())
-        .hasMessageContaining("a connection may have 10000 watched partitions");
+        .hasMessageContaining("connection would exceed its limit of 10000 watched partitions");
     assertThat(third.failure().orElseThrow())
-        .hasMessageContaining("a connection may have 2 watches");
+        .hasMessageContaining("connection would exceed its limit of 2 watches");
     assertThat(other.failure()).isEmpty();
     second.cancel();
     harness.workers.work();
@@ -306,7 +306,8 @@ class WatchLimitsTest {
     harness.watches.drain();
 
     assertThat(harness.call.failureCode()).contains(Status.Code.UNAVAILABLE);
-    assertThat(harness.call.failure().orElseThrow()).hasMessageContaining("the server stops");
+    assertThat(harness.call.failure().orElseThrow())
+        .hasMessageContaining("the server is shutting down");
     RecordingCall<WatchTimestampResponse> late = new RecordingCall<>();
     GrpcCalls.watch(harness.watches, harness.source, request(query(NOW)), late);
     assertThat(late.failureCode()).contains(Status.Code.UNAVAILABLE);

@@ -34,23 +34,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what the copies of logs can't, by asking the leaders: first where the logs begin and end,
- * then at which offsets times are, and at last whether the topics are still those that are
- * followed. In this order nothing is skipped by who takes the end where nothing is found: what
- * comes after the ends were told is found. One question to each leader for all partitions; each
- * partition fails alone. Thread safety: single-writer; one a batch.
+ * Resolves one batch of lookups that replicas cannot serve. It queries the leaders for log bounds,
+ * then timestamps, then topic ids. In this order, a client that falls back to the log end skips
+ * nothing, because the search covers every record before that end. Requests are batched per leader,
+ * and partitions fail independently. Thread safety: single-writer.
  */
 public final class BrokerAnswers {
   private static final int STEPS = 3;
 
-  /**
-   * Of how many times a leader is asked for one partition in a call: each is a question of its own,
-   * and those of others wait behind.
-   */
+  /** Timestamps per partition and call. Each needs its own ListOffsets and delays other calls. */
   static final int MAX_TIMES = 64;
 
-  /** Why a partition is not asked about: nobody would answer, or only who may read it may know. */
-  private static final Set<ErrorReason> NOT_ASKED =
+  /** Faults that rule out ListOffsets: no leader would respond, or read access is missing. */
+  private static final Set<ErrorReason> BLOCKING_FAULTS =
       Set.of(
           ErrorReason.NOT_AUTHORIZED,
           ErrorReason.LEADER_UNAVAILABLE,
@@ -64,30 +60,25 @@ public final class BrokerAnswers {
   private final Executor executor;
   private final Map<TopicPartition, FollowedPartition> partitions = new LinkedHashMap<>();
 
-  /** How often what is followed had been cut before anybody was asked. */
-  private final Map<TopicPartition, Integer> cuts = new HashMap<>();
+  /** Each replica's truncation count before the first request. */
+  private final Map<TopicPartition, Integer> truncations = new HashMap<>();
 
   private final Map<TopicPartition, LogBounds> bounds = new HashMap<>();
   private final Map<TopicPartition, WhenceException> failures = new HashMap<>();
   private final Map<ClusterQuestion, CompletableFuture<LeaderOffset>> hits = new HashMap<>();
 
-  /** The largest times of all, as of before the times were asked for: they refute "nothing". */
+  /** Maximum timestamps read before the search, which can disprove a "not found". */
   private final Map<TopicPartition, LeaderOffset> maxima = new HashMap<>();
 
-  /** What the copies that are followed to their end had before the leaders were asked for times. */
-  private final Map<TopicPartition, LogSnapshot> copies = new HashMap<>();
+  /** Snapshots of caught-up replicas, taken before the search. */
+  private final Map<TopicPartition, LogSnapshot> replicas = new HashMap<>();
 
   private final List<Proof> proofs = new ArrayList<>();
 
-  /** A leader has found something at or after a time: no record below that is. */
+  /** A leader's match shows that no record before {@code offset} is at or after {@code ms}. */
   private record Proof(TopicPartition partition, long ms, long offset) {}
 
-  /**
-   * Begins without questions.
-   *
-   * @param limit how long all of it may take
-   * @param executor runs what answers lead to, which may wait for a disk
-   */
+  /** {@code limit} bounds all steps together. {@code executor} runs follow-up disk writes. */
   public BrokerAnswers(
       Leaders leaders,
       Duration limit,
@@ -103,27 +94,27 @@ public final class BrokerAnswers {
 
   /** Emits one result per lookup, in order. {@code find} returns a partition or throws. */
   public Uni<List<ClusterAnswer>> answer(
-      List<ClusterQuestion> questions, Function<TopicPartition, FollowedPartition> find) {
-    questions.stream().map(ClusterQuestion::partition).distinct().forEach(name -> add(name, find));
-    return wait.await(stepLimit, () -> askBounds(questions), BoundsResponses::all)
+      List<ClusterQuestion> lookups, Function<TopicPartition, FollowedPartition> find) {
+    lookups.stream().map(ClusterQuestion::partition).distinct().forEach(name -> add(name, find));
+    return wait.await(stepLimit, () -> requestBounds(lookups), BoundsResponses::all)
         .invoke(this::readBounds)
-        .invoke(this::lookAtCopies)
-        .chain(() -> wait.await(stepLimit, () -> askPositions(questions), Map::values))
-        .chain(() -> results(questions))
+        .invoke(this::snapshotReplicas)
+        .chain(() -> wait.await(stepLimit, () -> requestPositions(lookups), Map::values))
+        .chain(() -> results(lookups))
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(
             overload ->
                 Collections.nCopies(
-                    questions.size(), ClusterAnswer.failed((WhenceException) overload)));
+                    lookups.size(), ClusterAnswer.failed((WhenceException) overload)));
   }
 
-  private Uni<List<ClusterAnswer>> results(List<ClusterQuestion> questions) {
-    List<ClusterAnswer> answers = new ArrayList<>(questions.size());
+  private Uni<List<ClusterAnswer>> results(List<ClusterQuestion> lookups) {
+    List<ClusterAnswer> answers = new ArrayList<>(lookups.size());
     Set<TopicPartition> answered = new LinkedHashSet<>();
-    for (ClusterQuestion question : questions) {
+    for (ClusterQuestion lookup : lookups) {
       try {
-        answers.add(ClusterAnswer.of(resolution(question)));
-        answered.add(question.partition());
+        answers.add(ClusterAnswer.of(resolution(lookup)));
+        answered.add(lookup.partition());
       } catch (WhenceException e) {
         answers.add(ClusterAnswer.failed(e));
       }
@@ -133,18 +124,18 @@ public final class BrokerAnswers {
     }
     Set<String> topics = answered.stream().map(this::topic).collect(Collectors.toSet());
     return wait.await(stepLimit, () -> leaders.ids(topics), Map::values)
-        .invoke(ids -> verifyTopics(questions, answered, ids, answers))
+        .invoke(ids -> verifyTopics(lookups, answered, ids, answers))
         .replaceWith(answers);
   }
 
   /** ListOffsets addresses topics by name, so results may belong to a recreated topic. */
   private void verifyTopics(
-      List<ClusterQuestion> questions,
+      List<ClusterQuestion> lookups,
       Set<TopicPartition> answered,
       Map<String, CompletableFuture<TopicId>> ids,
       List<ClusterAnswer> answers) {
     for (int i = 0; i < answers.size(); i++) {
-      TopicPartition name = questions.get(i).partition();
+      TopicPartition name = lookups.get(i).partition();
       try {
         if (answered.contains(name)) {
           LeaderResponses.requireSameTopic(partition(name), ids);
@@ -161,10 +152,10 @@ public final class BrokerAnswers {
     return partition(name).partition().topic();
   }
 
-  /** Counts if it lies in what is followed, and that is what it was when the leader was asked. */
+  /** Applies a proof within the replicated range, unless the replica was truncated since. */
   private void prove(Proof proof) {
     FollowedPartition partition = partition(proof.partition());
-    int before = Objects.requireNonNull(cuts.get(proof.partition()), "cuts of a partition");
+    int before = Objects.requireNonNull(truncations.get(proof.partition()), "truncation count");
     UnfollowedHead head = partition.log().snapshot().head();
     if (head != null && proof.offset() >= head.endOffset() && proof.ms() < head.belowMs()) {
       executor.execute(
@@ -180,24 +171,24 @@ public final class BrokerAnswers {
     try {
       FollowedPartition partition = find.apply(name);
       partitions.put(name, partition);
-      cuts.put(name, partition.cuts());
+      truncations.put(name, partition.cuts());
     } catch (WhenceException e) {
       failures.put(name, e);
     }
   }
 
-  /** Asks where the logs begin and end of those that may be asked about. */
-  private BoundsResponses askBounds(List<ClusterQuestion> questions) {
+  /** Requests the log bounds of eligible partitions. */
+  private BoundsResponses requestBounds(List<ClusterQuestion> lookups) {
     Map<TopicPartition, Position> starts = new HashMap<>();
     Map<TopicPartition, Position> ends = new HashMap<>();
     Map<TopicPartition, Position> largest = new HashMap<>();
-    for (ClusterQuestion question : questions) {
-      FollowedPartition partition = partitions.get(question.partition());
-      if (partition != null && question.position().isKnownToBrokers() && mayAsk(partition)) {
-        starts.put(question.partition(), new Position.Earliest());
-        ends.put(question.partition(), new Position.Latest());
-        if (question.position() instanceof Position.AtOrAfter) {
-          largest.put(question.partition(), new Position.MaxTimestamp());
+    for (ClusterQuestion lookup : lookups) {
+      FollowedPartition partition = partitions.get(lookup.partition());
+      if (partition != null && lookup.position().isKnownToBrokers() && mayQuery(partition)) {
+        starts.put(lookup.partition(), new Position.Earliest());
+        ends.put(lookup.partition(), new Position.Latest());
+        if (lookup.position() instanceof Position.AtOrAfter) {
+          largest.put(lookup.partition(), new Position.MaxTimestamp());
         }
       }
     }
@@ -242,9 +233,9 @@ public final class BrokerAnswers {
     }
   }
 
-  private boolean mayAsk(FollowedPartition partition) {
+  private boolean mayQuery(FollowedPartition partition) {
     FetchFault fault = partition.fault().orElse(null);
-    if (fault == null || !NOT_ASKED.contains(fault.reason())) {
+    if (fault == null || !BLOCKING_FAULTS.contains(fault.reason())) {
       return true;
     }
     failures.put(
@@ -253,12 +244,12 @@ public final class BrokerAnswers {
     return false;
   }
 
-  /** Before the times are asked for: what comes later need not be found. */
-  private void lookAtCopies() {
+  /** Runs before the search, which need not find records appended later. */
+  private void snapshotReplicas() {
     for (TopicPartition name : bounds.keySet()) {
       FollowedPartition partition = partition(name);
       if (partition.isCaughtUp()) {
-        copies.put(name, partition.log().snapshot());
+        replicas.put(name, partition.log().snapshot());
       }
     }
   }
@@ -267,75 +258,75 @@ public final class BrokerAnswers {
     return position instanceof Position.AtOrAfter || position instanceof Position.MaxTimestamp;
   }
 
-  /** A leader is asked for one position of a partition at a time: several take several rounds. */
-  private Map<ClusterQuestion, CompletableFuture<LeaderOffset>> askPositions(
-      List<ClusterQuestion> questions) {
+  /** ListOffsets takes one position per partition, so several positions need several rounds. */
+  private Map<ClusterQuestion, CompletableFuture<LeaderOffset>> requestPositions(
+      List<ClusterQuestion> lookups) {
     Map<TopicPartition, Integer> depths = new HashMap<>();
     List<Map<TopicPartition, Position>> rounds = new ArrayList<>();
-    for (ClusterQuestion question : new LinkedHashSet<>(questions)) {
-      TopicPartition name = question.partition();
-      if (bounds.containsKey(name) && isLookup(question.position())) {
+    for (ClusterQuestion lookup : new LinkedHashSet<>(lookups)) {
+      TopicPartition name = lookup.partition();
+      if (bounds.containsKey(name) && isLookup(lookup.position())) {
         int depth = depths.merge(name, 1, Integer::sum);
         if (depth > MAX_TIMES) {
-          continue; // Too many: tooMany says so.
+          continue; // resolution() reports LIMIT_EXCEEDED.
         }
         if (depth > rounds.size()) {
           rounds.add(new HashMap<>());
         }
-        rounds.get(depth - 1).put(name, question.position());
+        rounds.get(depth - 1).put(name, lookup.position());
       }
     }
     for (Map<TopicPartition, Position> round : rounds) {
-      Map<TopicPartition, Position> asked = new HashMap<>();
-      round.forEach((name, position) -> asked.put(name, asAsked(position)));
+      Map<TopicPartition, Position> requested = new HashMap<>();
+      round.forEach((name, position) -> requested.put(name, clampTimestamp(position)));
       leaders
-          .ask(asked, isolation, stepLimit)
+          .ask(requested, isolation, stepLimit)
           .forEach(
               (name, hit) ->
                   hits.put(
                       new ClusterQuestion(
-                          name, Objects.requireNonNull(round.get(name), "what was asked")),
+                          name, Objects.requireNonNull(round.get(name), "requested position")),
                       hit));
     }
     return hits;
   }
 
-  private static Position asAsked(Position position) {
+  private static Position clampTimestamp(Position position) {
     return position instanceof Position.AtOrAfter p
         ? new Position.AtOrAfter(Math.max(0, p.targetTimestampMs()))
         : position;
   }
 
-  private Resolution resolution(ClusterQuestion question) {
-    WhenceException failure = failures.get(question.partition());
+  private Resolution resolution(ClusterQuestion lookup) {
+    WhenceException failure = failures.get(lookup.partition());
     if (failure != null) {
       throw failure;
     }
-    FollowedPartition partition = partition(question.partition());
-    if (!question.position().isKnownToBrokers()) {
+    FollowedPartition partition = partition(lookup.partition());
+    if (!lookup.position().isKnownToBrokers()) {
       throw partition.notKnown(isolation);
     }
     BrokerAnswer answer =
         new BrokerAnswer(
-            Objects.requireNonNull(bounds.get(question.partition()), "bounds or a failure"));
-    Position position = question.position();
+            Objects.requireNonNull(bounds.get(lookup.partition()), "bounds or a failure"));
+    Position position = lookup.position();
     if (position instanceof Position.Earliest) {
       return answer.earliest();
     } else if (position instanceof Position.Latest) {
       return answer.latest();
     }
-    CompletableFuture<LeaderOffset> asked = hits.get(question);
-    if (asked == null) {
+    CompletableFuture<LeaderOffset> requested = hits.get(lookup);
+    if (requested == null) {
       throw tooMany(partition);
     }
-    LeaderOffset hit = offset(partition, asked);
-    if (asAsked(position) instanceof Position.AtOrAfter p) {
+    LeaderOffset hit = offset(partition, requested);
+    if (clampTimestamp(position) instanceof Position.AtOrAfter p) {
       if (hit.isFound()) {
-        proofs.add(new Proof(question.partition(), p.targetTimestampMs(), hit.offset()));
+        proofs.add(new Proof(lookup.partition(), p.targetTimestampMs(), hit.offset()));
       }
       Resolution found = answer.atOrAfter(hit);
       if (found.outcome() == Outcome.AFTER_END) {
-        requireNothingThere(partition, p.targetTimestampMs());
+        verifyNotFound(partition, p.targetTimestampMs());
       }
       return found;
     }
@@ -345,29 +336,29 @@ public final class BrokerAnswers {
   private static WhenceException tooMany(FollowedPartition partition) {
     return partition.failure(
         ErrorReason.LIMIT_EXCEEDED,
-        "is asked for more than "
+        "needs ListOffsets for more than "
             + MAX_TIMES
-            + " times of which only its leader knows the answers, since they lie before what is"
-            + " followed; ask for fewer in a call, or have it followed from its first record");
+            + " timestamps that precede the followed range;"
+            + " request fewer per call, or follow the partition from its log start");
   }
 
-  /** A leader may find nothing where there is something; who then took the end would skip it. */
-  private void requireNothingThere(FollowedPartition partition, long targetMs) {
-    LogSnapshot copy = copies.get(partition.partition());
+  /** A leader can miss a matching record, which a fallback to the log end would skip. */
+  private void verifyNotFound(FollowedPartition partition, long targetMs) {
+    LogSnapshot replica = replicas.get(partition.partition());
     LeaderOffset largest = maxima.get(partition.partition());
-    // It finds no largest time where that record is not to be seen yet.
+    // The leader returns no maximum timestamp if that record is not yet visible.
     boolean isRefuted =
         largest == null
             || !largest.isFound()
             || largest.timestampMs() >= targetMs
-            || (copy != null && copy.largestTimestampMs(copy.firstOffset()) >= targetMs);
+            || (replica != null && replica.largestTimestampMs(replica.firstOffset()) >= targetMs);
     if (isRefuted) {
       throw partition.failure(
           ErrorReason.NOT_FOLLOWED,
           "may have records at or after "
               + targetMs
-              + ", but its leader found none: it looks into one segment only, and not at what is not"
-              + " to be seen yet");
+              + ", but its leader found none: ListOffsets searches only one segment and skips records"
+              + " that are not yet visible; retry, or follow the partition from its log start");
     }
   }
 
