@@ -196,6 +196,17 @@
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-tls-registry</artifactId>
     </dependency>
+    <!-- Requests carry an explicit context. Propagation would slow every callback, and its lazy setup races outside Quarkus. -->
+    <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-mutiny</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.smallrye.reactive</groupId>
+          <artifactId>mutiny-smallrye-context-propagation</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.smallrye.reactive</groupId>
       <artifactId>mutiny</artifactId>

@@ -26,6 +26,10 @@ class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
     this.streams = streams;
   }
 
+  /**
+   * Binds the timestamp lookups here because they respond with encoded bytes instead of a generated
+   * message.
+   */
   @Override
   public ServerServiceDefinition bindService() {
     return new EncodedResponses(super.bindService())

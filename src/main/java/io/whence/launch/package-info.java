@@ -1,6 +1,7 @@
 /**
- * Prepares the server process before Quarkus starts: command-line options and plugin jars. The
- * entry point is {@link io.whence.launch.ServerMain}.
+ * Prepares the server process before Quarkus starts: command-line options and plugin jars.
+ *
+ * <p>Entry point: {@link io.whence.launch.ServerMain}.
  */
 @NullMarked
 package io.whence.launch;

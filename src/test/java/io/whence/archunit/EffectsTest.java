@@ -28,6 +28,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 @AnalyzeClasses(packages = "io.whence", importOptions = ImportOption.DoNotIncludeTests.class)
 class EffectsTest {
   private static final String APP = "io.whence.app..";
+  private static final String LAUNCH = "io.whence.launch";
   private static final String CLI = "io.whence.cli..";
 
   @ArchTest
@@ -39,6 +40,7 @@ class EffectsTest {
               "io.whence.source..",
               "io.whence.kafka",
               "io.whence.app.tls..",
+              LAUNCH,
               CLI)
           .should()
           .dependOnClassesThat()
@@ -101,7 +103,7 @@ class EffectsTest {
   static final ArchRule standardStreams_belongToTheCommandLine =
       noClasses()
           .that()
-          .resideOutsideOfPackages(APP, CLI)
+          .resideOutsideOfPackages(APP, LAUNCH, CLI)
           .should()
           .accessField(System.class, "out")
           .orShould()

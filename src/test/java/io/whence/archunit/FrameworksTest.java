@@ -20,6 +20,7 @@ class FrameworksTest {
   private static final String APP = "io.whence.app..";
   private static final String GRPC = "io.whence.grpc..";
   private static final String OPS = "io.whence.ops..";
+  private static final String LAUNCH = "io.whence.launch";
   private static final String CLI = "io.whence.cli..";
   private static final String RECORD = "io.whence.record..";
   private static final String SOURCE_KAFKA = "io.whence.source.kafka..";
@@ -32,7 +33,7 @@ class FrameworksTest {
   static final ArchRule quarkus_isKnownOnlyToTheServersEdge =
       noClasses()
           .that()
-          .resideOutsideOfPackages(GENERATED, APP, GRPC, OPS)
+          .resideOutsideOfPackages(GENERATED, APP, GRPC, OPS, LAUNCH)
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
@@ -90,7 +91,7 @@ class FrameworksTest {
   static final ArchRule picocli_isKnownOnlyToTheCommandLine =
       noClasses()
           .that()
-          .resideOutsideOfPackage(CLI)
+          .resideOutsideOfPackages(CLI, LAUNCH)
           .should()
           .dependOnClassesThat()
           .resideInAPackage("picocli..");

@@ -69,6 +69,7 @@ class LayersTest {
       app.tls: model
       app.server: app.threads app.tls grpc
       app: app.server source.embedded source.archive commit.kafka
+      launch:
       cli.output: v1
       cli.options: cli.output
       cli.group: cli.options
