@@ -3,6 +3,7 @@ package io.whence.service.group;
 import io.whence.commit.CommitEntry;
 import io.whence.commit.Expected;
 import io.whence.model.TopicId;
+import io.whence.model.TopicName;
 import io.whence.model.TopicPartition;
 import io.whence.service.call.CallLimits;
 import io.whence.service.request.BadRequests;
@@ -126,6 +127,9 @@ final class CommitBatches {
   private static void check(int index, io.whence.v1.CommitEntry entry) {
     if (entry.getTopic().isEmpty()) {
       throw BadRequests.missing(path(index, "topic"), "specify a topic name");
+    }
+    if (entry.getTopic().length() > TopicName.MAX_LENGTH) {
+      GroupChecks.requireKafkaString(entry.getTopic(), path(index, "topic"));
     }
     if (entry.getPartition() < 0) {
       throw negative(index, "partition", entry.getPartition(), "partition numbers start at 0");

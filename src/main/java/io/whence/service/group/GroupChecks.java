@@ -8,6 +8,7 @@ import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.QueryChecks;
 import io.whence.v1.GroupQuery;
 import io.whence.v1.TopicPartitions;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,15 @@ final class GroupChecks {
   static void requireGroup(String group, FieldPath field) {
     if (group.isEmpty()) {
       throw BadRequests.missing(field, "specify a group name");
+    }
+    requireKafkaString(group, field);
+  }
+
+  /** Kafka's admin client, which all calls share, dies if it cannot serialize a name. */
+  static void requireKafkaString(String name, FieldPath field) {
+    if (name.getBytes(StandardCharsets.UTF_8).length > Short.MAX_VALUE) {
+      throw BadRequests.invalid(
+          field, name, "exceeds Kafka's limit of " + Short.MAX_VALUE + " bytes");
     }
   }
 

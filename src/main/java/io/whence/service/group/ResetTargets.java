@@ -87,6 +87,7 @@ final class ResetTargets {
     if (target.getSource().isEmpty()) {
       throw BadRequests.missing(field, "specify the source to copy from");
     }
+    GroupChecks.requireKafkaString(target.getGroup(), TARGET.child("source_group").child("group"));
     LogSource other = scope.source(target.getSource());
     if (other.name().equals(scope.source(request.getSource()).name())) {
       throw BadRequests.invalid(

@@ -28,6 +28,19 @@ class FetchHandlerTest {
           });
 
   @Test
+  void groupNameBeyondKafkasLimit_isRejected() {
+    FetchOffsetRequest request = request("é".repeat(16_384)).build();
+
+    WhenceException failure =
+        catchThrowableOfType(
+            WhenceException.class,
+            () -> FetchHandler.fetch(request, scope()).await().indefinitely());
+
+    assertThat(failure.reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
+    assertThat(failure).hasMessageContaining("queries[0].group: exceeds Kafka's limit");
+  }
+
+  @Test
   void groupThatCantBeRead_othersAreTold() {
     groups.damage("a");
 
