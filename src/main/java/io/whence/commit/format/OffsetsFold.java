@@ -75,7 +75,13 @@ final class OffsetsFold {
       remove(key);
       return;
     }
-    CommittedOffset committed = committed(position, OffsetValue.parse(value), headers);
+    OffsetValue parsed = OffsetValue.parse(value);
+    if (parsed.nextOffset() < 0) {
+      // Brokers store negative offsets, and consumers treat them as no committed offset.
+      remove(key);
+      return;
+    }
+    CommittedOffset committed = committed(position, parsed, headers);
     draft(key.group())
         .offsets
         .computeIfAbsent(topics.computeIfAbsent(key.topic(), name -> name), name -> new TreeMap<>())
