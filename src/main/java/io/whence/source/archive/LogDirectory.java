@@ -96,6 +96,10 @@ final class LogDirectory {
       throw refused(path, "cannot be listed (" + e + ")", e);
     }
     if (!known) {
+      Optional<Path> nested = DirectoryProbe.findNested(path, KNOWN_FILES);
+      if (nested.isPresent()) {
+        throw refused(path, "is a parent of a log directory; use " + nested.get(), null);
+      }
       throw refused(
           path,
           segments
@@ -118,6 +122,10 @@ final class LogDirectory {
     Optional<TopicPartition> partition = parsePartition(name);
     if (partition.isEmpty()) {
       warnings.add(directory + ": ignored because it is not named <topic>-<partition>");
+      return false;
+    }
+    if (!DirectoryProbe.mayBePartition(directory)) {
+      warnings.add(directory + ": ignored because it contains no partition files");
       return false;
     }
     String topic = partition.get().topic();

@@ -70,6 +70,25 @@ class ArchiveDirectoriesTest {
         .isInstanceOf(IllegalArgumentException.class);
   }
 
+  @Test
+  void open_parentOfALogDirectory_pointsToIt() {
+    Path nested = Fixtures.unpack("disordered", a.resolve("data-0/kafka-log0"));
+
+    assertRefused(a, "is a parent of a log directory; use " + nested);
+  }
+
+  @Test
+  void directoryWithoutPartitionFiles_isNotATopic() throws IOException {
+    Fixtures.unpack("disordered", a);
+    Files.createDirectory(a.resolve("backup-2024"));
+    Files.createFile(Files.createDirectory(a.resolve("logs-1")).resolve("server.log"));
+
+    ArchiveSource source = Archives.load(a);
+
+    assertThat(source.topics()).extracting("name").containsExactly("jitter");
+    assertThat(source.warnings()).hasSize(2).allMatch(w -> w.endsWith("no partition files"));
+  }
+
   private static void assertRefused(Path path, String rule) {
     assertThatThrownBy(() -> Archives.load(path))
         .isInstanceOf(IllegalArgumentException.class)

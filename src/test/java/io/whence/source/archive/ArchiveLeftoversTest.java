@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.CleanShutdownMarker;
+import io.whence.log.file.LeaderEpochCheckpoint;
 import io.whence.log.file.OffsetCheckpoint;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position.AtOrAfter;
@@ -106,7 +107,7 @@ class ArchiveLeftoversTest {
   @Test
   void emptyLog_isEmpty() throws IOException {
     write(log("empty-0"), 0);
-    log("nothing-0");
+    Files.createFile(log("nothing-0").resolve(LeaderEpochCheckpoint.FILE_NAME));
 
     compareAll(comparison("empty", 0, List.of()), 0, 3);
     compareAll(comparison("nothing", 0, List.of()), 0, 3);
