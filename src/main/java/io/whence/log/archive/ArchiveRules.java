@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointedLogStartOffset what the log-start-offset-checkpoint says; null without a line
  * @param checkpointedRecoveryPoint what the recovery-point-offset-checkpoint says; null without a
  *     line
+ * @param checkpointedHighWatermark the entry in replication-offset-checkpoint; null if absent
  * @param salvage keeps what lies behind damage instead of ending the log there
  * @param cacheDirectory where indexes outlive the process; null for nowhere
  * @param memory what all logs share
@@ -25,6 +26,7 @@ public record ArchiveRules(
     boolean cleanShutdown,
     @Nullable Long checkpointedLogStartOffset,
     @Nullable Long checkpointedRecoveryPoint,
+    @Nullable Long checkpointedHighWatermark,
     boolean salvage,
     @Nullable Path cacheDirectory,
     LogMemory memory,
@@ -34,6 +36,10 @@ public record ArchiveRules(
     return checkpointedLogStartOffset == null
         ? OptionalLong.empty()
         : OptionalLong.of(checkpointedLogStartOffset);
+  }
+
+  long highWatermarkOrZero() {
+    return checkpointedHighWatermark == null ? 0 : checkpointedHighWatermark;
   }
 
   OptionalLong recoveryPoint() {

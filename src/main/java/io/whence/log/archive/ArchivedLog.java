@@ -8,6 +8,7 @@ import io.whence.log.file.Damage;
 import io.whence.log.file.Disk;
 import io.whence.log.file.RegularFiles;
 import io.whence.log.file.SegmentFile;
+import io.whence.log.file.SegmentNames;
 import io.whence.log.index.SegmentIndex;
 import io.whence.log.index.SegmentScanner;
 import io.whence.model.ErrorReason;
@@ -35,6 +36,7 @@ public final class ArchivedLog {
   private final Path directory;
   private final ArchiveRules rules;
   private final ArchivedIndexCache cache;
+  private final MissingSegments missing;
   private final List<SegmentView> segments = new ArrayList<>();
   private final List<Damage> damages = new ArrayList<>();
 
@@ -44,9 +46,10 @@ public final class ArchivedLog {
   private final List<String> warnings = new ArrayList<>();
   private boolean ended;
 
-  private ArchivedLog(Path directory, ArchiveRules rules) {
+  private ArchivedLog(Path directory, ArchiveRules rules) throws IOException {
     this.directory = directory;
     this.rules = rules;
+    this.missing = new MissingSegments(directory, rules);
     this.cache = new ArchivedIndexCache(rules, ArchivedScan.INDEX_INTERVAL_BYTES);
   }
 
@@ -99,6 +102,9 @@ public final class ArchivedLog {
   private void loadSegment(long baseOffset, Path path, OptionalLong nextBase, boolean recovers)
       throws IOException {
     requireBehindLast(baseOffset, path);
+    if (!segments.isEmpty()) {
+      missing.between(knownEnd(), baseOffset).ifPresent(damages::add);
+    }
     SegmentFile file = new SegmentFile(path, false, Disk.REAL, rules.events());
     long fingerprint = ArchivedIndexCache.fingerprint(path);
     RegularFiles.require(path); // Some others have a size of 0, and would count as empty.
@@ -196,14 +202,16 @@ public final class ArchivedLog {
   }
 
   private LogSnapshot snapshot() throws IOException {
-    long firstOffset = segments.isEmpty() ? 0 : segments.get(0).index().baseOffset();
-    long logStartOffset = Math.max(rules.logStartOffset().orElse(0), firstOffset);
+    long firstOffset =
+        segments.isEmpty() ? missing.startWithoutSegments() : segments.get(0).index().baseOffset();
+    Optional<Damage> head = missing.before(firstOffset);
+    head.ifPresent(absent -> warnings.add("missing data: " + absent));
+    long logStartOffset =
+        head.map(absent -> absent.range().startOffset())
+            .orElse(Math.max(rules.logStartOffset().orElse(0), firstOffset));
+    damages.forEach(damage -> warnings.add("corrupt data: " + damage));
     reportMissingEnd();
-    long logEndOffset = segments.isEmpty() ? 0 : lastIndex().nextOffset();
-    for (Damage damage : damages) {
-      logEndOffset = Math.max(logEndOffset, damage.range().endOffset());
-      warnings.add("corrupt data: " + damage);
-    }
+    long logEndOffset = knownEnd();
     if (logEndOffset < logStartOffset) {
       warnings.add(
           directory
@@ -222,30 +230,40 @@ public final class ArchivedLog {
             damages);
     List<Damage> known = new ArrayList<>(damages);
     known.addAll(cut);
+    head.ifPresent(absent -> known.add(0, absent));
     HeadCut.apply(segments, logStartOffset);
     return new LogSnapshot(segments, logStartOffset, logEndOffset, transactions, known)
         .withCommittedTimelines(rules.memory().timelines());
   }
 
-  /**
-   * A clean stop leaves a recovery point at the end of the log. A file that was cut between two
-   * batches since shows in nothing else.
-   */
+  /** Returns the end of the segments and unreadable ranges found so far. */
+  private long knownEnd() {
+    long end = segments.isEmpty() ? missing.startWithoutSegments() : lastIndex().nextOffset();
+    for (Damage damage : damages) {
+      end = Math.max(end, damage.range().endOffset());
+    }
+    return end;
+  }
+
   private void reportMissingEnd() {
-    long recoveryPoint = rules.cleanShutdown() ? rules.recoveryPoint().orElse(0) : 0;
-    boolean known =
-        !damages.isEmpty() && damages.get(damages.size() - 1).range().endOffset() >= recoveryPoint;
-    if (segments.isEmpty() || known || lastIndex().nextOffset() >= recoveryPoint) {
+    long foundEnd = knownEnd();
+    long expectedEnd = missing.expectedEnd(foundEnd, ended);
+    if (expectedEnd <= foundEnd) {
       return;
     }
-    SegmentIndex last = lastIndex();
-    damages.add(
+    Path path =
+        segments.isEmpty()
+            ? SegmentNames.path(directory, foundEnd, SegmentNames.LOG)
+            : segments.get(segments.size() - 1).file().path();
+    Damage tail =
         new Damage(
-            new OffsetRange(last.nextOffset(), recoveryPoint),
-            segments.get(segments.size() - 1).file().path().toString(),
-            last.sizeBytes(),
-            "records up to the recovery point " + recoveryPoint + " of a clean shutdown",
-            "the end of the file after offset " + (last.nextOffset() - 1)));
+            new OffsetRange(foundEnd, expectedEnd),
+            path.toString(),
+            segments.isEmpty() ? 0 : lastIndex().sizeBytes(),
+            "log end offset " + expectedEnd + " from the broker's checkpoints and indexes",
+            foundEnd + "; the copy is incomplete");
+    damages.add(tail);
+    warnings.add("missing data: " + tail);
   }
 
   private SegmentIndex lastIndex() {

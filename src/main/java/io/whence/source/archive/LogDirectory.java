@@ -4,6 +4,7 @@ import io.whence.log.archive.ArchiveRules;
 import io.whence.log.file.CleanShutdownMarker;
 import io.whence.log.file.CorruptFileException;
 import io.whence.log.file.OffsetCheckpoint;
+import io.whence.log.leader.TopicsFile;
 import io.whence.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -54,6 +55,7 @@ final class LogDirectory {
   private final boolean cleanShutdown;
   private final Map<TopicPartition, Long> recoveryPoints;
   private final Map<TopicPartition, Long> logStartOffsets;
+  private final Map<TopicPartition, Long> highWatermarks;
 
   private LogDirectory(Path path, Pattern topics) {
     this.path = path;
@@ -62,6 +64,11 @@ final class LogDirectory {
     recoveryPoints = read(OffsetCheckpoint.RECOVERY_POINT, "validating all segments");
     logStartOffsets =
         read(OffsetCheckpoint.LOG_START_OFFSET, "each log starts at its first segment");
+    // The embedded source writes this file only at shutdown, so it can describe a deleted topic.
+    highWatermarks =
+        Files.exists(path.resolve(TopicsFile.FILE_NAME))
+            ? Map.of()
+            : read(OffsetCheckpoint.HIGH_WATERMARK, "missing segments may go undetected");
   }
 
   /**
@@ -180,6 +187,7 @@ final class LogDirectory {
         cleanShutdown,
         logStartOffsets.get(partition),
         recoveryPoints.get(partition),
+        highWatermarks.get(partition),
         options.salvage(),
         cacheDirectory,
         options.memory(),

@@ -135,7 +135,8 @@ class WatchIsolationTest {
     Files.write(partition.resolve("0".repeat(20) + ".log"), bytes.toByteArray());
     return ArchivedLog.load(
             partition,
-            new ArchiveRules(true, null, null, false, null, LogMemory.usual(), LogEvents.NOOP))
+            new ArchiveRules(
+                true, null, null, null, false, null, LogMemory.usual(), LogEvents.NOOP))
         .log();
   }
 

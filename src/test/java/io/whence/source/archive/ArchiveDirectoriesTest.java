@@ -206,7 +206,7 @@ class ArchiveDirectoriesTest {
     ArchiveSource source = Archives.load(a);
 
     assertThat(source.warnings())
-        .hasSize(2)
+        .hasSize(CHECKPOINTS.size())
         .allSatisfy(
             w -> assertThat(w).contains("checkpoint").contains("ignoring this checkpoint file"));
     // Where the first segment starts; the checkpoint had 102.

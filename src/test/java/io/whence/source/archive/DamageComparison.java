@@ -137,7 +137,8 @@ final class DamageComparison {
     long to = expected.record() == null ? end : expected.record().offset();
     expect(
         "offset " + offset,
-        isLost(offset, to),
+        // Only a fully readable log can be proven empty.
+        isLost(expected.outcome() == Outcome.EMPTY ? start : offset, to),
         () ->
             assertThat(
                     BruteForce.comparable(

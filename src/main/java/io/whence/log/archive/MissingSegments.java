@@ -1,0 +1,100 @@
+package io.whence.log.archive;
+
+import io.whence.log.file.Damage;
+import io.whence.log.file.SegmentNames;
+import io.whence.model.OffsetRange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds offsets that the broker had but the archive lacks. A gap alone proves nothing, because
+ * compaction and retention leave gaps too. The evidence is a checkpoint, or an index file without
+ * its segment.
+ */
+final class MissingSegments {
+  private final Path directory;
+  private final ArchiveRules rules;
+
+  /** Base offsets of index files that have no segment. */
+  private final TreeSet<Long> orphans = new TreeSet<>();
+
+  MissingSegments(Path directory, ArchiveRules rules) throws IOException {
+    this.directory = directory;
+    this.rules = rules;
+    List<String> names;
+    try (Stream<Path> files = Files.list(directory)) {
+      names = files.map(file -> String.valueOf(file.getFileName())).toList();
+    }
+    for (String name : names) {
+      SegmentNames.baseOffset(name, SegmentNames.OFFSET_INDEX).ifPresent(orphans::add);
+      SegmentNames.baseOffset(name, SegmentNames.TIME_INDEX).ifPresent(orphans::add);
+    }
+    // A broker renames a segment's files one at a time and can crash in between.
+    for (String state : List.of("", SegmentNames.DELETED, SegmentNames.SWAP)) {
+      String suffix = SegmentNames.LOG + state;
+      names.forEach(name -> SegmentNames.baseOffset(name, suffix).ifPresent(orphans::remove));
+    }
+  }
+
+  /** Returns where a log without any segment starts. */
+  long startWithoutSegments() {
+    return Math.max(rules.logStartOffset().orElse(0), orphans.isEmpty() ? 0 : orphans.first());
+  }
+
+  /** Returns the offsets missing before the first segment. */
+  Optional<Damage> before(long firstOffset) {
+    if (orphans.lower(firstOffset) == null || startWithoutSegments() >= firstOffset) {
+      return Optional.empty();
+    }
+    return Optional.of(missingFile(orphans.first(), startWithoutSegments(), firstOffset));
+  }
+
+  /** Returns the offsets missing between the end of one segment and the base of the next. */
+  Optional<Damage> between(long endOffset, long nextBase) {
+    return Optional.ofNullable(orphans.ceiling(endOffset))
+        .filter(base -> base < nextBase && rules.logStartOffset().orElse(0) < nextBase)
+        .map(base -> missingFile(base, endOffset, nextBase));
+  }
+
+  /**
+   * Returns the log end according to the checkpoints and indexes. It is exact only after a clean
+   * shutdown.
+   *
+   * @param foundEnd the end of the segments that are present
+   * @param truncated whether crash recovery truncated the log, which discards uncommitted records
+   */
+  long expectedEnd(long foundEnd, boolean truncated) {
+    if (rules.cleanShutdown() && rules.recoveryPoint().isPresent()) {
+      return rules.recoveryPoint().getAsLong();
+    }
+    if (truncated) {
+      return rules.highWatermarkOrZero();
+    }
+    long checkpointed = Math.max(rules.highWatermarkOrZero(), rules.recoveryPoint().orElse(0));
+    if (orphans.ceiling(foundEnd) == null) {
+      return checkpointed;
+    }
+    // Indexes are sparse, so even a segment with empty indexes may have held a record.
+    long base = orphans.last();
+    IndexWitness.OffsetGap tail = new IndexWitness.OffsetGap(base, base, Long.MAX_VALUE);
+    return Math.max(checkpointed, IndexWitness.lastOffsetIn(tail, logFile(base)).orElse(base) + 1);
+  }
+
+  private Damage missingFile(long baseOffset, long startOffset, long endOffset) {
+    return new Damage(
+        new OffsetRange(startOffset, endOffset),
+        logFile(baseOffset).toString(),
+        0,
+        "a segment for offsets [" + startOffset + ", " + endOffset + ")",
+        "only its index; the copy is incomplete");
+  }
+
+  private Path logFile(long baseOffset) {
+    return SegmentNames.path(directory, baseOffset, SegmentNames.LOG);
+  }
+}
