@@ -4,6 +4,7 @@ import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.log.LogSnapshot;
+import io.whence.log.file.Damage;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -138,7 +139,26 @@ final class SourceGroupFinder {
     }
   }
 
+  /** Returns the unread offsets that precede the first segment, as in a tiered topic's archive. */
+  private static Optional<OffsetRange> absentHead(long offset, LogSnapshot other) {
+    return other.damages().stream()
+        .findFirst()
+        .map(Damage::range)
+        .filter(range -> range.intersects(Math.max(offset, other.logStartOffset()), Long.MAX_VALUE))
+        .filter(
+            range -> other.segments().stream().allMatch(s -> s.baseOffset() >= range.endOffset()));
+  }
+
   private Aim place(long offset, LogSnapshot other, LogSnapshot log) {
+    Optional<OffsetRange> absent = absentHead(offset, other);
+    if (absent.isPresent()) {
+      return start(
+          log,
+          name()
+              + " has unread records below offset "
+              + absent.get().endOffset()
+              + " that are absent from that source and may be in remote (tiered) storage");
+    }
     LogBounds bounds = other.bounds(IsolationLevel.READ_UNCOMMITTED);
     RecordTimes unread = unread(offset, other);
     if (!unread.areAllTimed()) {

@@ -1,6 +1,9 @@
 package io.whence.log.archive;
 
+import io.whence.log.file.CorruptFileException;
 import io.whence.log.file.Damage;
+import io.whence.log.file.EpochEntry;
+import io.whence.log.file.LeaderEpochCheckpoint;
 import io.whence.log.file.SegmentNames;
 import io.whence.model.OffsetRange;
 import java.io.IOException;
@@ -48,10 +51,40 @@ final class MissingSegments {
 
   /** Returns the offsets missing before the first segment. */
   Optional<Damage> before(long firstOffset) {
+    long logStart = tieredLogStart(firstOffset);
+    if (logStart < firstOffset) {
+      return Optional.of(
+          new Damage(
+              new OffsetRange(logStart, firstOffset),
+              logFile(logStart).toString(),
+              0,
+              "segments from log start offset " + logStart,
+              "none below offset " + firstOffset + "; they may be in remote (tiered) storage"));
+    }
     if (orphans.lower(firstOffset) == null || startWithoutSegments() >= firstOffset) {
       return Optional.empty();
     }
     return Optional.of(missingFile(orphans.first(), startWithoutSegments(), firstOffset));
+  }
+
+  /**
+   * Returns the broker's log start, which is below the first local segment with tiered storage. A
+   * checkpoint that predates retention looks the same. Retention also truncates the leader epoch
+   * file, however, and deleting the local copy of a tiered segment does not.
+   */
+  private long tieredLogStart(long firstOffset) {
+    long checkpointed = rules.logStartOffset().orElse(firstOffset);
+    if (checkpointed >= firstOffset) {
+      return checkpointed;
+    }
+    try {
+      List<EpochEntry> epochs =
+          new LeaderEpochCheckpoint(directory.resolve(LeaderEpochCheckpoint.FILE_NAME)).read();
+      // Tiered storage requires leader epochs.
+      return epochs.isEmpty() ? firstOffset : Math.max(checkpointed, epochs.get(0).startOffset());
+    } catch (CorruptFileException | IOException e) {
+      return checkpointed; // Nothing proves that the records were deleted.
+    }
   }
 
   /** Returns the offsets missing between the end of one segment and the base of the next. */

@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
 import io.whence.log.TestLogs;
+import io.whence.log.archive.ArchiveRules;
+import io.whence.log.archive.ArchivedLog;
+import io.whence.log.file.EpochEntry;
+import io.whence.log.file.LeaderEpochCheckpoint;
+import io.whence.log.file.LogEvents;
+import io.whence.log.file.SegmentNames;
+import io.whence.log.index.LogMemory;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -16,6 +23,8 @@ import io.whence.source.BrokerWait;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -23,6 +32,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A group is put where it stands in another source, by the times of what it has not read there. */
 class SourceGroupTest {
@@ -270,5 +280,31 @@ class SourceGroupTest {
             .get(0);
 
     assertThat(plan.bounds().endOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void unreadRecordsInRemoteStorage_fallBackToTheTargetLogStart(@TempDir Path archive)
+      throws IOException {
+    Path partition = Files.createDirectory(archive.resolve(ORDERS.toString()));
+    Files.write(
+        SegmentNames.path(partition, 2, SegmentNames.LOG),
+        BatchBuilder.batch(2).record(300).build());
+    new LeaderEpochCheckpoint(partition.resolve(LeaderEpochCheckpoint.FILE_NAME))
+        .write(List.of(new EpochEntry(0, 0)));
+    ArchiveRules rules =
+        new ArchiveRules(true, 0L, 3L, 3L, false, null, LogMemory.usual(), LogEvents.NOOP);
+    here.log(0, 5, "5:100 6:200 7:300");
+    try (TestLogs.Loaded tiered = new TestLogs.Loaded(ArchivedLog.load(partition, rules).log())) {
+      there.source.put(ORDERS, tiered.log(), PlannerLogs.NEW_ID);
+
+      commit(1);
+      assertThat(plan().outcome()).isEqualTo(PlanOutcome.FALLBACK);
+      assertThat(plan().planned().offset()).isEqualTo(5);
+      assertThat(plan().reason()).contains("below offset 2", "remote (tiered) storage");
+
+      commit(2);
+      assertThat(plan().outcome()).isEqualTo(PlanOutcome.MOVE);
+      assertThat(plan().planned().offset()).isEqualTo(7);
+    }
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.CleanShutdownMarker;
 import io.whence.log.file.Damage;
+import io.whence.log.file.EpochEntry;
+import io.whence.log.file.LeaderEpochCheckpoint;
 import io.whence.log.file.OffsetCheckpoint;
 import io.whence.log.file.SegmentNames;
 import io.whence.log.leader.TopicsFile;
@@ -105,6 +107,25 @@ class ArchiveMissingSegmentsTest {
         SegmentNames.path(partition, 0, ".log"), SegmentNames.path(partition, 0, ".log.deleted"));
 
     assertCompleteFrom(73);
+  }
+
+  @Test
+  void tieredSegments_areAbsentButNotDeleted() throws IOException {
+    checkpoint(OffsetCheckpoint.LOG_START_OFFSET, 0);
+    delete(0, 238, SegmentNames.OF_SEGMENT);
+
+    assertThat(assertMissing(0, 238)).contains("below offset 238", "remote (tiered) storage");
+  }
+
+  @Test
+  void retentionAfterTheLastCheckpoint_isComplete() throws IOException {
+    simulateCrash();
+    checkpoint(OffsetCheckpoint.LOG_START_OFFSET, 10);
+    delete(0, 238, SegmentNames.OF_SEGMENT);
+    new LeaderEpochCheckpoint(partition.resolve(LeaderEpochCheckpoint.FILE_NAME))
+        .write(List.of(new EpochEntry(0, 238)));
+
+    assertCompleteFrom(238);
   }
 
   private void simulateCrash() throws IOException {
