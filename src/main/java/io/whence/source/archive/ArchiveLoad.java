@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Loads all partitions of an archive, each as a task of its own. Thread safety: thread-safe. */
 final class ArchiveLoad {
   private final String source;
+  private final List<LogDirectory> directories;
   private final ArchiveOptions options;
   private final ArchiveProgress progress;
   private final Map<TopicPartition, List<LogDirectory>> holders = new TreeMap<>(LogDirectory.ORDER);
@@ -29,6 +30,7 @@ final class ArchiveLoad {
       ArchiveOptions options,
       ArchiveProgress progress) {
     this.source = source;
+    this.directories = directories;
     this.options = options;
     this.progress = progress;
     for (LogDirectory directory : directories) {
@@ -51,7 +53,8 @@ final class ArchiveLoad {
     return CompletableFuture.allOf(tasks.toArray(new CompletableFuture<?>[0]))
         .thenApply(
             all ->
-                new ArchivedTopics(source, tasks.stream().map(CompletableFuture::join).toList()));
+                new ArchivedTopics(
+                    source, directories, tasks.stream().map(CompletableFuture::join).toList()));
   }
 
   private ArchivedPartition load(TopicPartition partition, List<LogDirectory> in) {

@@ -15,9 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** A topic of an archive. Thread safety: immutable. */
 final class ArchivedTopic implements PartitionLogs {
+  private static final int LISTED_PARTITIONS = 10;
+
   private final String source;
   private final TopicInfo info;
 
@@ -46,6 +49,7 @@ final class ArchivedTopic implements PartitionLogs {
       String source,
       String topic,
       NavigableMap<Integer, ArchivedPartition> of,
+      PartitionCounts counts,
       List<String> warnings) {
     Set<TopicId> ids = new LinkedHashSet<>();
     for (ArchivedPartition each : of.values()) {
@@ -59,7 +63,25 @@ final class ArchivedTopic implements PartitionLogs {
       warnings.add(topic + ": its partitions have different topic IDs: " + ids);
     }
     TopicId id = ids.size() == 1 ? ids.iterator().next() : null;
-    return new ArchivedTopic(source, new TopicInfo(topic, id, of.lastKey() + 1, Map.of()), of);
+    int count = counts.of(topic, id);
+    if (of.size() < count) {
+      List<Integer> absent =
+          IntStream.range(0, count)
+              .filter(number -> !of.containsKey(number))
+              .limit(LISTED_PARTITIONS)
+              .boxed()
+              .toList();
+      warnings.add(
+          topic
+              + ": the archive has "
+              + of.size()
+              + " of "
+              + count
+              + " known partitions; missing "
+              + absent
+              + (of.size() + absent.size() < count ? " and more" : ""));
+    }
+    return new ArchivedTopic(source, new TopicInfo(topic, id, count, Map.of()), of);
   }
 
   TopicInfo info() {

@@ -13,11 +13,14 @@ import java.util.TreeMap;
 /** The topics of an archive with all their partitions. Thread safety: immutable. */
 final class ArchivedTopics {
   private final String source;
+  private final PartitionCounts counts;
   private final NavigableMap<String, ArchivedTopic> topics = new TreeMap<>();
   private final List<String> warnings = new ArrayList<>();
 
-  ArchivedTopics(String source, Collection<ArchivedPartition> loaded) {
+  ArchivedTopics(
+      String source, List<LogDirectory> directories, Collection<ArchivedPartition> loaded) {
     this.source = source;
+    this.counts = new PartitionCounts(directories, warnings);
     NavigableMap<String, NavigableMap<Integer, ArchivedPartition>> partitions = new TreeMap<>();
     for (ArchivedPartition each : loaded) {
       partitions
@@ -25,7 +28,7 @@ final class ArchivedTopics {
           .put(each.partition().partition(), each);
     }
     partitions.forEach(
-        (topic, of) -> topics.put(topic, ArchivedTopic.of(source, topic, of, warnings)));
+        (topic, of) -> topics.put(topic, ArchivedTopic.of(source, topic, of, counts, warnings)));
   }
 
   /** Returns the warnings of all partitions, by topic and partition. */

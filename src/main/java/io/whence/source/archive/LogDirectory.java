@@ -12,6 +12,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,7 @@ final class LogDirectory {
   private final Path path;
   private final Map<TopicPartition, Path> partitions = new TreeMap<>(ORDER);
   private final List<String> warnings = new ArrayList<>();
+  private final List<TopicPartition> listed = new ArrayList<>();
   private final boolean cleanShutdown;
   private final Map<TopicPartition, Long> recoveryPoints;
   private final Map<TopicPartition, Long> logStartOffsets;
@@ -135,6 +138,7 @@ final class LogDirectory {
       warnings.add(directory + ": ignored because it contains no partition files");
       return false;
     }
+    listed.add(partition.get());
     String topic = partition.get().topic();
     if (!topic.equals(CLUSTER_METADATA) && topics.matcher(topic).matches()) {
       partitions.put(partition.get(), directory);
@@ -170,6 +174,16 @@ final class LogDirectory {
   /** Returns the directories of the partitions, by topic and number. */
   Map<TopicPartition, Path> partitions() {
     return partitions;
+  }
+
+  /** Returns every partition with a directory or a checkpoint entry, served or not. */
+  Stream<TopicPartition> hostedPartitions() {
+    return Stream.of(listed, recoveryPoints.keySet(), highWatermarks.keySet())
+        .flatMap(Collection::stream);
+  }
+
+  Optional<Path> metadataLog() {
+    return Optional.of(path.resolve(CLUSTER_METADATA + "-0")).filter(Files::isDirectory);
   }
 
   List<String> warnings() {
