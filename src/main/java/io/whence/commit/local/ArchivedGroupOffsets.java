@@ -22,18 +22,20 @@ import io.whence.model.WhenceException;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 import io.whence.source.LogSource;
-import io.whence.source.TopicInfo;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 public final class ArchivedGroupOffsets implements GroupOffsets {
   private final LogSource source;
   private final Map<Integer, Contents> read = new ConcurrentHashMap<>();
+
+  /** Null until all archived partitions have been read. */
+  private volatile @Nullable OffsetsCoverage coverage;
 
   /**
    * What a partition holds.
@@ -86,11 +91,69 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
   }
 
   private int partitionCount() {
-    return source.topics().stream()
-        .filter(topic -> topic.name().equals(OffsetsTopic.NAME))
-        .mapToInt(TopicInfo::partitionCount)
-        .findFirst()
-        .orElse(0);
+    try {
+      return source.topic(OffsetsTopic.NAME).partitionCount();
+    } catch (WhenceException e) {
+      if (e.reason() != ErrorReason.UNKNOWN_TOPIC) {
+        throw e;
+      }
+      // The archive reports a count if the cluster had the topic.
+      return Integer.parseInt(e.metadata().getOrDefault("partition_count", "0"));
+    }
+  }
+
+  private boolean isAbsent(int partition) {
+    try {
+      return log(partition).isEmpty();
+    } catch (WhenceException e) {
+      return false; // Present but unreadable, which fails the requests that need it.
+    }
+  }
+
+  private OffsetsCoverage loadCoverage() {
+    OffsetsCoverage known = coverage;
+    if (known == null) {
+      int count = partitionCount();
+      Map<Integer, Set<String>> groups = new HashMap<>();
+      for (int partition = 0; partition < count; partition++) {
+        if (!isAbsent(partition)) {
+          groups.put(partition, contents(partition).groups().keySet());
+        }
+      }
+      known = new OffsetsCoverage(count, groups);
+      coverage = known;
+    }
+    return known;
+  }
+
+  @Override
+  public List<String> warnings() {
+    OffsetsCoverage known = coverage;
+    boolean complete =
+        known == null
+            ? IntStream.range(0, partitionCount()).noneMatch(this::isAbsent)
+            : known.isComplete();
+    return complete
+        ? List.of()
+        : List.of(OffsetsTopic.NAME + ": partitions are missing, so the group list is incomplete");
+  }
+
+  private WhenceException notArchived(String group, int partition) {
+    return WhenceException.of(
+        ErrorReason.UNKNOWN_PARTITION,
+        "group '"
+            + group
+            + "' may be stored in a partition of "
+            + OffsetsTopic.NAME
+            + " that archive '"
+            + source.name()
+            + "' lacks; use a copy of the group coordinator's log directories, including that topic",
+        "source",
+        source.name(),
+        "topic",
+        OffsetsTopic.NAME,
+        "partition",
+        partition);
   }
 
   /** Returns the log of a partition, unless another broker had it. */
@@ -98,7 +161,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
     try {
       return Optional.of(source.snapshot(new TopicPartition(OffsetsTopic.NAME, partition)));
     } catch (WhenceException e) {
-      if (e.reason() == ErrorReason.UNKNOWN_PARTITION) {
+      if (e.reason() == ErrorReason.UNKNOWN_PARTITION || e.reason() == ErrorReason.UNKNOWN_TOPIC) {
         return Optional.empty();
       }
       throw e;
@@ -129,6 +192,10 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
     if (damage != null) {
       throw damage; // It may have been there.
     }
+    OptionalInt absent = loadCoverage().absentPartitionFor(group);
+    if (absent.isPresent()) {
+      throw notArchived(group, absent.getAsInt());
+    }
     return OptionalInt.empty();
   }
 
@@ -142,6 +209,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       }
       groups.addAll(contents.groups().values());
     }
+    loadCoverage(); // The placement of the groups can reveal absent partitions to warnings().
     return groups;
   }
 

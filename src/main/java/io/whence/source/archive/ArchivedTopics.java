@@ -48,6 +48,24 @@ final class ArchivedTopics {
   ArchivedTopic topic(String name) {
     ArchivedTopic topic = topics.get(name);
     if (topic == null) {
+      int count = counts.of(name, null);
+      if (count > 0) {
+        throw WhenceException.of(
+            ErrorReason.UNKNOWN_TOPIC,
+            "topic '"
+                + name
+                + "' is not in archive '"
+                + source
+                + "': its partitions were not copied, or whence.archive."
+                + source
+                + ".topics excludes it",
+            "source",
+            source,
+            "topic",
+            name,
+            "partition_count",
+            count);
+      }
       throw WhenceException.of(
           ErrorReason.UNKNOWN_TOPIC,
           "topic '" + name + "' is not in archive '" + source + "'",

@@ -1,0 +1,63 @@
+package io.whence.commit.local;
+
+import io.whence.commit.format.OffsetsTopic;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Determines whether a group could be stored in an offsets partition that an archive lacks.
+ *
+ * <p>Kafka places a group by its hash modulo the partition count, but an archive only proves a
+ * lower bound of that count. Every count that explains the placement of the archived groups is
+ * therefore considered. Thread safety: immutable.
+ */
+final class OffsetsCoverage {
+  private static final int MAX_UNSEEN_PARTITIONS = 1_000;
+
+  private final Set<Integer> present;
+  private final List<Integer> possibleCounts;
+  private final OptionalInt firstGap;
+
+  /** Takes the lower bound of the count and the group IDs in each archived partition. */
+  OffsetsCoverage(int knownCount, Map<Integer, Set<String>> groups) {
+    present = Set.copyOf(groups.keySet());
+    firstGap =
+        IntStream.range(0, knownCount).filter(number -> !groups.containsKey(number)).findFirst();
+    possibleCounts =
+        firstGap.isEmpty() && explains(knownCount, groups)
+            ? List.of()
+            : IntStream.rangeClosed(knownCount, knownCount + MAX_UNSEEN_PARTITIONS)
+                .filter(count -> explains(count, groups))
+                .boxed()
+                .toList();
+  }
+
+  private static boolean explains(int count, Map<Integer, Set<String>> groups) {
+    for (Map.Entry<Integer, Set<String>> stored : groups.entrySet()) {
+      for (String group : stored.getValue()) {
+        if (OffsetsTopic.partitionFor(group, count) != stored.getKey()) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  boolean isComplete() {
+    return firstGap.isEmpty() && possibleCounts.isEmpty();
+  }
+
+  /** Returns an absent partition that could store the group, if there is one. */
+  OptionalInt absentPartitionFor(String group) {
+    if (possibleCounts.isEmpty()) {
+      return firstGap;
+    }
+    return possibleCounts.stream()
+        .mapToInt(count -> OffsetsTopic.partitionFor(group, count))
+        .filter(partition -> !present.contains(partition))
+        .findFirst();
+  }
+}
