@@ -22,6 +22,7 @@ import io.whence.resolve.LogResolver;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionReads;
+import io.whence.source.SourceKind;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +96,9 @@ final class SourceGroupFinder {
       other = reads.snapshot(partition);
       requireSamePartitions(partition.topic());
     } catch (WhenceException e) {
+      if (isNotArchived(e, partition.topic(), committed.get())) {
+        return start(log, "archive '" + there.name() + "' lacks this partition");
+      }
       if (e.reason() == ErrorReason.UNKNOWN_TOPIC) {
         return Aim.nowhere("the topic no longer exists in source '" + there.name() + "'");
       }
@@ -107,6 +111,18 @@ final class SourceGroupFinder {
             name() + " has no committed offset for this topic",
             "offset " + offset + " of " + name() + " predates the recreation of the topic")
         : place(offset, other, log);
+  }
+
+  /** Distinguishes a partition that was not copied from one that was deleted. */
+  private boolean isNotArchived(WhenceException failure, String topic, CommittedOffset committed) {
+    if (there.kind() != SourceKind.ARCHIVE) {
+      return false;
+    }
+    return switch (failure.reason()) {
+      case UNKNOWN_TOPIC -> failure.metadata().containsKey("partition_count");
+      case UNKNOWN_PARTITION -> !committed.isStaleFor(there.topic(topic).topicId());
+      default -> false;
+    };
   }
 
   private String name() {

@@ -20,12 +20,17 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.resolve.WrittenLog;
 import io.whence.source.BrokerWait;
+import io.whence.source.archive.ArchiveOptions;
+import io.whence.source.archive.ArchiveProgress;
+import io.whence.source.archive.ArchiveSource;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Fixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +38,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group is put where it stands in another source, by the times of what it has not read there. */
 class SourceGroupTest {
@@ -306,5 +313,27 @@ class SourceGroupTest {
       assertThat(plan().outcome()).isEqualTo(PlanOutcome.MOVE);
       assertThat(plan().planned().offset()).isEqualTo(7);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void partitionsMissingFromAnArchive_areNotSkipped(int missing, @TempDir Path directory) {
+    Fixtures.unpack("ordered-plain", directory);
+    for (int number = 0; number < missing; number++) {
+      Directories.delete(directory.resolve("orders-" + number));
+    }
+    ArchiveSource archive =
+        ArchiveSource.open("old", ArchiveOptions.of(List.of(directory)), InstantSource.system());
+    archive.load(Runnable::run, ArchiveProgress.NOOP).toCompletableFuture().join();
+    here.log(0, 5, "5:100 6:200").log(1, 0, "0:100").log(2, 0, "0:100");
+    there.offsets.put(
+        "a", ORDERS, 1, missing == 1 ? archive.topic("orders").id() : PlannerLogs.NEW_ID);
+
+    PlannedReset plan =
+        here.plan(false, new ResetTarget.OfSourceGroup(archive, there.group("a")), ORDERS).get(0);
+
+    assertThat(plan.outcome()).isEqualTo(PlanOutcome.FALLBACK);
+    assertThat(plan.planned().offset()).isEqualTo(5);
+    assertThat(plan.reason()).contains("archive 'old' lacks this partition");
   }
 }
