@@ -6,6 +6,7 @@ import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TimeDisplay;
@@ -54,6 +55,9 @@ public final class GroupsCommand implements Callable<Integer> {
             + DisplayText.printable(response.getSource())
             + ": "
             + TopicWords.count(response.getGroupsCount(), "group"));
+    for (String warning : response.getWarningsList()) {
+      output.line("    warning: " + DisplayText.printable(warning), Ink.YELLOW);
+    }
     return ExitCode.ANSWERED;
   }
 
@@ -70,6 +74,7 @@ public final class GroupsCommand implements Callable<Integer> {
         token = request.getPageToken();
         ListGroupsResponse page = client.groups(groups -> groups.listGroups(request.build()));
         all.setSource(page.getSource()).addAllGroups(page.getGroupsList());
+        all.clearWarnings().addAllWarnings(page.getWarningsList());
         request.setPageToken(page.getNextPageToken());
         // The same token twice would lead round in circles.
       } while (!request.getPageToken().isEmpty() && !request.getPageToken().equals(token));

@@ -47,7 +47,8 @@ public final class GroupListing {
   private static ListGroupsResponse response(
       List<Group> page, int size, LogSource source, CallScope scope) {
     GroupOffsets groups = scope.groupOffsets(source);
-    ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder().setSource(source.name());
+    ListGroupsResponse.Builder response =
+        ListGroupsResponse.newBuilder().setSource(source.name()).addAllWarnings(groups.warnings());
     for (int i = 0; i < Math.min(size, page.size()); i++) {
       scope.cancellation().check();
       response.addGroups(summary(page.get(i), groups));

@@ -52,6 +52,16 @@ class GroupsCommandTest extends CommandFixture {
   }
 
   @Test
+  void incompleteList_warnsOnce() {
+    server.answer(page("p2").toBuilder().addWarnings("the group list is incomplete").build());
+    server.answer(page("").toBuilder().addWarnings("the group list is incomplete").build());
+
+    assertThat(run("groups")).isZero();
+
+    assertThat(out.toString()).containsOnlyOnce("warning: the group list is incomplete");
+  }
+
+  @Test
   void sameTokenAgain_ends() {
     server.answer(page("p", GroupSummary.newBuilder().setGroup("a")));
     server.answer(page("p", GroupSummary.newBuilder().setGroup("b")));
