@@ -92,6 +92,13 @@ final class AnswerReader {
     deliver(ticket.followed(), feed -> feed.unchanged(confirmed));
   }
 
+  /** Handles a partition that the broker omitted because of a quota. */
+  void throttled(Ticket ticket) {
+    if (ticket.isCurrent()) {
+      deliver(ticket.followed(), PartitionFeed::throttled);
+    }
+  }
+
   private static ByteBuffer buffer(PartitionData data) {
     // Ours from here on: no record class of Kafka's leaves this line.
     return ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer().slice();

@@ -14,6 +14,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
@@ -206,7 +207,10 @@ final class BrokerFetches {
     if (answer.throttleTimeMs() > 0) {
       parts.events().throttled(parts.name(), node.id(), answer.throttleTimeMs());
     }
-    if (!session.handleResponse(answer, version)) {
+    // Over a byte or request quota, the broker omits all partitions, changed or not. It keeps the
+    // session and its cached bounds, so the next unthrottled response reports the changes.
+    boolean withheld = answer.throttleTimeMs() > 0 && answer.data().responses().isEmpty();
+    if (!session.handleResponse(answer, version) && !(withheld && answer.error() == Errors.NONE)) {
       // The session is gone or unusable; the handler begins another one with the next question.
       retryLater(nowMs);
       return;
@@ -223,17 +227,16 @@ final class BrokerFetches {
                 reader.read(ticket, data);
               }
             });
-    sent.tickets().values().forEach(reader::unchanged);
+    sent.tickets().values().forEach(withheld ? reader::throttled : reader::unchanged);
+    publish(reader, answer, answeredNanos - sent.nanos(), nowMs);
+  }
+
+  private void publish(AnswerReader reader, FetchResponse answer, long latencyNanos, long nowMs) {
     handOver(reader.deliveries()); // First: the positions have moved already.
     notBeforeMs = nowMs + parts.limits().pauseMillis(reader.bytes());
     parts
         .events()
-        .answered(
-            parts.name(),
-            node.id(),
-            reader.records(),
-            reader.bytes(),
-            answeredNanos - sent.nanos());
+        .answered(parts.name(), node.id(), reader.records(), reader.bytes(), latencyNanos);
     client.metadata().take(reader.movedLeaders(), answer.data().nodeEndpoints());
     if (reader.isLeaderWanted()) {
       client.metadata().requestUpdate(false);

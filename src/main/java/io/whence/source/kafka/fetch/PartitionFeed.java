@@ -68,4 +68,7 @@ public interface PartitionFeed {
    * #fetched} or {@link #unchanged}.
    */
   void failed(FetchFault fault);
+
+  /** Called when a quota made the broker withhold a response. The log may have changed. */
+  default void throttled() {}
 }

@@ -48,6 +48,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   private volatile @Nullable FetchFault fault;
   private volatile long failingSinceNanos;
+  private volatile boolean throttled;
   private volatile @Nullable FetchedBounds bounds;
 
   /**
@@ -203,6 +204,9 @@ public final class FollowedPartition implements PartitionFeed {
     if (now != null) {
       return ": " + now.message();
     }
+    if (throttled) {
+      return ": the broker is throttling fetches; raise this client's quota";
+    }
     return known == null
         ? "; the leader has not responded yet"
         : ": at offset " + log.snapshot().highWatermark() + " of " + known.highWatermark();
@@ -308,6 +312,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   private void confirmed(FetchedBounds seen) {
     bounds = seen;
+    throttled = false;
     fault = null;
     if (endOffset() >= seen.highWatermark() && completeness.reached(seen.asOfNanos())) {
       log.tellWatchers(); // They were told of records when nothing was answered.
@@ -338,6 +343,11 @@ public final class FollowedPartition implements PartitionFeed {
   private static FollowedEnds ends(FetchedBounds bounds) {
     return new FollowedEnds(
         bounds.logStartOffset(), bounds.highWatermark(), bounds.lastStableOffset());
+  }
+
+  @Override
+  public void throttled() {
+    throttled = true;
   }
 
   @Override

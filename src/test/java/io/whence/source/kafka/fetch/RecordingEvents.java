@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Counts what lanes do. Thread safety: thread-safe. */
 final class RecordingEvents implements FetchEvents {
   final AtomicInteger asked = new AtomicInteger();
+  final AtomicInteger throttled = new AtomicInteger();
   final AtomicInteger metadataAsked = new AtomicInteger();
   final List<String> brokerFailures = new CopyOnWriteArrayList<>();
   final List<RuntimeException> feedFailures = new CopyOnWriteArrayList<>();
@@ -26,6 +27,11 @@ final class RecordingEvents implements FetchEvents {
     if (records > 0 && failing.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
       throw new IllegalStateException("can't take note");
     }
+  }
+
+  @Override
+  public void throttled(String lane, int broker, long millis) {
+    throttled.incrementAndGet();
   }
 
   @Override

@@ -1,0 +1,83 @@
+package io.whence.source.kafka.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whence.model.TopicId;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.Tags;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Fetching from a real broker that delivers less than the fetcher requests. */
+@Tag(Tags.SLOW)
+class LimitedBandwidthIT {
+  private static final Duration LIMIT = Duration.ofSeconds(90);
+
+  private static KafkaBroker broker;
+  private static TestTopics topics;
+
+  @BeforeAll
+  static void start() {
+    broker = KafkaBroker.start(Map.of());
+    topics = TestTopics.of(broker.bootstrapServers());
+  }
+
+  @AfterAll
+  static void stop() {
+    topics.close();
+    broker.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"consumer_byte_rate, 10000", "request_percentage, 0.00001"})
+  void throttledResponses_doNotConfirmTheOldEnd(String quota, double value) throws Exception {
+    TopicId id = topics.create(quota, 2, Map.of());
+    topics.produce(quota, 0, 10);
+    Map<String, Object> client =
+        Map.of("bootstrap.servers", broker.bootstrapServers(), "client.id", quota);
+    try (TestLane lane = TestLane.start(client, FetchLimits.DEFAULT)) {
+      RecordingFeed busy = lane.follow(quota, 0, id);
+      RecordingFeed idle = lane.follow(quota, 1, id);
+      await().atMost(LIMIT).until(() -> busy.nextOffset() == 10 && idle.unchangedCount() > 0);
+
+      setQuota(quota + "-test", quota, value);
+      // The batch exceeds what the byte quota allows in the broker's 11-second window.
+      topics.produce(quota, 0, 1, 120_000, Map.of());
+      long producedNanos = System.nanoTime();
+      int before = lane.events.throttled.get();
+      await().atMost(LIMIT).until(() -> lane.events.throttled.get() >= before + 3);
+
+      FetchedBounds seen = busy.bounds();
+      assertThat(seen.highWatermark() == 11 || seen.asOfNanos() - producedNanos < 0)
+          .as("end %d was confirmed after the log grew to 11", seen.highWatermark())
+          .isTrue();
+
+      setQuota(quota + "-test", quota, 1e9);
+      await().atMost(LIMIT).until(() -> busy.nextOffset() == 11);
+      long resumedNanos = System.nanoTime();
+      await().atMost(LIMIT).until(() -> idle.bounds().asOfNanos() - resumedNanos > 0);
+    }
+  }
+
+  private static void setQuota(String clientId, String quota, double value) throws Exception {
+    var entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, clientId));
+    var change =
+        new ClientQuotaAlteration(entity, List.of(new ClientQuotaAlteration.Op(quota, value)));
+    topics.admin().alterClientQuotas(List.of(change)).all().get();
+    await()
+        .atMost(LIMIT)
+        .until(
+            () -> topics.admin().describeClientQuotas(ClientQuotaFilter.all()).entities().get(),
+            quotas -> Map.of(quota, value).equals(quotas.get(entity)));
+  }
+}
