@@ -19,6 +19,7 @@ import io.whence.source.kafka.KafkaSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -26,10 +27,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** Opens and closes a source that follows a cluster, with the threads that it needs. */
 final class KafkaLifecycle implements SourceLifecycle {
+  private static final Logger LOG = Logger.getLogger("io.whence.kafka");
   private static final Pattern ALL = Pattern.compile(".*");
 
   /** How many groups are committed for at once: each waits for the cluster. */
@@ -155,6 +158,12 @@ final class KafkaLifecycle implements SourceLifecycle {
       client.putAll(ClientProperties.read(config.clientProperties().get()));
     }
     client.putAll(config.client());
+    List<String> ignored =
+        client.keySet().stream().filter(ClientProperties.IGNORED::contains).sorted().toList();
+    if (!ignored.isEmpty()) {
+      ignored.forEach(client::remove);
+      LOG.infof("ignoring Kafka client settings: source=%s settings=%s", name, ignored);
+    }
     client.put("bootstrap.servers", String.join(",", config.bootstrap()));
     return client;
   }

@@ -7,11 +7,33 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 
 /**
  * A file of settings of Kafka's clients, as Kafka's tools take it with {@code --command-config}.
  */
 public final class ClientProperties {
+  /**
+   * Settings that tune an application's own producer or consumer. Transactional commits, admin
+   * retries and groupless reads depend on Kafka's defaults for them.
+   */
+  public static final Set<String> IGNORED =
+      Set.of(
+          "acks",
+          "delivery.timeout.ms",
+          "enable.idempotence",
+          "fetch.min.bytes",
+          "group.instance.id",
+          "group.protocol",
+          "group.remote.assignor",
+          "interceptor.classes",
+          "linger.ms",
+          "max.in.flight.requests.per.connection",
+          "partition.assignment.strategy",
+          "partitioner.class",
+          "retries",
+          "transaction.two.phase.commit.enable");
+
   private ClientProperties() {}
 
   /**

@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -182,9 +183,33 @@ class KafkaAccessProcessIT {
         "sasl.client.callback.handler.class=" + LoginPlugin.class.getName(),
         StandardOpenOption.APPEND);
     Path jar = LoginPlugin.writeJar(DATA.resolve("login plugin.jar"));
-    try (ServerProcess server =
-            ServerProcess.start(
-                Map.of("CLASSPATH", jar.toString()), DATA.resolve("plugin"), settings(file));
+    assertEveryClientWorks(Map.of("CLASSPATH", jar.toString()), file);
+  }
+
+  @Test
+  void applicationSettings_doNotBreakCommitsResetsOrReads() throws Exception {
+    Path file = DATA.resolve("application.properties");
+    security.writeClientFile(file, broker, "reader");
+    Files.write(
+        file,
+        List.of(
+            "acks=1",
+            "retries=0",
+            "enable.idempotence=false",
+            "max.in.flight.requests.per.connection=10",
+            "delivery.timeout.ms=1000",
+            "interceptor.classes=example.Missing",
+            "partitioner.class=example.Missing",
+            "partition.assignment.strategy=example.Missing"),
+        StandardOpenOption.APPEND);
+    assertEveryClientWorks(Map.of(), file);
+  }
+
+  private static void assertEveryClientWorks(
+      Map<String, String> environment, Path file, String... more) throws InterruptedException {
+    String[] settings = Stream.of(settings(file), more).flatMap(Stream::of).toArray(String[]::new);
+    Path data = DATA.resolve(file.getFileName() + ".data");
+    try (ServerProcess server = ServerProcess.start(environment, data, settings);
         Client client = server.client()) {
       awaitFollowed(client);
       assertLookups(client);
