@@ -104,7 +104,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
                         FetchLane.start(
                             name + "-" + i,
                             options.client(),
-                            FetchLimits.DEFAULT,
+                            FetchLimits.configured(options.client(), options.timing().request()),
                             options.resources().threads(),
                             options.resources().events()))
                 .toList());

@@ -54,12 +54,10 @@ final class BrokerClient implements AutoCloseable {
 
   private final Metrics metrics = new Metrics();
   private final List<Runnable> arrived = new ArrayList<>();
-  private final int requestTimeoutMs;
   private final LaneMetadata metadata;
   private final NetworkClient client;
 
   private BrokerClient(AbstractConfig config, FetchLimits limits, Runnable onMetadataAsked) {
-    requestTimeoutMs = limits.requestTimeoutMillis();
     String clientId = config.getString(CLIENT_ID_CONFIG);
     LogContext log = new LogContext("[" + clientId + "] ");
     List<String> bootstrap = config.getList(BOOTSTRAP_SERVERS_CONFIG);
@@ -147,7 +145,11 @@ final class BrokerClient implements AutoCloseable {
   }
 
   /** Sends a question to a broker that is ready. */
-  void send(Node node, FetchRequest.Builder question, Consumer<ClientResponse> onAnswer) {
+  void send(
+      Node node,
+      FetchRequest.Builder question,
+      int requestTimeoutMs,
+      Consumer<ClientResponse> onAnswer) {
     long nowMs = nowMs();
     ClientRequest request =
         client.newClientRequest(

@@ -31,6 +31,7 @@ final class BrokerFetches {
   private final LaneParts parts;
   private final BrokerClient client;
   private final FetchSessionHandler session;
+  private final FetchBudget budget;
   private final List<Followed> partitions = new ArrayList<>();
   private final Map<TopicPartition, FetchedBounds> sessionBounds = new HashMap<>();
   private Node node;
@@ -50,6 +51,7 @@ final class BrokerFetches {
     this.parts = parts;
     this.client = client;
     this.node = node;
+    budget = new FetchBudget(parts.limits());
     session =
         new FetchSessionHandler(
             new LogContext("[" + parts.name() + ", broker " + node.id() + "] "), node.id());
@@ -158,7 +160,8 @@ final class BrokerFetches {
     parts.events().asked(parts.name(), node.id());
     client.send(
         node,
-        FetchQuestion.of(builder.build(), parts.limits(), waitMs),
+        FetchQuestion.of(builder.build(), budget.maxBytes(), waitMs),
+        budget.timeoutMs(),
         response -> answered(response, sent));
   }
 
@@ -187,10 +190,16 @@ final class BrokerFetches {
     session.handleError(new DisconnectException());
     retryLater(nowMs);
     // A broker that restarts says nothing either, and its partitions have moved meanwhile.
-    if (response.wasTimedOut() || failures > 1) {
+    if (response.wasTimedOut()) {
       fail(
           ErrorReason.LEADER_UNAVAILABLE,
-          name() + (response.wasTimedOut() ? " timed out" : " disconnected"));
+          name()
+              + " timed out (fetch timeout "
+              + budget.timeoutMs()
+              + " ms); if the link is slow, raise request-timeout");
+      budget.timedOut();
+    } else if (failures > 1) {
+      fail(ErrorReason.LEADER_UNAVAILABLE, name() + " disconnected");
     } else {
       parts.events().brokerFailed(parts.name(), node.id(), name() + " disconnected");
     }
@@ -228,6 +237,7 @@ final class BrokerFetches {
               }
             });
     sent.tickets().values().forEach(withheld ? reader::throttled : reader::unchanged);
+    budget.received(reader.bytes(), response.requestLatencyMs());
     publish(reader, answer, answeredNanos - sent.nanos(), nowMs);
   }
 
@@ -268,7 +278,8 @@ final class BrokerFetches {
     inFlight = sent;
     client.send(
         node,
-        FetchQuestion.of(session.newBuilder().build(), parts.limits(), 0),
+        FetchQuestion.of(session.newBuilder().build(), budget.maxBytes(), 0),
+        budget.timeoutMs(),
         response -> inFlight = null);
     return false;
   }

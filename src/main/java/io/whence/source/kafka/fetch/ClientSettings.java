@@ -24,6 +24,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  */
 final class ClientSettings {
   private static final long METADATA_AGE_MS = 30_000;
+  private static final long MAX_CONNECTION_SETUP_MS = 10_000;
   private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
   private ClientSettings() {}
@@ -38,8 +39,10 @@ final class ClientSettings {
     Map<String, Object> settings = new HashMap<>();
     settings.put(RECONNECT_BACKOFF_MS_CONFIG, 50L);
     settings.put(RECONNECT_BACKOFF_MAX_MS_CONFIG, 2_000L);
-    settings.put(SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, limits.timeout().toMillis());
-    settings.put(SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 2 * limits.timeout().toMillis());
+    // A long fetch timeout must not delay failover from a broker that accepts no connections.
+    long setupMs = Math.min(limits.timeout().toMillis(), MAX_CONNECTION_SETUP_MS);
+    settings.put(SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, setupMs);
+    settings.put(SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 2 * setupMs);
     settings.put(REQUEST_TIMEOUT_MS_CONFIG, limits.requestTimeoutMillis());
     settings.put(
         METADATA_MAX_AGE_CONFIG, Math.min(METADATA_AGE_MS, limits.backoff().access().toMillis()));

@@ -1,6 +1,11 @@
 package io.whence.source.kafka.fetch;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.common.config.AbstractConfig;
 
 /**
  * What bounds a lane in memory and time. For each broker there are at most two answers in memory at
@@ -66,5 +71,33 @@ public record FetchLimits(
 
   int requestTimeoutMillis() {
     return Math.toIntExact(maxWait.plus(timeout).toMillis());
+  }
+
+  /**
+   * Applies a source's settings to the defaults. They can lower the sizes, which bound memory, and
+   * raise the timeout.
+   *
+   * @throws IllegalArgumentException if a client setting is invalid
+   */
+  public static FetchLimits configured(Map<String, ?> client, Duration requestTimeout) {
+    AbstractConfig config = ClientSettings.of("limits", client, DEFAULT);
+    int maxBytes = size(config, ConsumerConfig.FETCH_MAX_BYTES_CONFIG, DEFAULT.maxBytes);
+    int partitionBytes =
+        size(config, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, DEFAULT.partitionMaxBytes);
+    Duration clientTimeout =
+        Duration.ofMillis(config.getInt(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG))
+            .minus(DEFAULT.maxWait);
+    return new FetchLimits(
+        maxBytes,
+        Math.min(maxBytes, partitionBytes),
+        DEFAULT.largestBytes,
+        DEFAULT.maxWait,
+        DEFAULT.pause,
+        Collections.max(List.of(DEFAULT.timeout, requestTimeout, clientTimeout)),
+        DEFAULT.backoff);
+  }
+
+  private static int size(AbstractConfig config, String key, int max) {
+    return Math.max(1, Math.min(config.getInt(key), max));
   }
 }

@@ -20,7 +20,7 @@ final class FetchQuestion {
    *
    * @param waitMs how long the broker may wait for new records, in milliseconds
    */
-  static FetchRequest.Builder of(FetchRequestData data, FetchLimits limits, int waitMs) {
+  static FetchRequest.Builder of(FetchRequestData data, int maxBytes, int waitMs) {
     return new FetchRequest.Builder(
             MIN_VERSION,
             ApiKeys.FETCH.latestVersion(),
@@ -30,7 +30,7 @@ final class FetchQuestion {
             MIN_BYTES,
             data.toSend())
         .isolationLevel(IsolationLevel.READ_UNCOMMITTED)
-        .setMaxBytes(limits.maxBytes())
+        .setMaxBytes(maxBytes)
         .metadata(data.metadata())
         .removed(data.toForget())
         .replaced(data.toReplace());

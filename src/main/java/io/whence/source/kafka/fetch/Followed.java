@@ -197,4 +197,11 @@ final class Followed {
       feed.failed(failure);
     }
   }
+
+  /** Reports a general fault without replacing a more specific one. */
+  void reportUnlessFailing(FetchFault failure) {
+    if (fault == null) {
+      report(failure);
+    }
+  }
 }

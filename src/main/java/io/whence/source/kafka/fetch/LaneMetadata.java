@@ -35,6 +35,9 @@ final class LaneMetadata extends Metadata {
   /** The cluster has not been asked yet. */
   record Unknown() implements Place {}
 
+  /** The client lost all connections and discarded its metadata to bootstrap again. */
+  record Disconnected() implements Place {}
+
   /** Nowhere. */
   record Missing(FetchFault fault) implements Place {}
 
@@ -117,7 +120,10 @@ final class LaneMetadata extends Metadata {
   private Place leader(TopicPartition partition) {
     Cluster cluster = fetch();
     Integer count = cluster.partitionCountForTopic(partition.topic());
-    if (count != null && partition.partition() >= count) {
+    if (count == null) {
+      return new Disconnected();
+    }
+    if (partition.partition() >= count) {
       String message = "topic '" + partition.topic() + "' has " + count + " partitions";
       return new Missing(new FetchFault(ErrorReason.UNKNOWN_PARTITION, message));
     }

@@ -107,6 +107,8 @@ final class LaneRoster {
       one.leave();
       if (place instanceof Missing missing) {
         one.report(missing.fault());
+      } else if (place instanceof LaneMetadata.Disconnected) {
+        one.reportUnlessFailing(NO_ANSWER);
       } else {
         unknown.add(one);
       }

@@ -5,13 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.whence.model.TopicId;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.SlowLink;
 import io.whence.testkit.Tags;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -23,19 +26,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LimitedBandwidthIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
+  private static SlowLink link;
   private static KafkaBroker broker;
   private static TestTopics topics;
 
   @BeforeAll
-  static void start() {
-    broker = KafkaBroker.start(Map.of());
+  static void start() throws IOException {
+    link = new SlowLink();
+    broker =
+        KafkaBroker.start(Map.of("advertised.listeners", "PLAINTEXT://127.0.0.1:" + link.port()));
+    link.forwardTo(Utils.getPort(broker.bootstrapServers()));
     topics = TestTopics.of(broker.bootstrapServers());
   }
 
   @AfterAll
-  static void stop() {
+  static void stop() throws IOException {
     topics.close();
     broker.close();
+    link.close();
   }
 
   @ParameterizedTest
@@ -79,5 +87,38 @@ class LimitedBandwidthIT {
         .until(
             () -> topics.admin().describeClientQuotas(ClientQuotaFilter.all()).entities().get(),
             quotas -> Map.of(quota, value).equals(quotas.get(entity)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"backlog, 12, 30, 10000, 1000000", "large-batch, 1, 1, 900000, 300000"})
+  void slowLink_catchesUpAndNamesTheTimeout(
+      String topic, int partitions, int records, int recordBytes, int bytesPerSecond) {
+    TopicId id = topics.create(topic, partitions, Map.of());
+    for (int partition = 0; partition < partitions; partition++) {
+      topics.produce(topic, partition, records, recordBytes, Map.of());
+    }
+    link.limit(bytesPerSecond);
+    FetchLimits limits =
+        new FetchLimits(
+            8 << 20,
+            1 << 20,
+            256 << 20,
+            Duration.ofMillis(500),
+            Duration.ZERO,
+            Duration.ofMillis(1200),
+            FetchBackoff.DEFAULT);
+    try (TestLane lane = TestLane.start(broker.bootstrapServers(), limits)) {
+      List<RecordingFeed> feeds = lane.followAll(topic, partitions, id);
+
+      await().atMost(LIMIT).until(() -> feeds.stream().allMatch(f -> f.nextOffset() == records));
+
+      assertThat(feeds)
+          .flatMap(RecordingFeed::faults)
+          .map(FetchFault::message)
+          .anyMatch(message -> message.contains("fetch timeout 1700 ms"))
+          .noneMatch(message -> message.contains("has no leader"));
+    } finally {
+      link.limit(Long.MAX_VALUE);
+    }
   }
 }

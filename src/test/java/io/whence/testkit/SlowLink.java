@@ -1,0 +1,69 @@
+package io.whence.testkit;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/** A loopback relay that limits the download rate of each connection. Thread-safe. */
+public final class SlowLink implements AutoCloseable {
+  private final ServerSocket listener;
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile long bytesPerSecond = Long.MAX_VALUE;
+
+  public SlowLink() throws IOException {
+    listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+  }
+
+  public int port() {
+    return listener.getLocalPort();
+  }
+
+  public void limit(long rate) {
+    bytesPerSecond = rate;
+  }
+
+  /** Starts relaying to a loopback port. */
+  public void forwardTo(int port) {
+    threads.submit(() -> accept(port));
+  }
+
+  private Void accept(int port) throws IOException {
+    while (true) {
+      Socket client = listener.accept();
+      Socket server = new Socket(InetAddress.getLoopbackAddress(), port);
+      threads.submit(() -> copy(client, server, false));
+      threads.submit(() -> copy(server, client, true));
+    }
+  }
+
+  private Void copy(Socket from, Socket to, boolean limited)
+      throws IOException, InterruptedException {
+    try (from;
+        to) {
+      to.setTcpNoDelay(true);
+      byte[] buffer = new byte[32 << 10];
+      int count;
+      while ((count = from.getInputStream().read(buffer)) >= 0) {
+        long transferMs = limited ? 1000L * count / bytesPerSecond : 0;
+        if (closed.await(transferMs, TimeUnit.MILLISECONDS)) {
+          break;
+        }
+        to.getOutputStream().write(buffer, 0, count);
+      }
+      return null;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    closed.countDown();
+    listener.close();
+    threads.shutdownNow();
+  }
+}
