@@ -9,6 +9,7 @@ import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaAcls;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaOauth;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaSecurity;
 import io.whence.testkit.KafkaTopics;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -67,12 +69,13 @@ class KafkaAccessProcessIT {
 
   private static final Path DATA = Directories.temporary("whence-access");
   private static KafkaSecurity security;
+  private static KafkaOauth oauth;
   private static KafkaBroker broker;
 
   @BeforeAll
   static void start() throws Exception {
     security = KafkaSecurity.create(DATA);
-    broker = KafkaBroker.start(security.brokerSettings());
+    broker = startBroker();
     try (Admin admin = Admin.create(security.clientSettings(broker, "admin"))) {
       KafkaCoordinators.await(admin);
       KafkaTopics.create(admin, OPEN, 2);
@@ -99,6 +102,15 @@ class KafkaAccessProcessIT {
         producer.send(new ProducerRecord<>(CLOSED, 0, ms, null, value));
       }
     }
+  }
+
+  private static KafkaBroker startBroker() throws Exception {
+    oauth = KafkaOauth.create(DATA, "reader");
+    Map<String, String> settings = new HashMap<>(security.brokerSettings());
+    settings.putAll(oauth.brokerSettings());
+    List<String> options = KafkaBroker.testOptions();
+    options.add("-D" + oauth.allowedUrls());
+    return KafkaBroker.start(settings, options);
   }
 
   private static AclBinding allowed(ResourceType type, String name, AclOperation operation) {
@@ -203,6 +215,14 @@ class KafkaAccessProcessIT {
             "partition.assignment.strategy=example.Missing"),
         StandardOpenOption.APPEND);
     assertEveryClientWorks(Map.of(), file);
+  }
+
+  @Test
+  void oauthBearer_authenticatesEveryKafkaClient() throws Exception {
+    Path file = DATA.resolve("oauth.properties");
+    security.writeClientFile(file, broker, "unknown");
+    Files.write(file, oauth.clientLines(), StandardOpenOption.APPEND);
+    assertEveryClientWorks(Map.of(), file, oauth.allowedUrls());
   }
 
   private static void assertEveryClientWorks(

@@ -204,7 +204,8 @@ public final class KafkaBroker implements AutoCloseable {
     Directories.delete(home);
   }
 
-  private static List<String> testOptions() {
+  /** Returns a mutable copy of the default JVM options. */
+  public static List<String> testOptions() {
     List<String> options = new ArrayList<>(JVM_OPTIONS);
     options.addAll(
         ClassArchive.options("broker", KafkaLibraries.classPath(), KafkaBroker::dumpClasses));
