@@ -48,9 +48,11 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -223,6 +225,22 @@ class KafkaAccessProcessIT {
     security.writeClientFile(file, broker, "unknown");
     Files.write(file, oauth.clientLines(), StandardOpenOption.APPEND);
     assertEveryClientWorks(Map.of(), file, oauth.allowedUrls());
+  }
+
+  @Test
+  void inlineProviderReference_isResolvedByKafka() throws Exception {
+    Path file = DATA.resolve("provider.properties");
+    security.writeClientFile(file, broker, "unknown");
+    String client = "whence.kafka.prod.client.";
+    assertEveryClientWorks(
+        Map.of("LOGIN", "reader", "PW", "reader-secret"),
+        file,
+        client + "config.providers=env",
+        client + "config.providers.env.class=" + EnvVarConfigProvider.class.getName(),
+        client
+            + "sasl.jaas.config="
+            + PlainLoginModule.class.getName()
+            + " required username=\"${LOGIN}\" password=\"${env:PW}\";");
   }
 
   private static void assertEveryClientWorks(

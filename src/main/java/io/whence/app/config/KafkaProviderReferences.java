@@ -1,0 +1,64 @@
+package io.whence.app.config;
+
+import io.smallrye.config.ConfigSourceInterceptor;
+import io.smallrye.config.ConfigSourceInterceptorContext;
+import io.smallrye.config.ConfigValue;
+import io.smallrye.config.Priorities;
+import io.whence.kafka.ClientProperties;
+import jakarta.annotation.Priority;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Escapes references to a source's Kafka config providers in its {@code client.*} settings.
+ * SmallRye Config would expand <code>${env:PW}</code> as the property "env" with the default "PW".
+ */
+@Priority(Priorities.LIBRARY + 290) // Sees values before expression expansion, which is at 300.
+public final class KafkaProviderReferences implements ConfigSourceInterceptor {
+  private static final long serialVersionUID = 1L;
+  private static final String PROVIDERS = "config.providers";
+  private static final Pattern CLIENT_SETTING =
+      Pattern.compile("(whence\\.kafka\\.[^.]+\\.client)\\.(?!\"?config\\.providers).+");
+
+  @Override
+  public @Nullable ConfigValue getValue(ConfigSourceInterceptorContext context, String name) {
+    ConfigValue value = context.proceed(name);
+    if (value == null || value.getValue() == null || !value.getValue().contains("${")) {
+      return value;
+    }
+    Matcher setting = CLIENT_SETTING.matcher(name);
+    if (!setting.matches()) {
+      return value;
+    }
+    String text = value.getValue();
+    for (String provider : providers(context, setting.group(1))) {
+      String unescaped = "(?<![\\\\$])" + Pattern.quote("${" + provider.trim() + ":");
+      text = text.replaceAll(unescaped, "\\\\$0");
+    }
+    return value.withValue(text);
+  }
+
+  private static String[] providers(ConfigSourceInterceptorContext context, String client) {
+    return lookUp(context, client + "." + PROVIDERS)
+        .or(() -> lookUp(context, client + ".\"" + PROVIDERS + "\""))
+        .or(() -> lookUp(context, client + "-properties").flatMap(KafkaProviderReferences::inFile))
+        .map(names -> names.split(",", -1))
+        .orElse(new String[0]);
+  }
+
+  private static Optional<String> lookUp(ConfigSourceInterceptorContext context, String name) {
+    return Optional.ofNullable(context.restart(name)).map(ConfigValue::getValue);
+  }
+
+  private static Optional<String> inFile(String file) {
+    try {
+      return Optional.ofNullable(ClientProperties.read(Path.of(file)).get(PROVIDERS));
+    } catch (IOException | IllegalArgumentException e) {
+      return Optional.empty(); // Startup reports an unreadable file with the setting's name.
+    }
+  }
+}
