@@ -47,6 +47,7 @@ final class FollowingMetrics implements KafkaEvents {
       Counter records,
       Counter bytes,
       Counter throttledMs,
+      Counter throttledSeconds,
       Counter brokerFailures,
       Counter feedFailures,
       Counter laneFailures) {}
@@ -65,6 +66,7 @@ final class FollowingMetrics implements KafkaEvents {
         KafkaMetric.RECORDS.counter(registry, source, name),
         KafkaMetric.BYTES.counter(registry, source, name),
         KafkaMetric.THROTTLED_MS.counter(registry, source, name),
+        KafkaMetric.THROTTLED_SECONDS.counter(registry, source, name),
         KafkaMetric.BROKER_FAILURES.counter(registry, source, name),
         KafkaMetric.FEED_FAILURES.counter(registry, source, name),
         KafkaMetric.LANE_FAILURES.counter(registry, source, name));
@@ -91,6 +93,7 @@ final class FollowingMetrics implements KafkaEvents {
   @Override
   public void throttled(String lane, int broker, long millis) {
     lane(lane).throttledMs().increment((double) millis);
+    lane(lane).throttledSeconds().increment(millis / 1000.0);
     LOG.debugf("throttled: lane=%s broker=%d ms=%d", lane, broker, millis);
   }
 

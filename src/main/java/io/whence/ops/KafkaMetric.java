@@ -30,11 +30,21 @@ enum KafkaMetric implements Metric {
       Kind.GAUGE,
       "Longest time since a partition was last in sync; `NaN` until one has been.",
       "source"),
+  OLDEST_STALENESS_SECONDS(
+      "whence.kafka.oldest.staleness.seconds",
+      Kind.GAUGE,
+      "`whence_kafka_oldest_staleness_ms` in seconds.",
+      "source"),
   OLDEST_REMOVALS_LOOK_MS(
       "whence.kafka.oldest.removals.look.ms",
       Kind.GAUGE,
       "Longest time since a compacted partition was checked for removed records; `NaN`"
           + " before the first check or without compacted topics.",
+      "source"),
+  OLDEST_REMOVALS_LOOK_SECONDS(
+      "whence.kafka.oldest.removals.look.seconds",
+      Kind.GAUGE,
+      "`whence_kafka_oldest_removals_look_ms` in seconds.",
       "source"),
   REQUESTS("whence.kafka.requests", Kind.COUNTER, "Fetch requests sent.", "source", "lane"),
   METADATA_REQUESTS(
@@ -56,6 +66,12 @@ enum KafkaMetric implements Metric {
       "whence.kafka.throttled.ms",
       Kind.COUNTER,
       "Time throttled by broker quotas.",
+      "source",
+      "lane"),
+  THROTTLED_SECONDS(
+      "whence.kafka.throttled.seconds",
+      Kind.COUNTER,
+      "`whence_kafka_throttled_ms_total` in seconds.",
       "source",
       "lane"),
   BROKER_FAILURES(

@@ -49,10 +49,20 @@ public class KafkaMetrics {
                 health,
                 partitions -> knownMs(partitions.oldestMs())),
             gauge(
+                KafkaMetric.OLDEST_STALENESS_SECONDS,
+                source,
+                health,
+                partitions -> knownMs(partitions.oldestMs()) / 1000),
+            gauge(
                 KafkaMetric.OLDEST_REMOVALS_LOOK_MS,
                 source,
                 health,
-                partitions -> knownMs(partitions.removalsUnseenMs())));
+                partitions -> knownMs(partitions.removalsUnseenMs())),
+            gauge(
+                KafkaMetric.OLDEST_REMOVALS_LOOK_SECONDS,
+                source,
+                health,
+                partitions -> knownMs(partitions.removalsUnseenMs()) / 1000));
     return () -> gauges.forEach(registry::remove);
   }
 

@@ -44,6 +44,7 @@ class KafkaMetricsTest {
     assertThat(count("whence.kafka.records", "lane", "prod-0")).isEqualTo(15);
     assertThat(count("whence.kafka.bytes", "lane", "prod-0")).isEqualTo(1_500);
     assertThat(count("whence.kafka.throttled.ms", "lane", "prod-0")).isEqualTo(250);
+    assertThat(count("whence.kafka.throttled.seconds", "lane", "prod-0")).isEqualTo(0.25);
     assertThat(count("whence.kafka.broker.failures", "lane", "prod-0")).isEqualTo(1);
     assertThat(count("whence.kafka.broker.failures", "lane", "prod-1")).isZero();
     assertThat(count("whence.kafka.feed.failures", "lane", "prod-0")).isEqualTo(1);
@@ -139,6 +140,10 @@ class KafkaMetricsTest {
     assertThat(registry.get("whence.kafka.oldest.staleness.ms").gauge().value()).isEqualTo(1_234);
     assertThat(registry.get("whence.kafka.oldest.removals.look.ms").gauge().value())
         .isEqualTo(5_678);
+    assertThat(registry.get("whence.kafka.oldest.staleness.seconds").gauge().value())
+        .isEqualTo(1.234);
+    assertThat(registry.get("whence.kafka.oldest.removals.look.seconds").gauge().value())
+        .isEqualTo(5.678);
     remove.run();
     assertThat(registry.getMeters()).isEmpty();
   }
