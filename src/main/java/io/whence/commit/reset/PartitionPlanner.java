@@ -7,6 +7,7 @@ import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.ExcludedTopic;
 import io.whence.source.PartitionReads;
 import io.whence.source.TopicInfo;
 import java.time.Instant;
@@ -63,11 +64,29 @@ final class PartitionPlanner {
     return switch (failure.reason()) {
       case DEADLINE_EXCEEDED -> throw failure;
       case UNKNOWN_TOPIC, UNKNOWN_PARTITION ->
-          request.named()
+          request.named() || mayExist(start, failure)
               ? PlannedReset.failed(start, failure)
               : PlannedReset.skip(start, null, missing(failure.reason()), List.of());
       default -> PlannedReset.failed(start, failure);
     };
+  }
+
+  /**
+   * Returns whether skipping the partition could leave the group partly reset. Kafka deletes
+   * offsets with their topic, so a committed offset indicates a partition that is not discovered
+   * yet.
+   */
+  private boolean mayExist(ResetStart start, WhenceException failure) {
+    return ExcludedTopic.isCauseOf(failure)
+        || (reads.source().isFollower() && start.stored() != null);
+  }
+
+  /** Returns the error if the offset to translate is in a topic that its source excludes. */
+  private Optional<WhenceException> excludedAtOrigin(TopicPartition partition) {
+    return request.target() instanceof ResetTarget.OfSourceGroup other
+            && other.group().offset(partition).isPresent()
+        ? ExcludedTopic.find(other.source(), partition.topic())
+        : Optional.empty();
   }
 
   private String missing(ErrorReason reason) {
@@ -91,7 +110,9 @@ final class PartitionPlanner {
     List<String> warnings = new ArrayList<>(aim.warnings());
     startWarning(start, bounds).ifPresent(warnings::add);
     if (aim.kind() == Aim.Kind.NOWHERE) {
-      return PlannedReset.skip(start, bounds, aim.reason(), warnings);
+      return excludedAtOrigin(start.partition())
+          .map(error -> PlannedReset.failed(start, error))
+          .orElseGet(() -> PlannedReset.skip(start, bounds, aim.reason(), warnings));
     }
     RecordStamp record = effects.recordAt(log, aim.offset());
     futureWarning(record).ifPresent(warnings::add);

@@ -18,6 +18,7 @@ import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
+import io.whence.source.ExcludedTopic;
 import io.whence.source.PartitionReads;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
@@ -183,6 +184,9 @@ public final class LagHandler {
 
     private LagStatus statusWithoutLog(
         WhenceException failure, TopicPartition partition, Optional<CommittedOffset> committed) {
+      if (ExcludedTopic.isCauseOf(failure)) {
+        throw failure;
+      }
       return switch (failure.reason()) {
         case UNKNOWN_TOPIC -> LagStatus.UNKNOWN_TOPIC;
         case UNKNOWN_PARTITION ->

@@ -11,6 +11,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.PartitionGuard;
+import io.whence.source.ExcludedTopic;
 import io.whence.source.LogSource;
 import io.whence.source.TopicInfo;
 import io.whence.v1.OffsetChange;
@@ -96,7 +97,7 @@ final class OffsetAnswers {
   private OffsetResult describe(Group group, String topic, int partition) {
     Optional<CommittedOffset> committed = group.offset(topic, partition);
     OffsetResult.Builder result =
-        start(topic, partition).setStatus(status(topic(topic), partition, committed));
+        start(topic, partition).setStatus(status(topic, partition, committed));
     if (committed.isPresent() && result.getStatus() == OffsetStatus.OFFSET_STATUS_CURRENT) {
       truncatedAt(new TopicPartition(topic, partition), committed.get())
           .ifPresent(
@@ -138,10 +139,13 @@ final class OffsetAnswers {
     }
   }
 
-  private static OffsetStatus status(
-      Optional<TopicInfo> topic, int partition, Optional<CommittedOffset> committed) {
+  private OffsetStatus status(String name, int partition, Optional<CommittedOffset> committed) {
+    Optional<TopicInfo> topic = topic(name);
     if (topic.isEmpty()) {
-      return OffsetStatus.OFFSET_STATUS_UNKNOWN_TOPIC;
+      // Kafka deletes offsets with their topic, so an offset in an excluded topic is current.
+      return committed.isPresent() && ExcludedTopic.find(source, name).isPresent()
+          ? OffsetStatus.OFFSET_STATUS_CURRENT
+          : OffsetStatus.OFFSET_STATUS_UNKNOWN_TOPIC;
     }
     if (committed.isPresent() && committed.get().isStaleFor(topic.get().topicId())) {
       return OffsetStatus.OFFSET_STATUS_STALE_TOPIC;

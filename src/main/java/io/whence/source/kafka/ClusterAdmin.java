@@ -20,7 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -29,7 +28,6 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -76,14 +74,10 @@ final class ClusterAdmin implements Leaders, AutoCloseable {
   record Topic(TopicId id, int partitionCount) {}
 
   /** Returns the topics that are followed, by name; those that it may not describe are left out. */
-  Map<String, Topic> topics(KafkaOptions.Topics wanted)
+  Map<String, Topic> topics(TopicFilter filter)
       throws InterruptedException, ExecutionException, TimeoutException {
-    ListTopicsOptions options = new ListTopicsOptions().timeoutMs(limitMs);
-    Set<String> names =
-        get(admin.client().listTopics(options).listings()).stream()
-            .filter(listing -> !listing.isInternal() && wanted.contains(listing.name()))
-            .map(TopicListing::name)
-            .collect(Collectors.toSet());
+    ListTopicsOptions options = new ListTopicsOptions().listInternal(true).timeoutMs(limitMs);
+    Set<String> names = filter.select(get(admin.client().listTopics(options).listings()));
     Map<String, Topic> topics = new TreeMap<>();
     if (names.isEmpty()) {
       return topics;

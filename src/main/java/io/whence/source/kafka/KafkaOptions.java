@@ -44,11 +44,7 @@ public record KafkaOptions(
    * @param include whole names that match are followed
    * @param exclude whole names that match are not followed, whatever {@code include} says
    */
-  public record Topics(Pattern include, Pattern exclude) {
-    boolean contains(String name) {
-      return include.matcher(name).matches() && !exclude.matcher(name).matches();
-    }
-  }
+  public record Topics(Pattern include, Pattern exclude) {}
 
   /**
    * How often and how long.

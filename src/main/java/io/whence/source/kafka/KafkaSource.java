@@ -77,6 +77,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final StartOffsets earliest;
   private final Starts starts;
   private final ClusterTopics topics;
+  private final TopicFilter filter;
   private final TopicRefresh refresh;
   private final HeadProofs proofs;
   private final Compactions compactions;
@@ -96,28 +97,18 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.deleter = new DelayedDeleter(options.resources().scheduler(), DELETE_DELAY);
     this.tasks =
         new SourceTasks(name, options.resources().scheduler(), options.resources().events());
-    this.lanes =
-        new Lanes(
-            IntStream.range(0, options.lanes())
-                .mapToObj(
-                    i ->
-                        FetchLane.start(
-                            name + "-" + i,
-                            options.client(),
-                            FetchLimits.configured(options.client(), options.timing().request()),
-                            options.resources().threads(),
-                            options.resources().events()))
-                .toList());
+    this.lanes = startLanes(name, options);
     this.configured = starting(options.start());
     this.earliest = starting(new StartPoint.Earliest());
     this.starts = new Starts(admin, configured, lanes, tasks);
     this.topics =
         new ClusterTopics(name, options.directory(), environment(), this::partition, starts);
+    this.filter = new TopicFilter(name, options.topics());
     this.refresh =
         new TopicRefresh(
             name,
             options,
-            () -> admin.topics(options.topics()),
+            () -> admin.topics(filter),
             topics,
             starts,
             new ForgottenTopics(options.directory(), admin::ids, options.timing().request()));
@@ -125,6 +116,20 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.progress = new FollowingProgress(name, topics::partitions, options.resources().events());
     this.repair = new DamageRepair(name, topics::partitions, lanes, options.resources().events());
     this.compactions = new Compactions(name, topics::partitions, admin, options);
+  }
+
+  private static Lanes startLanes(String name, KafkaOptions options) {
+    return new Lanes(
+        IntStream.range(0, options.lanes())
+            .mapToObj(
+                i ->
+                    FetchLane.start(
+                        name + "-" + i,
+                        options.client(),
+                        FetchLimits.configured(options.client(), options.timing().request()),
+                        options.resources().threads(),
+                        options.resources().events()))
+            .toList());
   }
 
   private StartOffsets starting(StartPoint point) {
@@ -336,7 +341,12 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private FollowedTopic existing(String topic) {
-    return topics.find(topic).orElseThrow(() -> refresh.unknown(topic));
+    return topics.find(topic).orElseThrow(() -> unknown(topic));
+  }
+
+  private WhenceException unknown(String topic) {
+    refresh.requireListed();
+    return filter.exclusion(topic).orElseGet(() -> refresh.unknown(topic));
   }
 
   /**

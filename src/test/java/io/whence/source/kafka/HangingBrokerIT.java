@@ -71,7 +71,7 @@ class HangingBrokerIT {
     return await()
         .atMost(ALL_ANSWERED)
         .ignoreExceptionsMatching(e -> e.getCause() instanceof TimeoutException)
-        .until(() -> client.topics(all), topics -> true);
+        .until(() -> client.topics(new TopicFilter("prod", all)), topics -> true);
   }
 
   @Test

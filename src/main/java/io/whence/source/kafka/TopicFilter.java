@@ -1,0 +1,54 @@
+package io.whence.source.kafka;
+
+import io.whence.model.WhenceException;
+import io.whence.source.ExcludedTopic;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.TopicListing;
+
+/** Selects the topics to follow and remembers why the others are excluded. Thread-safe. */
+final class TopicFilter {
+  private final String source;
+  private final KafkaOptions.Topics patterns;
+  private volatile Map<String, String> exclusions = Map.of();
+
+  TopicFilter(String source, KafkaOptions.Topics patterns) {
+    this.source = source;
+    this.patterns = patterns;
+  }
+
+  /** Returns the names to follow, given all topics of the cluster. */
+  Set<String> select(Collection<TopicListing> topics) {
+    Set<String> selected = new HashSet<>();
+    Map<String, String> excluded = new HashMap<>();
+    for (TopicListing topic : topics) {
+      exclusionCause(topic)
+          .ifPresentOrElse(
+              cause -> excluded.put(topic.name(), cause), () -> selected.add(topic.name()));
+    }
+    exclusions = excluded;
+    return selected;
+  }
+
+  private Optional<String> exclusionCause(TopicListing topic) {
+    if (topic.isInternal()) {
+      return Optional.of("it is internal to Kafka");
+    }
+    if (patterns.exclude().matcher(topic.name()).matches()) {
+      return Optional.of("it matches whence.kafka." + source + ".exclude");
+    }
+    return patterns.include().matcher(topic.name()).matches()
+        ? Optional.empty()
+        : Optional.of("it does not match whence.kafka." + source + ".topics");
+  }
+
+  /** Returns the error for a topic that the last selection excluded. */
+  Optional<WhenceException> exclusion(String topic) {
+    return Optional.ofNullable(exclusions.get(topic))
+        .map(cause -> ExcludedTopic.error(source, topic, cause));
+  }
+}
