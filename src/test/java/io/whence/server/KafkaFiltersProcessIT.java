@@ -53,7 +53,7 @@ class KafkaFiltersProcessIT {
     broker = KafkaBroker.start(Map.of());
     admin = broker.admin();
     KafkaCoordinators.await(admin);
-    for (String topic : List.of("orders", "hidden", "other")) {
+    for (String topic : List.of("orders", "hidden", "other", "__remote_log_metadata")) {
       KafkaTopics.create(admin, topic, 1);
     }
     try (var producer =
@@ -94,6 +94,7 @@ class KafkaFiltersProcessIT {
   @CsvSource({
     "hidden, whence.kafka.prod.exclude",
     "other, whence.kafka.prod.topics",
+    "__remote_log_metadata, internal to Kafka",
     "__consumer_offsets, internal to Kafka"
   })
   void excludedTopic_isNotReportedAsDeleted(String topic, String cause) throws Exception {

@@ -12,6 +12,9 @@ import org.apache.kafka.clients.admin.TopicListing;
 
 /** Selects the topics to follow and remembers why the others are excluded. Thread-safe. */
 final class TopicFilter {
+  /** Tiered storage metadata, which brokers do not flag as internal. */
+  private static final String REMOTE_LOG_METADATA = "__remote_log_metadata";
+
   private final String source;
   private final KafkaOptions.Topics patterns;
   private volatile Map<String, String> exclusions = Map.of();
@@ -35,7 +38,7 @@ final class TopicFilter {
   }
 
   private Optional<String> exclusionCause(TopicListing topic) {
-    if (topic.isInternal()) {
+    if (topic.isInternal() || topic.name().equals(REMOTE_LOG_METADATA)) {
       return Optional.of("it is internal to Kafka");
     }
     if (patterns.exclude().matcher(topic.name()).matches()) {
