@@ -121,7 +121,8 @@ final class KafkaLifecycle implements SourceLifecycle {
   }
 
   private LagLooks lagLooks(KafkaSource opened, KafkaGroupOffsets offsets) {
-    Pattern wanted = config.lagGroups().map(Pattern::compile).orElse(ALL);
+    // Group IDs can contain line breaks.
+    Pattern wanted = Pattern.compile(config.lagGroups().orElse(".*"), Pattern.DOTALL);
     LagSurvey survey =
         new LagSurvey(
             opened,

@@ -73,6 +73,7 @@ class KafkaFiltersProcessIT {
             "whence.kafka.prod.topics=orders|hidden|new|__.*",
             "whence.kafka.prod.exclude=hidden",
             "whence.kafka.prod.refresh=1h",
+            "whence.kafka.prod.lag-interval=1s",
             "whence.kafka.prod.request-timeout=30s",
             "whence.kafka.all.bootstrap=" + broker.bootstrapServers(),
             "whence.kafka.all.request-timeout=30s");
@@ -146,6 +147,19 @@ class KafkaFiltersProcessIT {
     move.getTargetBuilder().getSourceGroupBuilder().setSource(from).setGroup("origin");
 
     assertRejected(move.build(), "hidden", "whence.kafka.prod.exclude");
+  }
+
+  @Test
+  void groupsWithLineBreaks_haveLagMetrics() throws Exception {
+    commit("lf\n", "orders", 30);
+    commit("cr\r", "orders", 30);
+
+    for (String group : List.of("lf", "cr")) {
+      String series = "whence_group_lag_messages\\{group=\"" + group + "[^}]*source=\"prod\"[^}]*}";
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(() -> assertThat(server.metric(series)).isEqualTo(70));
+    }
   }
 
   private static PlanResetRequest toEarliest(String group) {
