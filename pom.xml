@@ -21,6 +21,8 @@
     <!-- The protos live at the top level; Quarkus reads this Maven property, not application.properties. -->
     <quarkus.grpc.codegen.proto-directory>${project.basedir}/proto</quarkus.grpc.codegen.proto-directory>
     <argLine/>
+    <!-- Test JVMs are too short-lived to repay C2. Huge pages speed up virtual machines, and exist only on Linux. -->
+    <test.jvm.options>-Xms512m -Xmx2g -XX:+ExitOnOutOfMemoryError -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.options>
     <!-- The constants of io.whence.testkit.Tags. Tests with these tags run only with -Pextended. -->
     <extended.tags>external-tools | root | slow</extended.tags>
     <excludedGroups>${extended.tags}</excludedGroups>
@@ -405,7 +407,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire-plugin.version}</version>
         <configuration>
-          <argLine>@{argLine} -Xmx2g -XX:+ExitOnOutOfMemoryError</argLine>
+          <argLine>@{argLine} ${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
+          <forkCount>2</forkCount>
           <includes>
             <include>**/*Test.java</include>
           </includes>
@@ -421,7 +424,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${surefire-plugin.version}</version>
         <configuration>
-          <argLine>@{argLine} -Xmx2g -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1 -Dtest.fork=${surefire.forkNumber}</argLine>
+          <argLine>@{argLine} ${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
           <forkCount>2</forkCount>
           <reuseForks>true</reuseForks>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>

@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.whence.testkit.BytesMarshaller;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.ErrorReason;
@@ -34,9 +35,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bad input for a real server with little memory: each is refused with its field, none harms. */
+@Tag(Tags.SLOW)
 class BadInputProcessIT {
   private static final String RESOLVE = "whence.v1.ResolverService/ResolveTimestamp";
   private static final long T = 1_717_200_000_000L;

@@ -33,7 +33,13 @@ public final class ServerProcess implements AutoCloseable {
   /** Processes live for seconds: full compilation doesn't pay, and no test may need much memory. */
   private static final List<String> JVM_OPTIONS =
       List.of(
-          "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError");
+          "-Xmx128m",
+          "-XX:+UseSerialGC",
+          "-XX:+IgnoreUnrecognizedVMOptions",
+          "-XX:+UseTransparentHugePages",
+          "-Xlog:pagesize=off",
+          "-XX:TieredStopAtLevel=1",
+          "-XX:+ExitOnOutOfMemoryError");
 
   /** One for all: each has threads of its own, and what is polled is polled often. */
   private static final HttpClient HTTP =

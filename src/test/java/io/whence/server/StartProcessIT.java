@@ -3,15 +3,18 @@ package io.whence.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Starts that can't succeed: exit code 1, and one line that names setting, path and rule. */
+@Tag(Tags.SLOW)
 class StartProcessIT {
   private final Path home = Directories.temporary("whence-start");
   private final Path data = home.resolve("data");

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;
@@ -33,9 +34,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The orderly stop, and who may have a data directory. */
+@Tag(Tags.SLOW)
 class StopProcessIT {
   private static final Path CLEAN = Path.of(".kafka_cleanshutdown");
 

@@ -12,6 +12,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.whence.testkit.CertificateAuthority;
 import io.whence.testkit.CertificateAuthority.Issued;
 import io.whence.testkit.Directories;
+import io.whence.testkit.Tags;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.LogServiceGrpc;
 import java.io.IOException;
@@ -26,11 +27,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Encryption of the packaged server, with clients that may come in and others. */
+@Tag(Tags.SLOW)
 class TlsProcessIT {
   private static Path made;
   private static CertificateAuthority ours;

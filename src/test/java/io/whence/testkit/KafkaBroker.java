@@ -37,6 +37,9 @@ public final class KafkaBroker implements AutoCloseable {
           "-Xmx512m",
           "-XX:+UseSerialGC",
           // Brokers in tests live for seconds: full compilation never pays.
+          "-XX:+IgnoreUnrecognizedVMOptions",
+          "-XX:+UseTransparentHugePages",
+          "-Xlog:pagesize=off",
           "-XX:TieredStopAtLevel=1");
   private static final List<String> LOGGING =
       List.of(

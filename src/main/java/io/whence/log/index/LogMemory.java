@@ -1,6 +1,5 @@
 package io.whence.log.index;
 
-
 /**
  * The memory that all logs of the process share. Thread safety: immutable.
  *

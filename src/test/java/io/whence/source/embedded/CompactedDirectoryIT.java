@@ -11,6 +11,7 @@ import io.whence.testkit.ExactAnswers;
 import io.whence.testkit.KafkaRecords;
 import io.whence.testkit.KafkaTools;
 import io.whence.testkit.OracleRecord;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +22,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's own classes and tools read what a compaction leaves. */
+@Tag(Tags.SLOW)
 class CompactedDirectoryIT {
   private static final String NAME = "__consumer_offsets";
   private static final int BATCHES = 150;

@@ -21,6 +21,7 @@ import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaRecords;
 import io.whence.testkit.KafkaTools;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,10 +37,12 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real broker opens what we wrote, and answers the same; so it does for what it wrote itself. */
+@Tag(Tags.SLOW)
 class WhenceDirectoryIT {
   private static final LogResolver RESOLVER = new LogResolver();
   private static final long BASE_MS = 1_700_000_000_000L;

@@ -19,6 +19,7 @@ import io.whence.testkit.BrokerComparison;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -37,10 +38,12 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real broker is followed: answers equal brute force over the broker's own files. */
+@Tag(Tags.SLOW)
 class KafkaSourceIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final int QUESTIONS = 40;

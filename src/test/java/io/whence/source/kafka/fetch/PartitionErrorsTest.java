@@ -39,6 +39,6 @@ class PartitionErrorsTest {
   void everyError_isNamedInItsFault(Errors error) {
     FetchFault fault = PartitionErrors.reactionTo(error).fault("broker 1", error);
 
-    assertThat(fault.message()).isEqualTo("broker 1 answered " + error.name());
+    assertThat(fault.message()).isEqualTo("broker 1 returned " + error.name());
   }
 }
