@@ -22,6 +22,7 @@ import io.whence.source.archive.ArchiveProgress;
 import io.whence.source.archive.ArchiveSource;
 import io.whence.testkit.KafkaAdoption;
 import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaRecords;
 import io.whence.testkit.KafkaTools;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.Tags;
@@ -129,6 +130,7 @@ class KafkaOffsetsIT {
     }
     assertThat(expected.keySet()).containsExactlyInAnyOrderElementsOf(GROUPS);
     assertDumped(ours, expected);
+    Map<Integer, Integer> recordCounts = recordCounts(ours);
     try (KafkaBroker broker = KafkaAdoption.startWithGroups(ours, Map.of());
         Admin admin = broker.admin()) {
       // The coordinator answers when it has read everything; the list is empty until then.
@@ -137,7 +139,7 @@ class KafkaOffsetsIT {
       // A coordinator forgets a group without offsets when it next looks for expired ones.
       assertThat(listed.remove("one-shot")).isNullOrEmpty();
       assertThat(listed).isEqualTo(expected);
-      assertFormatted(broker, expected);
+      assertFormatted(broker, recordCounts, expected);
       assertNoErrors(broker.processLog(), ours);
     }
   }
@@ -215,8 +217,22 @@ class KafkaOffsetsIT {
     }
   }
 
-  private void assertFormatted(KafkaBroker broker, Map<String, Map<TopicPartition, Value>> expected)
-      throws IOException {
+  private static Map<Integer, Integer> recordCounts(Path directory) throws IOException {
+    String prefix = OffsetsTopic.NAME + "-";
+    Map<Integer, Integer> counts = new TreeMap<>();
+    try (var partitions = Files.newDirectoryStream(directory, prefix + "*")) {
+      for (Path partition : partitions) {
+        counts.put(
+            Integer.parseInt(partition.getFileName().toString().substring(prefix.length())),
+            KafkaRecords.read(partition).size());
+      }
+    }
+    counts.values().removeIf(count -> count == 0);
+    return counts;
+  }
+
+  /** Stops at a known count and joins no group, so the result does not depend on timing. */
+  private static String formatted(KafkaBroker broker, int partition, int count) {
     String printed =
         KafkaTools.run(
             "org.apache.kafka.tools.consumer.ConsoleConsumer",
@@ -225,16 +241,32 @@ class KafkaOffsetsIT {
                 broker.bootstrapServers(),
                 "--topic",
                 OffsetsTopic.NAME,
-                "--from-beginning",
+                "--partition",
+                String.valueOf(partition),
+                "--offset",
+                "earliest",
+                "--max-messages",
+                String.valueOf(count),
                 "--formatter",
                 "org.apache.kafka.tools.consumer.OffsetsMessageFormatter",
                 "--formatter-property",
                 "print.key=true",
                 "--timeout-ms",
-                "15000"));
+                "60000"));
+    return printed.substring(Math.max(0, printed.indexOf("{")), printed.lastIndexOf("}") + 1);
+  }
+
+  private void assertFormatted(
+      KafkaBroker broker,
+      Map<Integer, Integer> recordCounts,
+      Map<String, Map<TopicPartition, Value>> expected)
+      throws IOException {
     Map<String, Map<TopicPartition, Value>> found = new TreeMap<>();
     // One after the other, without line breaks.
-    String documents = printed.substring(printed.indexOf("{"), printed.lastIndexOf("}") + 1);
+    String documents =
+        recordCounts.entrySet().stream()
+            .map(count -> formatted(broker, count.getKey(), count.getValue()))
+            .collect(Collectors.joining());
     try (MappingIterator<JsonNode> all = json.readerFor(JsonNode.class).readValues(documents)) {
       all.forEachRemaining(record -> addFormatted(record, found));
     }
