@@ -561,6 +561,7 @@
             <!-- Runs the tagged unit tests too, so that they overlap with tests that wait for brokers. -->
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
+              <forkCount>3</forkCount>
               <failIfNoTests>true</failIfNoTests>
               <reportsDirectory>${project.build.directory}/extended-reports</reportsDirectory>
               <summaryFile>${project.build.directory}/extended-reports/failsafe-summary.xml</summaryFile>

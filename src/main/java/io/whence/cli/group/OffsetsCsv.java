@@ -79,6 +79,11 @@ record OffsetsCsv(boolean hasGroups, List<Row> rows) {
   static OffsetsCsv of(FetchOffsetResponse response, PrintWriter err) {
     List<Row> rows = new ArrayList<>();
     for (GroupOffsetsResult result : response.getResultsList()) {
+      if (result.getOffsetsCount() == 0 && !result.hasError()) {
+        err.println(
+            DisplayText.printable(
+                "whence: group " + result.getGroup() + " has no committed offsets"));
+      }
       for (OffsetResult offset : result.getOffsetsList()) {
         if (offset.getStatus() == OffsetStatus.OFFSET_STATUS_CURRENT) {
           long next = offset.getCommitted().getNextOffset();

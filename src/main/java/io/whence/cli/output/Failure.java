@@ -114,6 +114,7 @@ public record Failure(
       Optional<String> option = status.isEmpty() ? Optional.of(field) : messages.option(field);
       details.put(option.isPresent() ? "argument" : "field", option.orElse(field));
     }
+    details.values().removeIf(String::isEmpty);
     details.forEach(
         (name, value) -> err.println("  " + DisplayText.printable(name + ": " + value)));
     if (!hint.isEmpty()) {

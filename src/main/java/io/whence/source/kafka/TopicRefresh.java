@@ -132,7 +132,11 @@ final class TopicRefresh implements AutoCloseable {
       tell("cannot read the data directory: " + e);
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
       denied = isDenied(e.getCause());
-      tell("cannot list the cluster's topics: " + KafkaText.of(e));
+      tell(
+          "cannot list the cluster's topics: "
+              + KafkaText.of(e)
+              + "; check the connection and security settings for "
+              + options.client().get("bootstrap.servers"));
     }
   }
 

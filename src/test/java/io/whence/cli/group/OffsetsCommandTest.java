@@ -29,6 +29,19 @@ class OffsetsCommandTest extends CommandFixture {
   private static final long COMMITTED_MS = 1_709_964_000_000L;
 
   @Test
+  void csvOfUnknownGroup_explainsTheEmptyOutput() {
+    server.answer(
+        FetchOffsetResponse.newBuilder()
+            .addResults(GroupOffsetsResult.newBuilder().setGroup("typo"))
+            .build());
+
+    assertThat(run("offsets", "typo", "--csv")).isEqualTo(4);
+
+    assertThat(out.toString()).isEmpty();
+    assertThat(err.toString()).contains("group typo has no committed offsets");
+  }
+
+  @Test
   void offsets_shownWithTimesInZoneAndMetadata() {
     server.answer(
         response(

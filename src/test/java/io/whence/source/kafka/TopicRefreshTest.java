@@ -163,7 +163,8 @@ class TopicRefreshTest {
     await(() -> refresh.problem() != null);
     assertThat(refresh.hasTold()).isFalse();
     assertThat(look().state()).isEqualTo(State.NOT_SERVING);
-    assertThat(look().reason()).contains("cannot list the cluster's topics: nobody answers");
+    assertThat(look().reason())
+        .contains("cannot list the cluster's topics: nobody answers; check the connection");
     assertNotReady("has no topic metadata yet: cannot list the cluster's topics");
 
     away.set(false);
