@@ -182,6 +182,9 @@ class KafkaStartFaultsIT {
         Admin admin = Admin.create(security.clientSettings(broker, "admin"))) {
       for (String topic : List.of("open", "hidden", "gone", "later")) {
         KafkaTopics.create(admin, topic, 1);
+        // Without this ACL, a compaction check could add its own warning at any time.
+        var describeConfigs = acl(topic, AclOperation.DESCRIBE_CONFIGS);
+        admin.createAcls(List.of(describeConfigs)).all().get(1, TimeUnit.MINUTES);
         admin.createAcls(List.of(acl(topic, AclOperation.READ))).all().get(1, TimeUnit.MINUTES);
       }
       Map<String, Object> reader = security.clientSettings(broker, "reader");
