@@ -131,7 +131,9 @@ class KafkaOffsetsIT {
     assertThat(expected.keySet()).containsExactlyInAnyOrderElementsOf(GROUPS);
     assertDumped(ours, expected);
     Map<Integer, Integer> recordCounts = recordCounts(ours);
-    try (KafkaBroker broker = KafkaAdoption.startWithGroups(ours, Map.of());
+    // Compaction by the broker would change the record counts.
+    Map<String, String> noCleaning = Map.of("log.cleaner.min.compaction.lag.ms", "86400000");
+    try (KafkaBroker broker = KafkaAdoption.startWithGroups(ours, noCleaning);
         Admin admin = broker.admin()) {
       // The coordinator answers when it has read everything; the list is empty until then.
       assertThat(known(admin, GROUPS)).isEqualTo(expected);
