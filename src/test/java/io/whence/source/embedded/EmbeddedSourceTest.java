@@ -171,14 +171,14 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void open_twice_failsNamingLockAndPath() throws IOException {
+  void open_twice_failsNamingLockAndPath(@TempDir Path logs) throws IOException {
     try (EmbeddedSource source = dir.open(given)) {
       assertThatThrownBy(() -> dir.open(given))
           .isInstanceOf(IOException.class)
           .hasMessageContaining(given.resolve(".lock").toString());
       // The second try must not have given away the lock of the first.
       KillHarness other =
-          new KillHarness(Opener.class, List.of(given.toString()), given.resolveSibling("err"));
+          new KillHarness(Opener.class, List.of(given.toString()), logs.resolve("err"));
       assertThat(other.killAfterLines(2, Duration.ofSeconds(60)).lines())
           .singleElement()
           .asString()
