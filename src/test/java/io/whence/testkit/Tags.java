@@ -11,5 +11,8 @@ public final class Tags {
   /** Runs for long: multi-broker clusters, outages, crash loops and scale tests. */
   public static final String SLOW = "slow";
 
+  /** A long campaign with its own command. Neither profile runs it. */
+  public static final String CAMPAIGN = "campaign";
+
   private Tags() {}
 }
