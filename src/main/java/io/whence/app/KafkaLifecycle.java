@@ -159,6 +159,12 @@ final class KafkaLifecycle implements SourceLifecycle {
       client.putAll(ClientProperties.read(config.clientProperties().get()));
     }
     client.putAll(config.client());
+    List<String> unknown = ClientProperties.unknownKeys(client.keySet());
+    if (!unknown.isEmpty()) {
+      LOG.warnf(
+          "unknown Kafka client settings; check their spelling: source=%s settings=%s",
+          name, unknown);
+    }
     List<String> ignored =
         client.keySet().stream().filter(ClientProperties.IGNORED::contains).sorted().toList();
     if (!ignored.isEmpty()) {

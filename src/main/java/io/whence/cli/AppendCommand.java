@@ -3,7 +3,9 @@ package io.whence.cli;
 import com.google.protobuf.ByteString;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.SingleTopicOptions;
 import io.whence.cli.options.TimeOptions;
+import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
@@ -16,13 +18,11 @@ import io.whence.v1.AppendResponse;
 import io.whence.v1.AppendResult;
 import io.whence.v1.Compression;
 import io.whence.v1.RecordData;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,20 +48,11 @@ final class AppendCommand implements Callable<Integer> {
 
   private static final int BATCH_RECORDS = 1_000;
   private static final int BATCH_BYTES = 512 << 10;
-
+  private static final int MAX_LINE_MEBIBYTES = 128;
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private TimeOptions times = new TimeOptions();
-
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
-  private String topic = "";
-
-  @Option(
-      names = "--partition",
-      required = true,
-      paramLabel = "P",
-      description = "Partition number.")
-  private int partition;
+  @Mixin private SingleTopicOptions target = new SingleTopicOptions();
 
   @Option(names = "--key", paramLabel = "KEY", description = "Record key. Default: null.")
   private @Nullable String key;
@@ -87,6 +78,7 @@ final class AppendCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    AppendEntry.Builder batch = entry();
     RecordData.Builder record = RecordData.newBuilder();
     if (key != null) {
       record.setKey(ByteString.copyFromUtf8(key));
@@ -98,13 +90,13 @@ final class AppendCommand implements Callable<Integer> {
     try (Client client = server.connect()) {
       if (value != null) {
         record.setValue(ByteString.copyFromUtf8(value));
-        send(client, entry().addRecords(record), results);
+        send(client, batch.addRecords(record), results);
       } else {
         sendLines(client, record, results);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read standard input", e);
-    } catch (CallFailedException e) {
+    } catch (CallFailedException | BadInputException e) {
       printAppended(results);
       throw e;
     }
@@ -113,12 +105,14 @@ final class AppendCommand implements Callable<Integer> {
 
   private void sendLines(Client client, RecordData.Builder record, AppendResponse.Builder results)
       throws IOException {
-    BufferedReader lines =
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    // Sending a record takes several copies of it.
+    long heapMebibytes = Runtime.getRuntime().maxMemory() >> 20;
+    InputLines lines =
+        new InputLines(System.in, (int) Math.min(MAX_LINE_MEBIBYTES, heapMebibytes / 8));
     AppendEntry.Builder batch = entry();
     int bytes = 0;
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      ByteString contents = ByteString.copyFromUtf8(line);
+    for (Optional<ByteString> line = lines.next(); line.isPresent(); line = lines.next()) {
+      ByteString contents = line.get();
       boolean full =
           batch.getRecordsCount() == BATCH_RECORDS || bytes + contents.size() > BATCH_BYTES;
       if (full && batch.getRecordsCount() > 0) {
@@ -138,8 +132,8 @@ final class AppendCommand implements Callable<Integer> {
 
   private AppendEntry.Builder entry() {
     return AppendEntry.newBuilder()
-        .setTopic(topic)
-        .setPartition(partition)
+        .setTopic(target.topic())
+        .setPartition(target.partition())
         .setCompression(
             Compression.valueOf("COMPRESSION_" + compression.name().toUpperCase(Locale.ROOT)));
   }
@@ -170,7 +164,7 @@ final class AppendCommand implements Callable<Integer> {
     long appended = 0;
     for (AppendResult result : results.getResultsList()) {
       if (result.hasError()) {
-        failures.failed("partition " + result.getPartition(), result.getError());
+        failures.failed("", result.getPartition(), result.getError());
       } else {
         appended += result.getRange().getEndOffset() - result.getRange().getStartOffset();
       }
@@ -192,9 +186,9 @@ final class AppendCommand implements Callable<Integer> {
     return first < 0
         ? ""
         : " to "
-            + DisplayText.printable(topic)
+            + DisplayText.printable(target.topic())
             + " partition "
-            + partition
+            + target.partition()
             + ", offsets "
             + first
             + " to "

@@ -2,6 +2,7 @@ package io.whence.cli;
 
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.TopicNameOption;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TopicWords;
@@ -21,9 +22,7 @@ import picocli.CommandLine.Option;
 final class CreateCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
-
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
-  private String topic = "";
+  @Mixin private TopicNameOption target = new TopicNameOption();
 
   @Option(
       names = "--partitions",
@@ -43,7 +42,7 @@ final class CreateCommand implements Callable<Integer> {
     CreateTopicRequest request =
         CreateTopicRequest.newBuilder()
             .setSource(server.source())
-            .setTopic(topic)
+            .setTopic(target.topic())
             .setPartitionCount(partitions)
             .putAllConfig(config)
             .build();

@@ -2,6 +2,7 @@ package io.whence.cli;
 
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.TopicNameOption;
 import io.whence.cli.output.Consent;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.OutputOptions;
@@ -22,9 +23,7 @@ final class DeleteCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private Consent consent = new Consent();
-
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
-  private String topic = "";
+  @Mixin private TopicNameOption target = new TopicNameOption();
 
   @Option(
       names = "--topic-id",
@@ -34,11 +33,11 @@ final class DeleteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    consent.require("This deletes topic '" + topic + "' and all its records", output);
+    consent.require("This deletes topic '" + target.topic() + "' and all its records", output);
     DeleteTopicRequest request =
         DeleteTopicRequest.newBuilder()
             .setSource(server.source())
-            .setTopic(topic)
+            .setTopic(target.topic())
             .setTopicId(topicId)
             .build();
     try (Client client = server.connect()) {

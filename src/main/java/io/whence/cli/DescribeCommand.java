@@ -1,8 +1,8 @@
 package io.whence.cli;
 
 import io.whence.cli.options.Client;
-import io.whence.cli.options.PartitionList;
 import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.SingleTopicOptions;
 import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.OutputOptions;
@@ -23,15 +23,7 @@ final class DescribeCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
-
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
-  private String topic = "";
-
-  @Option(
-      names = "--partitions",
-      paramLabel = "LIST",
-      description = "Partitions, such as 0-3,7. Default: all.")
-  private String partitions = "";
+  @Mixin private SingleTopicOptions target = new SingleTopicOptions();
 
   @Option(names = "--segments", description = "Also list each log segment.")
   private boolean segments;
@@ -49,8 +41,8 @@ final class DescribeCommand implements Callable<Integer> {
     DescribeTopicRequest request =
         DescribeTopicRequest.newBuilder()
             .setSource(server.source())
-            .setTopic(topic)
-            .addAllPartitions(PartitionList.parse(partitions))
+            .setTopic(target.topic())
+            .addAllPartitions(target.partitions())
             .setIncludeSegments(segments)
             .setIncludeTimestampReport(timestamps)
             .build();

@@ -1,10 +1,15 @@
 package io.whence.cli;
 
+import io.whence.cli.csv.LookupCsv;
 import io.whence.cli.options.Client;
+import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.SingleTopicOptions;
 import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.Format;
+import io.whence.cli.output.Formats;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
@@ -27,20 +32,13 @@ import picocli.CommandLine.Option;
     name = "offset-time",
     description = "Look up the record timestamps at given offsets.",
     mixinStandardHelpOptions = true)
+@Formats(Format.csv)
 final class OffsetTimeCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
-
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
-  private String topic = "";
-
-  @Option(
-      names = "--partition",
-      required = true,
-      paramLabel = "P",
-      description = "Partition number.")
-  private int partition;
+  @Mixin private ScanBudgetOption budget = new ScanBudgetOption();
+  @Mixin private SingleTopicOptions target = new SingleTopicOptions();
 
   @Option(
       names = "--offset",
@@ -65,15 +63,16 @@ final class OffsetTimeCommand implements Callable<Integer> {
       Tally tally = new Tally();
       for (OffsetQueryResult result : response.getResultsList()) {
         TextTable table = table(result, times, tally);
-        if (!output.json() && !result.hasError()) {
+        if (output.isTable() && !result.hasError()) {
           print(response, result, table);
         }
       }
       if (output.json()) {
         output.document(response);
-      } else {
-        tally.printFailures(output);
+      } else if (output.format() == Format.csv) {
+        new LookupCsv(output, times).print(response);
       }
+      tally.printFailures(output);
       return tally.exitCode();
     }
   }
@@ -81,12 +80,16 @@ final class OffsetTimeCommand implements Callable<Integer> {
   private ResolveOffsetRequest request() {
     return ResolveOffsetRequest.newBuilder()
         .setSource(server.source())
+        .setScan(budget.options(false))
         .setIsolationLevel(
             readCommitted
                 ? IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED
                 : IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED)
         .addQueries(
-            OffsetQuery.newBuilder().setTopic(topic).setPartition(partition).addAllOffsets(offsets))
+            OffsetQuery.newBuilder()
+                .setTopic(target.topic())
+                .setPartition(target.partition())
+                .addAllOffsets(offsets))
         .build();
   }
 
@@ -99,7 +102,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
             TextTable.left("record time (" + times.zoneName() + ")"),
             TextTable.left("notes"));
     if (result.hasError()) {
-      tally.failed("partition " + result.getPartition(), result.getError());
+      tally.failed("", result.getPartition(), result.getError());
     }
     for (OffsetAnswer answer : result.getAnswersList()) {
       tally.add(answer.getOutcome());

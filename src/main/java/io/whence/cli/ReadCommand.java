@@ -3,6 +3,7 @@ package io.whence.cli;
 import com.google.protobuf.ByteString;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.SingleTopicOptions;
 import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
@@ -31,20 +32,10 @@ import picocli.CommandLine.Option;
 final class ReadCommand implements Callable<Integer> {
   private static final int KEY_COLUMNS = 20;
   private static final int VALUE_COLUMNS = 60;
-
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
-
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
-  private String topic = "";
-
-  @Option(
-      names = "--partition",
-      required = true,
-      paramLabel = "P",
-      description = "Partition number.")
-  private int partition;
+  @Mixin private SingleTopicOptions target = new SingleTopicOptions();
 
   @Option(
       names = "--offset",
@@ -53,7 +44,7 @@ final class ReadCommand implements Callable<Integer> {
   private @Nullable Long offset;
 
   @Option(
-      names = "--max",
+      names = {"--max", "--max-messages"},
       paramLabel = "N",
       defaultValue = "10",
       description = "Maximum number of records. Default: 10.")
@@ -83,8 +74,8 @@ final class ReadCommand implements Callable<Integer> {
     ReadRequest.Builder request =
         ReadRequest.newBuilder()
             .setSource(server.source())
-            .setTopic(topic)
-            .setPartition(partition)
+            .setTopic(target.topic())
+            .setPartition(target.partition())
             .setMaxRecords(max);
     if (offset != null) {
       request.setOffset(offset);

@@ -1,16 +1,23 @@
 package io.whence.cli;
 
+import io.whence.cli.csv.LookupCsv;
 import io.whence.cli.options.Client;
+import io.whence.cli.options.ExactnessOptions;
 import io.whence.cli.options.PositionChoice;
 import io.whence.cli.options.QueryOptions;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TimeOptions;
+import io.whence.cli.output.Format;
+import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.SeekOffsets;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
 import io.whence.v1.TimestampQuery;
-import io.whence.v1.TimestampQueryResult;
+import io.whence.v1.TopicPartitions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -22,51 +29,69 @@ import picocli.CommandLine.Mixin;
     description = "Resolve a timestamp to an offset in each partition.",
     mixinStandardHelpOptions = true,
     footerHeading = "%n",
-    footer = {
-      "TIME is RFC 3339 (2024-03-09T14:00:00+08:00), a local time with --zone, 'now', a duration",
-      "before now (90m, 3d, '2h ago', or ISO 8601), or epoch milliseconds (see --unit)."
-    })
+    footer = TimeOptions.HELP)
+@Formats({Format.csv, Format.kafka, Format.spark})
 final class ResolveCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private QueryOptions query = new QueryOptions();
   @Mixin private TimeOptions times = new TimeOptions();
+  @Mixin private ExactnessOptions exactness = new ExactnessOptions();
 
   @ArgGroup(exclusive = true, multiplicity = "1")
   private PositionChoice position = new PositionChoice();
 
   @Override
   public Integer call() {
-    ResolveTimestampRequest request = request();
-    ResolveTable table = new ResolveTable(output, times.display());
+    Position target = position.position(times);
+    TimeDisplay display = times.display();
     try (Client client = server.connect()) {
+      ResolveTimestampRequest request = request(client, target);
       ResolveTimestampResponse response = client.resolver(r -> r.resolveTimestamp(request));
-      Tally tally = new Tally();
-      response.getResultsList().forEach(result -> ResolveTable.count(result, tally));
-      if (output.json()) {
-        output.document(response);
-        return tally.exitCode();
+      if (exactness.exact()) {
+        response = new ExactScan(client, output).complete(request, response);
       }
-      for (TimestampQueryResult result : response.getResultsList()) {
-        table.print(response, result, query.isolationWords(), position.note());
-      }
-      tally.printFailures(output);
-      return tally.exitCode();
+      return print(response, display);
     }
   }
 
-  private ResolveTimestampRequest request() {
+  private int print(ResolveTimestampResponse response, TimeDisplay display) {
+    Tally tally = new Tally();
+    response.getResultsList().forEach(result -> ResolveTable.count(result, tally));
+    switch (output.format()) {
+      case json -> output.document(response);
+      case csv -> new LookupCsv(output, display).print(response);
+      case kafka, spark -> {
+        SeekOffsets offsets = new SeekOffsets();
+        response.getResultsList().forEach(offsets::add);
+        offsets.print(output, tally);
+      }
+      case table -> {
+        ResolveTable table = new ResolveTable(output, display);
+        response
+            .getResultsList()
+            .forEach(
+                result -> table.print(response, result, query.isolationWords(), position.note()));
+      }
+    }
+    BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);
+    tally.printFailures(output);
+    return tally.exitCode();
+  }
+
+  private ResolveTimestampRequest request(Client client, Position target) {
     ResolveTimestampRequest.Builder request =
         ResolveTimestampRequest.newBuilder()
             .setSource(server.source())
+            .setScan(exactness.options(output))
             .setIsolationLevel(query.isolationLevel())
             .setAllowUnusualTime(times.allowUnusualTime());
-    for (String topic : query.topics()) {
+    for (TopicPartitions scope : query.scopes(client, server.source())) {
       request.addQueries(
           TimestampQuery.newBuilder()
-              .setTopic(topic)
-              .addAllPartitions(query.partitions())
-              .setPosition(position.position(times)));
+              .setTopic(scope.getTopic())
+              .addAllPartitions(scope.getPartitionsList())
+              .setPosition(target));
     }
     return request.build();
   }

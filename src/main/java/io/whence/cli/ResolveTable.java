@@ -28,7 +28,7 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
     for (TimestampAnswer answer : result.getAnswersList()) {
       tally.add(answer.getOutcome());
       if (answer.hasError()) {
-        tally.failed(result.getTopic() + " partition " + answer.getPartition(), answer.getError());
+        tally.failed(result.getTopic(), answer.getPartition(), answer.getError());
       }
     }
   }
@@ -54,7 +54,7 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
         DisplayText.printable(result.getTopic()) + ": " + kind.replace('_', ' ') + moment,
         Ink.BOLD);
     if (!note.isEmpty()) {
-      output.line("  " + note);
+      output.line("  " + note, Ink.PLAIN);
     }
     output.line(
         "  source " + DisplayText.printable(response.getSource()) + ", " + isolation, Ink.DIM);
@@ -86,7 +86,11 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
           answer.hasBounds() ? answer.getBounds().getLogStartOffset() : Cells.none(),
           answer.hasBounds() ? answer.getBounds().getEndOffset() : Cells.none(),
           Cells.notes(
-              answer.getRecord(), answer.getStartCut(), answer.getFutureTimestamp(), more(answer)));
+              answer.getRecord(),
+              answer.getStartCut(),
+              answer.getFutureTimestamp(),
+              more(answer),
+              BoundedResults.note(answer.getBounded())));
     }
     return table;
   }

@@ -25,8 +25,7 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
     for (PartitionDescription partition : response.getPartitionsList()) {
       if (partition.getTimestampReport().hasError()) {
         failures.failed(
-            "timestamps of partition " + partition.getPartition(),
-            partition.getTimestampReport().getError());
+            "timestamps of", partition.getPartition(), partition.getTimestampReport().getError());
       } else if (partition.hasTimestampReport()) {
         reported.add(partition);
       }

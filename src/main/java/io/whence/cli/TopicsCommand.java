@@ -1,9 +1,12 @@
 package io.whence.cli;
 
+import io.whence.cli.csv.CsvTable;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Format;
+import io.whence.cli.output.Formats;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TextTable;
@@ -19,6 +22,7 @@ import picocli.CommandLine.Mixin;
 
 /** Lists sources and topics. Single-writer. */
 @Command(name = "topics", description = "List sources and topics.", mixinStandardHelpOptions = true)
+@Formats(Format.csv)
 final class TopicsCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
@@ -30,6 +34,13 @@ final class TopicsCommand implements Callable<Integer> {
       ListTopicsResponse response = client.log(log -> log.listTopics(request));
       if (output.json()) {
         output.document(response);
+      } else if (output.format() == Format.csv) {
+        CsvTable csv = CsvTable.start(output, "source,topic,partitions,topic_id");
+        for (TopicSummary topic : response.getTopicsList()) {
+          csv.row(
+              topic.getSource(), topic.getTopic(), topic.getPartitionCount(), topic.getTopicId());
+        }
+        response.getSourcesList().forEach(source -> source.getWarningsList().forEach(output::warn));
       } else {
         print(response);
       }

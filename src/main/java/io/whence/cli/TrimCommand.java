@@ -2,6 +2,7 @@ package io.whence.cli;
 
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.SingleTopicOptions;
 import io.whence.cli.output.Consent;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.OutputOptions;
@@ -24,16 +25,7 @@ final class TrimCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private Consent consent = new Consent();
-
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic name.")
-  private String topic = "";
-
-  @Option(
-      names = "--partition",
-      required = true,
-      paramLabel = "P",
-      description = "Partition number.")
-  private int partition;
+  @Mixin private SingleTopicOptions target = new SingleTopicOptions();
 
   @Option(
       names = "--before-offset",
@@ -46,16 +38,16 @@ final class TrimCommand implements Callable<Integer> {
   public Integer call() {
     consent.require(
         "This deletes the records of topic '"
-            + topic
+            + target.topic()
             + "', partition "
-            + partition
+            + target.partition()
             + ", below offset "
             + beforeOffset,
         output);
     TrimEntry entry =
         TrimEntry.newBuilder()
-            .setTopic(topic)
-            .setPartition(partition)
+            .setTopic(target.topic())
+            .setPartition(target.partition())
             .setBeforeOffset(beforeOffset)
             .build();
     TrimLogRequest request =
@@ -80,7 +72,7 @@ final class TrimCommand implements Callable<Integer> {
     }
     Tally failures = new Tally();
     if (result.hasError()) {
-      failures.failed("partition " + result.getPartition(), result.getError());
+      failures.failed("", result.getPartition(), result.getError());
       failures.printFailures(output);
     } else {
       output.line(

@@ -3,8 +3,7 @@ package io.whence.cli;
 import io.grpc.Status;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.DurationText;
-import io.whence.cli.options.IsolationOption;
-import io.whence.cli.options.PartitionList;
+import io.whence.cli.options.QueryOptions;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TimeOptions;
 import io.whence.cli.options.TimeText;
@@ -13,16 +12,15 @@ import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.cli.output.Watch;
+import io.whence.v1.TopicPartitions;
 import io.whence.v1.WatchQuery;
 import io.whence.v1.WatchTimestampRequest;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Waits until a moment has been reached in many partitions. Single-writer. */
 @Command(
@@ -46,11 +44,8 @@ final class WatchCommand implements Callable<Integer> {
 
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
-  @Mixin private IsolationOption isolation = new IsolationOption();
+  @Mixin private QueryOptions query = new QueryOptions();
   @Mixin private TimeOptions times = new TimeOptions();
-
-  @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "Topic names.")
-  private List<String> topics = List.of();
 
   @Option(
       names = "--at",
@@ -58,12 +53,6 @@ final class WatchCommand implements Callable<Integer> {
       paramLabel = "TIME",
       description = "Timestamp to wait for, in the formats of 'resolve'.")
   private String at = "";
-
-  @Option(
-      names = "--partitions",
-      paramLabel = "LIST",
-      description = "Partitions, such as 0-3,7. Default: all.")
-  private String partitions = "";
 
   @Option(
       names = "--progress",
@@ -83,13 +72,14 @@ final class WatchCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     TimeText time = TimeText.parse("--at", at, times);
     Duration longest = limit == null ? LONGEST : span("--for", limit, Duration.ofMillis(1));
-    WatchSession session =
-        new WatchSession(request(time), output, times.display(), isolation.words());
+    TimeDisplay display = times.display();
     long endNanos = System.nanoTime() + longest.toNanos();
     if (!time.note().isEmpty() && !output.json()) {
       output.line(time.note());
     }
     try (Client client = server.connect()) {
+      WatchSession session =
+          new WatchSession(request(client, time), output, display, query.isolationWords());
       int tries = 0;
       while (true) {
         long told = session.toldCount();
@@ -114,11 +104,11 @@ final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  private WatchTimestampRequest request(TimeText time) {
+  private WatchTimestampRequest request(Client client, TimeText time) {
     WatchTimestampRequest.Builder request =
         WatchTimestampRequest.newBuilder()
             .setSource(server.source())
-            .setIsolationLevel(isolation.level())
+            .setIsolationLevel(query.isolationLevel())
             .setAllowUnusualTime(times.allowUnusualTime());
     if (progress != null) {
       Duration interval = span("--progress", progress, Duration.ofSeconds(1));
@@ -127,11 +117,11 @@ final class WatchCommand implements Callable<Integer> {
               .setSeconds(interval.getSeconds())
               .setNanos(interval.getNano()));
     }
-    for (String topic : topics) {
+    for (TopicPartitions scope : query.scopes(client, server.source())) {
       request.addQueries(
           WatchQuery.newBuilder()
-              .setTopic(topic)
-              .addAllPartitions(PartitionList.parse(partitions))
+              .setTopic(scope.getTopic())
+              .addAllPartitions(scope.getPartitionsList())
               .setTime(time.point()));
     }
     return request.build();

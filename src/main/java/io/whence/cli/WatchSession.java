@@ -115,7 +115,7 @@ final class WatchSession {
     tally.add(answer.getOutcome());
     String where = partition.getTopic() + " partition " + answer.getPartition();
     if (answer.hasError()) {
-      tally.failed(where, answer.getError());
+      tally.failed(partition.getTopic(), answer.getPartition(), answer.getError());
     }
     if (output.json()) {
       output.documentLine(event);

@@ -44,6 +44,7 @@ import picocli.CommandLine.Spec;
       GroupsCommand.class,
       LagCommand.class,
       ResetCommand.class,
+      CompletionCommand.class,
       WarmUpCommand.class
     },
     exitCodeListHeading = "%nExit codes:%n",
@@ -114,6 +115,7 @@ public final class Whence implements Runnable {
         new CommandLine(command)
             .setOut(out)
             .setErr(err)
+            .setExpandAtFiles(false)
             .setCaseInsensitiveEnumValuesAllowed(true)
             .setUsageHelpLongOptionsMaxWidth(26)
             .setUsageHelpWidth(100)

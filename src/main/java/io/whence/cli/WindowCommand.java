@@ -1,16 +1,22 @@
 package io.whence.cli;
 
+import io.whence.cli.csv.LookupCsv;
 import io.whence.cli.options.Client;
+import io.whence.cli.options.ExactnessOptions;
 import io.whence.cli.options.QueryOptions;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TimeOptions;
 import io.whence.cli.options.TimeText;
+import io.whence.cli.output.Format;
+import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.SeekOffsets;
 import io.whence.cli.output.Tally;
+import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolveWindowResponse;
+import io.whence.v1.TopicPartitions;
 import io.whence.v1.WindowQuery;
-import io.whence.v1.WindowQueryResult;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -23,15 +29,14 @@ import picocli.CommandLine.Option;
     description = "Find the offset range and record count of a time window.",
     mixinStandardHelpOptions = true,
     footerHeading = "%n",
-    footer = {
-      "TIME is RFC 3339 (2024-03-09T14:00:00+08:00), a local time with --zone, 'now', a duration",
-      "before now (90m, 3d, '2h ago', or ISO 8601), or epoch milliseconds (see --unit)."
-    })
+    footer = TimeOptions.HELP)
+@Formats({Format.csv, Format.kafka, Format.spark})
 final class WindowCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private QueryOptions query = new QueryOptions();
   @Mixin private TimeOptions times = new TimeOptions();
+  @Mixin private ExactnessOptions exactness = new ExactnessOptions();
 
   @Option(
       names = "--from",
@@ -51,36 +56,55 @@ final class WindowCommand implements Callable<Integer> {
   public Integer call() {
     TimeText start = TimeText.parse("--from", from, times);
     TimeText end = TimeText.parse("--to", to, times);
-    ResolveWindowRequest request = request(start, end);
-    WindowTable table = new WindowTable(output, times.display());
+    TimeDisplay display = times.display();
     try (Client client = server.connect()) {
+      ResolveWindowRequest request = request(client, start, end);
       ResolveWindowResponse response = client.resolver(r -> r.resolveWindow(request));
-      Tally tally = new Tally();
-      response.getResultsList().forEach(result -> WindowTable.count(result, tally));
-      if (output.json()) {
-        output.document(response);
-        return tally.exitCode();
+      if (exactness.exact()) {
+        response = new ExactScan(client, output).complete(request, response);
       }
-      Stream.of(start.note(), end.note()).filter(n -> !n.isEmpty()).forEach(output::line);
-      for (WindowQueryResult result : response.getResultsList()) {
-        table.print(response.getSource(), result, query.isolationWords());
+      if (output.isTable()) {
+        Stream.of(start.note(), end.note()).filter(n -> !n.isEmpty()).forEach(output::line);
       }
-      tally.printFailures(output);
-      return tally.exitCode();
+      return print(response, display);
     }
   }
 
-  private ResolveWindowRequest request(TimeText start, TimeText end) {
+  private int print(ResolveWindowResponse response, TimeDisplay display) {
+    Tally tally = new Tally();
+    response.getResultsList().forEach(result -> WindowTable.count(result, tally));
+    switch (output.format()) {
+      case json -> output.document(response);
+      case csv -> new LookupCsv(output, display).print(response);
+      case kafka, spark -> {
+        SeekOffsets offsets = new SeekOffsets();
+        response.getResultsList().forEach(offsets::add);
+        offsets.print(output, tally);
+      }
+      case table -> {
+        WindowTable table = new WindowTable(output, display);
+        response
+            .getResultsList()
+            .forEach(result -> table.print(response.getSource(), result, query.isolationWords()));
+      }
+    }
+    BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);
+    tally.printFailures(output);
+    return tally.exitCode();
+  }
+
+  private ResolveWindowRequest request(Client client, TimeText start, TimeText end) {
     ResolveWindowRequest.Builder request =
         ResolveWindowRequest.newBuilder()
             .setSource(server.source())
+            .setScan(exactness.options(output))
             .setIsolationLevel(query.isolationLevel())
             .setAllowUnusualTime(times.allowUnusualTime());
-    for (String topic : query.topics()) {
+    for (TopicPartitions scope : query.scopes(client, server.source())) {
       request.addQueries(
           WindowQuery.newBuilder()
-              .setTopic(topic)
-              .addAllPartitions(query.partitions())
+              .setTopic(scope.getTopic())
+              .addAllPartitions(scope.getPartitionsList())
               .setFrom(start.point())
               .setTo(end.point()));
     }

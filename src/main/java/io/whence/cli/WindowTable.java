@@ -23,7 +23,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
     for (WindowAnswer answer : result.getAnswersList()) {
       tally.add(answer.getOutcome());
       if (answer.hasError()) {
-        tally.failed(result.getTopic() + " partition " + answer.getPartition(), answer.getError());
+        tally.failed(result.getTopic(), answer.getPartition(), answer.getError());
       }
     }
   }
@@ -82,7 +82,19 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
       addRow(table, answer, oneDay);
     }
     String found = tally.found() + " of " + tally.answers() + " found";
-    table.sum("sum", found, "", "", records, outside, "", "", "");
+    boolean unknown =
+        result.getAnswersList().stream()
+            .anyMatch(answer -> answer.getBounded().getCountsUnknown() || answer.hasError());
+    table.sum(
+        "sum",
+        found,
+        "",
+        "",
+        unknown ? Cells.unknown() : records,
+        unknown ? Cells.unknown() : outside,
+        "",
+        "",
+        "");
     return table;
   }
 
@@ -95,11 +107,21 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
             ? new Cell(String.valueOf(answer.getRange().getStartOffset()), Ink.BOLD)
             : Cells.none(),
         found ? new Cell(String.valueOf(answer.getRange().getEndOffset()), Ink.BOLD) : Cells.none(),
-        found ? answer.getRecordCount() : Cells.none(),
-        found ? answer.getOutsideCount() : Cells.none(),
+        countCell(answer, answer.getRecordCount()),
+        countCell(answer, answer.getOutsideCount()),
         found ? time(answer.getFirstRecord(), oneDay) : Cells.none(),
         found ? time(answer.getLastRecord(), oneDay) : Cells.none(),
-        Cells.notes(answer.getFirstRecord(), answer.getStartCut(), false, ""));
+        Cells.notes(
+            answer.getFirstRecord(),
+            answer.getStartCut(),
+            false,
+            BoundedResults.note(answer.getBounded())));
+  }
+
+  private static Cell countCell(WindowAnswer answer, long count) {
+    return answer.getBounded().getCountsUnknown()
+        ? Cells.unknown()
+        : Cells.number(answer.hasRange(), count);
   }
 
   private Cell time(RecordInfo record, boolean oneDay) {

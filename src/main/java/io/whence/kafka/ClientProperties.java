@@ -1,13 +1,21 @@
 package io.whence.kafka;
 
+import io.whence.text.TextInput;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
 
 /**
  * A file of settings of Kafka's clients, as Kafka's tools take it with {@code --command-config}.
@@ -37,17 +45,46 @@ public final class ClientProperties {
   private ClientProperties() {}
 
   /**
-   * Reads such a file.
+   * Reads a file of at most 1 MiB, in a Unicode encoding or in ISO 8859-1 as Kafka's tools do.
    *
    * @throws IOException if it can't be read
    */
   public static Map<String, String> read(Path file) throws IOException {
     Properties properties = new Properties();
-    try (Reader reader = Files.newBufferedReader(file)) {
-      properties.load(reader);
+    try (InputStream input = Files.newInputStream(file)) {
+      properties.load(new StringReader(TextInput.read(input, 1, StandardCharsets.ISO_8859_1)));
+    } catch (FileSystemException e) {
+      throw e; // Already names the file.
+    } catch (IOException e) {
+      throw new IOException(file + " cannot be read: " + e.getMessage(), e);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(
+          file + " has a malformed Unicode escape; double each backslash in paths and passwords",
+          e);
     }
     Map<String, String> settings = new HashMap<>();
     properties.stringPropertyNames().forEach(key -> settings.put(key, properties.getProperty(key)));
     return settings;
+  }
+
+  /**
+   * Returns the keys that no Kafka client defines. Hides keys that could be part of a secret, such
+   * as the remainder of a wrapped line.
+   */
+  public static List<String> unknownKeys(Set<String> keys) {
+    return keys.stream()
+        .filter(key -> !isKnown(key))
+        .map(
+            key ->
+                key.matches("[A-Za-z]{1,20}([._-][A-Za-z]{1,20}){1,9}") ? key : "(malformed key)")
+        .sorted()
+        .toList();
+  }
+
+  private static boolean isKnown(String key) {
+    return key.startsWith("config.providers")
+        || AdminClientConfig.configNames().contains(key)
+        || ConsumerConfig.configNames().contains(key)
+        || ProducerConfig.configNames().contains(key);
   }
 }

@@ -29,6 +29,8 @@ class LayersTest {
   private static final String MAY_USE =
       """
       model:
+      text:
+      time:
       record: model
       timeline: model
       log.file: model
@@ -43,7 +45,7 @@ class LayersTest {
       source: log.leader log.preload
       source.embedded: source
       source.archive: source log.archive
-      kafka: model
+      kafka: model text
       source.kafka.fetch: kafka record
       source.kafka.replica: source source.kafka.fetch log.follower
       source.kafka: source.kafka.replica
@@ -71,8 +73,9 @@ class LayersTest {
       app: app.server source.embedded source.archive commit.kafka
       launch:
       cli.output: v1
-      cli.options: cli.output
-      cli.group: cli.options
+      cli.options: cli.output time
+      cli.csv: cli.output text
+      cli.group: cli.options cli.csv
       cli: cli.group
       cli.demo: cli
       """;

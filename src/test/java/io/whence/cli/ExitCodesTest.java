@@ -153,4 +153,21 @@ class ExitCodesTest extends CommandFixture {
     assertThat(run("topics")).isEqualTo(2);
     assertThat(err.toString()).contains("Method not found");
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          UNIMPLEMENTED | HTTP status code 404 invalid content-type: text/html | 3 | not gRPC
+          RESOURCE_EXHAUSTED | gRPC message exceeds maximum size 4194304: 30000000 | 2 | less data
+          """)
+  void transportError_namesTheRemedy(
+      Status.Code code, String description, int exitCode, String remedy) {
+    server.fail(code.toStatus().withDescription(description).asRuntimeException());
+
+    assertThat(run("topics")).isEqualTo(exitCode);
+    assertThat(err.toString()).contains(remedy).doesNotContain("text/html");
+  }
 }

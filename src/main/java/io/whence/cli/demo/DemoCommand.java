@@ -151,8 +151,7 @@ public final class DemoCommand implements Callable<Integer> {
       Tally failures = new Tally();
       response.getResultsList().stream()
           .filter(result -> result.hasError())
-          .forEach(
-              result -> failures.failed("partition " + result.getPartition(), result.getError()));
+          .forEach(result -> failures.failed("", result.getPartition(), result.getError()));
       failures.printFailures(output);
       if (failures.exitCode() == ExitCode.SOME_FAILED) {
         throw new IOException("the server rejected the sample records");

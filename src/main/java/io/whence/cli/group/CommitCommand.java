@@ -19,6 +19,8 @@ import java.net.ConnectException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,12 +39,18 @@ public final class CommitCommand implements Callable<Integer> {
   @Mixin private CommitGuards guards = new CommitGuards();
   @Mixin private WriterOption writer = new WriterOption();
 
-  @Parameters(index = "0", paramLabel = "GROUP", description = "Consumer group ID.")
-  private String group = "";
+  @Parameters(
+      index = "0",
+      paramLabel = "GROUP",
+      description = "Consumer group ID. Omit it with --group.")
+  private String firstArgument = "";
+
+  @Option(names = "--group", paramLabel = "GROUP", description = "Consumer group ID.")
+  private @Nullable String groupOption;
 
   @Parameters(
       index = "1..*",
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "TOPIC[:PARTITION]=OFFSET",
       description =
           "Offset of the next record to consume. PARTITION is optional for a"
@@ -66,7 +74,16 @@ public final class CommitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<CommitTarget> parsed = targets.stream().map(CommitTarget::parse).toList();
+    List<CommitTarget> parsed =
+        Stream.concat(
+                Stream.ofNullable(groupOption == null ? null : firstArgument), targets.stream())
+            .map(CommitTarget::parse)
+            .toList();
+    if (parsed.isEmpty()) {
+      throw new BadInputException(
+          "TOPIC:PARTITION=OFFSET",
+          "Missing required parameter: an offset to commit, such as orders:3=42");
+    }
     try (Client client = server.connect()) {
       CommitOffsetRequest request = request(client, parsed);
       CommitOffsetResponse response = send(client, request);
@@ -75,7 +92,7 @@ public final class CommitCommand implements Callable<Integer> {
       if (output.json()) {
         output.document(response);
       } else {
-        new CommitTable(output).print(response, group, dryRun);
+        new CommitTable(output).print(response, request.getGroup(), dryRun);
         tally.printFailures(output);
       }
       return tally.exitCodeOfDoing();
@@ -86,7 +103,7 @@ public final class CommitCommand implements Callable<Integer> {
     CommitOffsetRequest.Builder request =
         CommitOffsetRequest.newBuilder()
             .setSource(server.source())
-            .setGroup(group)
+            .setGroup(groupOption == null ? firstArgument : groupOption)
             .setAtomic(atomic)
             .setDryRun(dryRun)
             .setWriter(writer.name())

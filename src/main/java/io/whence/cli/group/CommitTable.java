@@ -18,7 +18,7 @@ record CommitTable(OutputOptions output) {
   static void count(CommitOffsetResponse response, Tally tally) {
     for (CommitResult result : response.getResultsList()) {
       if (result.getOutcome() == CommitOutcome.COMMIT_OUTCOME_FAILED || result.hasError()) {
-        tally.failed(result.getTopic() + " partition " + result.getPartition(), result.getError());
+        tally.failed(result.getTopic(), result.getPartition(), result.getError());
       }
     }
   }

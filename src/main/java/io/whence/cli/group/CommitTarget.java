@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What to commit, as people write it: {@code orders:3=42}, or {@code orders=42} where the topic has
- * one partition only. Immutable.
+ * What to commit, as people write it: {@code orders:3=42}, Kafka's {@code orders:3:42}, or {@code
+ * orders=42} where the topic has one partition only. Immutable.
  *
  * @param topic the topic
  * @param partition the partition; empty if none was named
@@ -23,7 +23,7 @@ record CommitTarget(String topic, OptionalInt partition, long nextOffset) {
    * @throws BadInputException if the text isn't of this form
    */
   static CommitTarget parse(String text) {
-    Matcher parts = FORM.matcher(text);
+    Matcher parts = FORM.matcher(text.replaceFirst("(:\\d+):", "$1="));
     if (!parts.matches()) {
       throw refused(text, "expected TOPIC:PARTITION=OFFSET, such as orders:3=42");
     }

@@ -1,5 +1,6 @@
 package io.whence.cli.group;
 
+import io.whence.cli.csv.OffsetsCsv;
 import io.whence.cli.options.TopicScope;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.Consent;
@@ -145,12 +146,45 @@ final class FallbackOptions {
 
   private boolean isAccepted(PlanResetResponse plan, PlannedReset reset) {
     return answersOf(plan).getOrDefault(reset, false)
-        || TopicScope.parseAll("--accept-fallback", accepted).stream()
-            .anyMatch(
-                scope ->
-                    scope.getTopic().equals(reset.getTopic())
-                        && (scope.getPartitionsCount() == 0
-                            || scope.getPartitionsList().contains(reset.getPartition())));
+        || isNamed(reset.getTopic(), reset.getPartition());
+  }
+
+  private boolean isNamed(String topic, int partition) {
+    return TopicScope.parseAll("--accept-fallback", accepted).stream()
+        .anyMatch(
+            scope ->
+                scope.getTopic().equals(topic)
+                    && (scope.getPartitionsCount() == 0
+                        || scope.getPartitionsList().contains(partition)));
+  }
+
+  /** Returns whether to plan a row that Kafka's export marked as a fallback. */
+  boolean keeps(OffsetsCsv.Row row, boolean preview, boolean mayPrompt, OutputOptions output) {
+    if (rest.accept || isNamed(row.topic(), row.partition())) {
+      return true;
+    }
+    String problem =
+        "group '"
+            + row.group()
+            + "', "
+            + row.topic()
+            + " partition "
+            + row.partition()
+            + ": "
+            + ResetFile.FALLBACK_REASON;
+    if (rest.leaveOut) {
+      output.warn("skipped " + problem);
+      return false;
+    }
+    if (!preview && !mayPrompt) {
+      throw new BadInputException(
+          "--accept-fallbacks",
+          problem
+              + "; nothing was changed. Add --accept-fallbacks, --accept-fallback"
+              + " TOPIC:PARTITION or --leave-out-fallbacks");
+    }
+    return preview
+        || Consent.isGranted(problem + ". Reset to offset " + row.offset() + "?", output);
   }
 
   private Map<PlannedReset, Boolean> answersOf(PlanResetResponse plan) {

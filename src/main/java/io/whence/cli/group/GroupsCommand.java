@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExample:%n",
     footer = "  whence groups billing- --zone Asia/Shanghai")
 public final class GroupsCommand implements Callable<Integer> {
-  private static final int PAGE = 1_000;
+
   private static final int TOPIC_COLUMNS = 48;
 
   @Mixin private ServerOptions server = new ServerOptions();
@@ -62,24 +62,10 @@ public final class GroupsCommand implements Callable<Integer> {
   }
 
   private ListGroupsResponse all() {
-    ListGroupsRequest.Builder request =
-        ListGroupsRequest.newBuilder()
-            .setSource(server.source())
-            .setPrefix(prefix)
-            .setPageSize(PAGE);
-    ListGroupsResponse.Builder all = ListGroupsResponse.newBuilder();
     try (Client client = server.connect()) {
-      String token;
-      do {
-        token = request.getPageToken();
-        ListGroupsResponse page = client.groups(groups -> groups.listGroups(request.build()));
-        all.setSource(page.getSource()).addAllGroups(page.getGroupsList());
-        all.clearWarnings().addAllWarnings(page.getWarningsList());
-        request.setPageToken(page.getNextPageToken());
-        // The same token twice would lead round in circles.
-      } while (!request.getPageToken().isEmpty() && !request.getPageToken().equals(token));
+      return GroupPages.all(
+          client, ListGroupsRequest.newBuilder().setSource(server.source()).setPrefix(prefix));
     }
-    return all.build();
   }
 
   private static TextTable table(ListGroupsResponse response, TimeDisplay times) {

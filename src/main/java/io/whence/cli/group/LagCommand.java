@@ -1,14 +1,18 @@
 package io.whence.cli.group;
 
+import io.whence.cli.csv.GroupCsv;
 import io.whence.cli.options.AttachedValue;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.DurationText;
 import io.whence.cli.options.IsolationOption;
+import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.options.ServerOptions;
-import io.whence.cli.options.TopicScope;
+import io.whence.cli.options.TopicOptions;
 import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Format;
+import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.Watch;
@@ -19,6 +23,7 @@ import io.whence.v1.TopicPartitions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,6 +45,7 @@ import picocli.CommandLine.Parameters;
           + " records.",
       "The exit code does not depend on the lag."
     })
+@Formats(Format.csv)
 public final class LagCommand implements Callable<Integer> {
   private static final Duration SHORTEST = Duration.ofMillis(100);
   private static final Duration LONGEST = Duration.ofDays(1);
@@ -48,15 +54,14 @@ public final class LagCommand implements Callable<Integer> {
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
   @Mixin private IsolationOption isolation = new IsolationOption();
+  @Mixin private TopicOptions topics = new TopicOptions();
+  @Mixin private ScanBudgetOption budget = new ScanBudgetOption();
 
-  @Parameters(arity = "1..*", paramLabel = "GROUP", description = "Consumer group IDs.")
+  @Parameters(arity = "0..*", paramLabel = "GROUP", description = "Consumer group IDs.")
   private List<String> groups = List.of();
 
-  @Option(
-      names = "--topic",
-      paramLabel = "TOPIC[:LIST]",
-      description = "Topic with optional partitions, such as orders:0-3,7. Repeatable.")
-  private List<String> topics = List.of();
+  @Option(names = "--group", paramLabel = "GROUP", description = "Consumer group ID. Repeatable.")
+  private List<String> moreGroups = List.of();
 
   @Option(names = "--sum", description = "Print one summary line per group.")
   private boolean sum;
@@ -92,12 +97,18 @@ public final class LagCommand implements Callable<Integer> {
   }
 
   private GetGroupLagRequest request() {
-    List<TopicPartitions> scopes = TopicScope.parseAll("--topic", topics);
+    List<TopicPartitions> scopes = topics.scopes(List.of());
+    List<String> named = Stream.concat(groups.stream(), moreGroups.stream()).toList();
+    if (named.isEmpty()) {
+      throw new BadInputException(
+          "GROUP", "missing GROUP; name one as an argument or with --group");
+    }
     GetGroupLagRequest.Builder request =
         GetGroupLagRequest.newBuilder()
             .setSource(server.source())
+            .setScan(budget.options(!output.json()))
             .setIsolationLevel(isolation.level());
-    for (String group : groups) {
+    for (String group : named) {
       request.addQueries(GroupQuery.newBuilder().setGroup(group).addAllTopics(scopes));
     }
     return request.build();
@@ -110,10 +121,12 @@ public final class LagCommand implements Callable<Integer> {
     if (watch == null) {
       return new Watch(Duration.ZERO, 1, span -> {});
     }
-    if (output.json()) {
+    if (!output.isTable()) {
       throw new BadInputException(
           "--watch",
-          "--watch cannot be combined with --format json; run the command once per document");
+          "--watch cannot be combined with --format "
+              + output.format()
+              + "; run the command once per document");
     }
     Duration interval =
         DurationText.parse(watch)
@@ -133,14 +146,18 @@ public final class LagCommand implements Callable<Integer> {
     response.getResultsList().forEach(group -> LagTable.count(group, tally));
     if (output.json()) {
       output.document(response);
+    } else if (output.format() == Format.csv) {
+      new GroupCsv(output).lag(response);
     } else if (sum) {
       table.printSums(response, isolation.words());
     } else {
       response.getResultsList().forEach(group -> table.print(response, group, isolation.words()));
     }
-    if (!output.json()) {
-      tally.printFailures(output);
+    if (response.getResultsList().stream()
+        .anyMatch(group -> group.getSum().getPartitionsUncounted() > 0)) {
+      output.note(ScanBudgetOption.UNKNOWN_NOTE);
     }
+    tally.printFailures(output);
     boolean found =
         response.getResultsList().stream()
             .anyMatch(group -> group.getExists() || group.getPartitionsCount() > 0);

@@ -27,7 +27,7 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
     }
     for (PartitionLag lag : group.getPartitionsList()) {
       if (lag.getStatus() == LagStatus.LAG_STATUS_FAILED || lag.hasError()) {
-        tally.failed(lag.getTopic() + " partition " + lag.getPartition(), lag.getError());
+        tally.failed(lag.getTopic(), lag.getPartition(), lag.getError());
       }
     }
   }
@@ -64,9 +64,11 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
           group.getGroup(),
           sum.getPartitionCount(),
           Cells.number(isKnown(sum), sum.getOffsetLag()),
-          Cells.number(isKnown(sum), sum.getRecordLag()),
+          records(sum),
           Cells.span(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
-          Cells.span(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
+          sum.getPartitionsUncounted() > 0
+              ? Cells.unknown()
+              : Cells.span(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
           notes(group));
     }
     output.table(table);
@@ -105,31 +107,48 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
           Cells.number(lag.hasCommittedOffset(), lag.getCommittedOffset()),
           Cells.number(lag.hasBounds(), lag.getBounds().getEndOffset()),
           Cells.number(lag.hasOffsetLag(), lag.getOffsetLag()),
-          Cells.number(lag.hasRecordLag(), lag.getRecordLag()),
+          isUncounted(lag) ? Cells.unknown() : Cells.number(lag.hasRecordLag(), lag.getRecordLag()),
           Cells.span(lag.hasStalenessMs(), lag.getStalenessMs()),
-          Cells.span(lag.hasSpanMs(), lag.getSpanMs()),
+          isUncounted(lag) && !lag.hasSpanMs()
+              ? Cells.unknown()
+              : Cells.span(lag.hasSpanMs(), lag.getSpanMs()),
           status(lag.getStatus()),
           notes(lag));
     }
-    LagSum sum = group.getSum();
+    addSum(table, group.getSum());
+    return table;
+  }
+
+  private static void addSum(TextTable table, LagSum sum) {
     table.sum(
         "sum",
         sum.getPartitionCount(),
         "",
         "",
         Cells.number(isKnown(sum), sum.getOffsetLag()),
-        Cells.number(isKnown(sum), sum.getRecordLag()),
+        records(sum),
         max(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
-        max(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
-        notes(sum),
-        "");
-    return table;
+        sum.getPartitionsUncounted() > 0
+            ? Cells.unknown()
+            : max(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
+        "",
+        notes(sum));
   }
 
   /** A sum over no partition at all is not 0 but unknown. */
   private static boolean isKnown(LagSum sum) {
     return sum.getPartitionCount()
         > sum.getPartitionsWithoutOffset() + sum.getPartitionsStale() + sum.getPartitionsFailed();
+  }
+
+  private static boolean isUncounted(PartitionLag lag) {
+    return lag.hasOffsetLag() && !lag.hasRecordLag();
+  }
+
+  private static Cell records(LagSum sum) {
+    return sum.getPartitionsUncounted() > 0
+        ? Cells.unknown()
+        : Cells.number(isKnown(sum), sum.getRecordLag());
   }
 
   private static Cell max(boolean isThere, long ms) {

@@ -1,15 +1,19 @@
 package io.whence.cli.group;
 
+import io.whence.cli.csv.GroupCsv;
+import io.whence.cli.csv.OffsetsCsv;
 import io.whence.cli.options.Client;
-import io.whence.cli.options.PartitionList;
 import io.whence.cli.options.ServerOptions;
-import io.whence.cli.options.TopicScope;
+import io.whence.cli.options.TopicOptions;
 import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.Consent;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Format;
+import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.cli.output.TopicWords;
@@ -23,9 +27,10 @@ import io.whence.v1.FetchOffsetResponse;
 import io.whence.v1.GroupOffsetsResult;
 import io.whence.v1.GroupQuery;
 import io.whence.v1.TopicPartitions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,6 +44,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = "  whence offsets billing orders:0-3 --history 5 --zone Asia/Shanghai")
+@Formats({Format.csv, Format.kafka})
 public final class OffsetsCommand implements Callable<Integer> {
   /** What to do with the offsets. Single-writer. */
   static final class Action {
@@ -59,15 +65,19 @@ public final class OffsetsCommand implements Callable<Integer> {
         names = "--delete",
         description = "Delete the offsets for TOPIC, or all of the group's offsets if omitted.")
     private boolean delete;
+
+    @Option(names = "--delete-offsets", description = "Like --delete, but requires a TOPIC.")
+    private boolean deleteOffsets;
   }
 
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
   @Mixin private Consent consent = new Consent();
+  @Mixin private TopicOptions selection = new TopicOptions();
 
-  @Parameters(index = "0", paramLabel = "GROUP", description = "Consumer group ID.")
-  private String group = "";
+  @Parameters(index = "0", arity = "0..1", paramLabel = "GROUP", description = "Consumer group ID.")
+  private @Nullable String firstGroup;
 
   @Parameters(
       index = "1..*",
@@ -79,14 +89,8 @@ public final class OffsetsCommand implements Callable<Integer> {
   @Option(
       names = "--group",
       paramLabel = "GROUP",
-      description = "Additional consumer group. Repeatable.")
+      description = "Consumer group, in addition to GROUP if given. Repeatable.")
   private List<String> moreGroups = List.of();
-
-  @Option(
-      names = "--partitions",
-      paramLabel = "LIST",
-      description = "Partitions for each TOPIC that has no LIST, such as 0-3,7. Default: all.")
-  private String partitions = "";
 
   @ArgGroup(exclusive = true, multiplicity = "0..1")
   private Action action = new Action();
@@ -94,13 +98,11 @@ public final class OffsetsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     TimeDisplay times = zone.display();
-    List<TopicPartitions> topics = topics();
-    List<String> groups = new ArrayList<>(List.of(group));
-    groups.addAll(moreGroups);
-    if (action.csv && output.json()) {
-      throw new BadInputException("--csv", "--csv cannot be combined with --format json");
-    }
-    if (action.delete) {
+    List<TopicPartitions> topics = selection.scopes(scopes);
+    List<String> groups =
+        Stream.concat(Stream.ofNullable(firstGroup), moreGroups.stream()).toList();
+    checkOptions(groups, topics);
+    if (action.delete || action.deleteOffsets) {
       return delete(groups, topics);
     }
     FetchOffsetRequest.Builder request =
@@ -113,18 +115,28 @@ public final class OffsetsCommand implements Callable<Integer> {
     }
   }
 
-  private List<TopicPartitions> topics() {
-    List<Integer> list = PartitionList.parse(partitions);
-    if (!list.isEmpty() && scopes.isEmpty()) {
-      throw new BadInputException("--partitions", "--partitions requires a TOPIC argument");
+  private void checkOptions(List<String> groups, List<TopicPartitions> topics) {
+    if (groups.isEmpty()) {
+      throw new BadInputException(
+          "GROUP", "missing GROUP; name one as an argument or with --group");
     }
-    return TopicScope.parseAll("TOPIC", scopes).stream()
-        .map(
-            scope ->
-                scope.getPartitionsCount() > 0
-                    ? scope
-                    : scope.toBuilder().addAllPartitions(list).build())
-        .toList();
+    if (action.csv && !output.isTable()) {
+      throw new BadInputException(
+          "--csv", "--csv cannot be combined with --format " + output.format());
+    }
+    if ((action.history != 0 || action.delete || action.deleteOffsets)
+        && !output.isTable()
+        && !output.json()) {
+      throw new BadInputException(
+          "--format", "--history and --delete support only --format table or json");
+    }
+    if (output.format() == Format.kafka && groups.size() > 1) {
+      throw new BadInputException(
+          "--format", "--format kafka has no group column; use --csv for several groups");
+    }
+    if (action.deleteOffsets && topics.isEmpty()) {
+      throw new BadInputException("--topic", "--delete-offsets requires a TOPIC");
+    }
   }
 
   private int show(FetchOffsetResponse response, OffsetsTable table) {
@@ -139,6 +151,15 @@ public final class OffsetsCommand implements Callable<Integer> {
     } else if (action.csv) {
       OffsetsCsv.of(response, output.err()).print(output, response.getResultsCount() > 1);
       tally.printFailuresToStderr(output);
+    } else if (output.format() == Format.csv) {
+      new GroupCsv(output).offsets(response);
+      tally.printFailures(output);
+    } else if (output.format() == Format.kafka) {
+      for (OffsetsCsv.Row row : OffsetsCsv.of(response, output.err()).rows()) {
+        output.line(
+            DisplayText.printable(row.topic()) + ":" + row.partition() + ":" + row.offset());
+      }
+      tally.printFailures(output);
     } else {
       response.getResultsList().forEach(result -> table.print(response, result));
       tally.printFailures(output);
@@ -150,26 +171,27 @@ public final class OffsetsCommand implements Callable<Integer> {
     if (groups.size() > 1) {
       throw new BadInputException("--group", "--delete applies to a single group; omit --group");
     }
-    String what = topics.isEmpty() ? "all offsets" : "the offsets in " + String.join(", ", scopes);
+    String group = groups.get(0);
+    String what = topics.isEmpty() ? "all offsets" : "the offsets in " + PartitionSet.of(topics);
     consent.require("This deletes " + what + " of group '" + group + "'", output);
     try (Client client = server.connect()) {
-      return topics.isEmpty() ? deleteGroup(client) : deleteOffsets(client, topics);
+      return topics.isEmpty() ? deleteGroup(client, group) : deleteOffsets(client, group, topics);
     }
   }
 
-  private int deleteGroup(Client client) {
+  private int deleteGroup(Client client, String group) {
     DeleteGroupRequest request =
         DeleteGroupRequest.newBuilder().setSource(server.source()).setGroup(group).build();
     DeleteGroupResponse response = client.groups(groups -> groups.deleteGroup(request));
     if (output.json()) {
       output.document(response);
     } else {
-      printDeleted(response.getDeletedOffsetCount());
+      printDeleted(group, response.getDeletedOffsetCount());
     }
     return response.getDeletedOffsetCount() > 0 ? ExitCode.ANSWERED : ExitCode.NOTHING_FOUND;
   }
 
-  private int deleteOffsets(Client client, List<TopicPartitions> topics) {
+  private int deleteOffsets(Client client, String group, List<TopicPartitions> topics) {
     DeleteOffsetRequest request =
         DeleteOffsetRequest.newBuilder()
             .setSource(server.source())
@@ -183,12 +205,12 @@ public final class OffsetsCommand implements Callable<Integer> {
       output.document(response);
     } else {
       output.table(OffsetsTable.deleted(response));
-      printDeleted(deleted);
+      printDeleted(group, deleted);
     }
     return deleted > 0 ? ExitCode.ANSWERED : ExitCode.NOTHING_FOUND;
   }
 
-  private void printDeleted(long count) {
+  private void printDeleted(String group, long count) {
     output.line(
         "deleted "
             + TopicWords.count(count, "offset")

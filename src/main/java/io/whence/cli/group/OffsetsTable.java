@@ -27,7 +27,7 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
     }
     for (OffsetResult offset : result.getOffsetsList()) {
       if (offset.getStatus() == OffsetStatus.OFFSET_STATUS_FAILED || offset.hasError()) {
-        tally.failed(offset.getTopic() + " partition " + offset.getPartition(), offset.getError());
+        tally.failed(offset.getTopic(), offset.getPartition(), offset.getError());
       }
     }
   }

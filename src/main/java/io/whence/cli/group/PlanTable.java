@@ -1,9 +1,11 @@
 package io.whence.cli.group;
 
+import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TextTable.Cell;
@@ -15,7 +17,11 @@ import io.whence.v1.PlanOutcome;
 import io.whence.v1.PlanResetResponse;
 import io.whence.v1.PlannedReset;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** Prints what a reset would do, and what it did. Immutable. */
 public record PlanTable(OutputOptions output, TimeDisplay times) {
@@ -25,12 +31,8 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     for (PlannedReset reset : plan.getPartitionsList()) {
       if (reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_FAILED || reset.hasError()) {
         tally.failed(
-            "group "
-                + plan.getGroup()
-                + ", "
-                + reset.getTopic()
-                + " partition "
-                + reset.getPartition(),
+            "group " + plan.getGroup() + ", " + reset.getTopic(),
+            reset.getPartition(),
             reset.getError());
       }
     }
@@ -55,7 +57,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
         Ink.DIM);
     String common = commonReason(plan);
     if (!common.isEmpty()) {
-      output.line("  move: " + DisplayText.printable(common));
+      output.line("  move: " + DisplayText.printable(common), Ink.PLAIN);
     }
     output.line("");
     output.table(table(plan, common));
@@ -116,52 +118,78 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
             TextTable.right("distance"),
             TextTable.left("record time (" + times.zoneName() + ")"),
             TextTable.left("reason"));
-    long skipped = 0;
-    long replayed = 0;
-    for (PlannedReset reset : plan.getPartitionsList()) {
-      skipped += reset.getRecordsSkipped();
-      replayed += reset.getRecordsReplayed();
+    List<PlannedReset> all = plan.getPartitionsList();
+    for (PlannedReset reset : all) {
       table.add(
           reset.getTopic(),
           reset.getPartition(),
           outcome(reset.getOutcome()),
           Cells.number(reset.hasOffsetBefore(), reset.getOffsetBefore()),
           Cells.number(reset.hasPlannedOffset(), reset.getPlannedOffset()),
-          Cells.number(reset.hasRecordsSkipped(), reset.getRecordsSkipped()),
-          Cells.number(reset.hasRecordsReplayed(), reset.getRecordsReplayed()),
+          skipped(List.of(reset)),
+          replayed(List.of(reset)),
           reset.hasTimeDistanceMs() ? TimeDisplay.distance(reset.getTimeDistanceMs()) : "",
           Cells.time(reset.getRecord(), times),
           isInTable(reset, commonReason) ? reset.getReason() : "");
     }
-    table.sum("sum", plan.getPartitionsCount(), "", "", "", skipped, replayed, "", "", "");
+    table.sum(
+        "sum", plan.getPartitionsCount(), "", "", "", skipped(all), replayed(all), "", "", "");
     return table;
   }
 
   /** The reason of a fall-back is a sentence: it has a line of its own under the table. */
   private static boolean isInTable(PlannedReset reset, String commonReason) {
     return reset.getOutcome() != PlanOutcome.PLAN_OUTCOME_FALLBACK
+        && !reset.hasError()
         && !reset.getReason().equals(commonReason);
   }
 
   private void printNotes(PlanResetResponse plan) {
-    boolean any = false;
+    Map<String, PartitionSet> shared = new LinkedHashMap<>();
     for (PlannedReset reset : plan.getPartitionsList()) {
       List<String> notes = new ArrayList<>(reset.getWarningsList());
       if (reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_FALLBACK) {
         notes.add(0, reset.getReason());
       }
       for (String note : notes) {
-        output.line("  " + where(reset) + ": " + DisplayText.printable(note), Ink.YELLOW);
-        any = true;
+        shared
+            .computeIfAbsent(note, key -> new PartitionSet())
+            .add(reset.getTopic(), reset.getPartition());
       }
     }
-    if (any) {
+    shared.forEach((note, partitions) -> output.note(partitions + ": " + note));
+    boolean unknown =
+        plan.getPartitionsList().stream()
+            .anyMatch(
+                reset -> isUnknown(reset, reset.hasRecordsSkipped() && reset.hasRecordsReplayed()));
+    if (unknown) {
+      output.note(ScanBudgetOption.UNKNOWN_NOTE);
+    }
+    if (unknown || !shared.isEmpty()) {
       output.line("");
     }
   }
 
-  private static String where(PlannedReset reset) {
-    return DisplayText.printable(reset.getTopic()) + " partition " + reset.getPartition();
+  /** Without a committed and a planned offset, there is nothing to count. */
+  private static boolean isUnknown(PlannedReset reset, boolean counted) {
+    return !counted && reset.hasOffsetBefore() && reset.hasPlannedOffset();
+  }
+
+  private static Cell total(
+      List<PlannedReset> resets,
+      Predicate<PlannedReset> counted,
+      ToLongFunction<PlannedReset> count) {
+    return resets.stream().anyMatch(reset -> isUnknown(reset, counted.test(reset)))
+        ? Cells.unknown()
+        : Cells.number(resets.stream().anyMatch(counted), resets.stream().mapToLong(count).sum());
+  }
+
+  private static Cell skipped(List<PlannedReset> resets) {
+    return total(resets, PlannedReset::hasRecordsSkipped, PlannedReset::getRecordsSkipped);
+  }
+
+  private static Cell replayed(List<PlannedReset> resets) {
+    return total(resets, PlannedReset::hasRecordsReplayed, PlannedReset::getRecordsReplayed);
   }
 
   private static Cell outcome(PlanOutcome outcome) {

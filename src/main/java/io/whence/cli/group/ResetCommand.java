@@ -1,18 +1,23 @@
 package io.whence.cli.group;
 
 import com.google.protobuf.Message;
-import io.whence.cli.group.OffsetsCsv.Row;
+import io.whence.cli.csv.GroupCsv;
+import io.whence.cli.csv.OffsetsCsv;
+import io.whence.cli.csv.OffsetsCsv.Row;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.IsolationOption;
+import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TimeOptions;
-import io.whence.cli.options.TopicScope;
 import io.whence.cli.options.WriterOption;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Consent;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Format;
+import io.whence.cli.output.Formats;
+import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutcomeUnknownException;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
@@ -32,7 +37,6 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
  * Plans resets and applies them: all plans are shown, and all are fit to be applied, before the
@@ -49,21 +53,17 @@ import picocli.CommandLine.Parameters;
       "If the target cannot be resolved in a partition (for example, no record at or after TIME),",
       "the plan proposes a fallback offset. Accept or skip it at the prompt or with an option."
     })
+@Formats(Format.csv)
 public final class ResetCommand implements Callable<Integer> {
   /** What to do with the plan. Single-writer. */
   static final class Mode {
     @Option(
-        names = "--apply",
+        names = {"--apply", "--execute"},
         description = "Apply the plan without a confirmation prompt. Required without a terminal.")
     private boolean apply;
 
     @Option(names = "--dry-run", description = "Show the plan without applying it.")
     private boolean dryRun;
-
-    @Option(
-        names = "--export",
-        description = "Print the plan as CSV for --from-file without applying it.")
-    private boolean export;
   }
 
   @Mixin private ServerOptions server = new ServerOptions();
@@ -72,20 +72,16 @@ public final class ResetCommand implements Callable<Integer> {
   @Mixin private IsolationOption isolation = new IsolationOption();
   @Mixin private WriterOption writer = new WriterOption();
   @Mixin private FallbackOptions fallbacks = new FallbackOptions();
-
-  @Parameters(
-      arity = "0..1",
-      paramLabel = "GROUP",
-      description = "Consumer group ID. Optional if --from-file has a group column.")
-  private String group = "";
+  @Mixin private ScanBudgetOption budget = new ScanBudgetOption();
+  @Mixin private ResetScope scope = new ResetScope();
 
   @Option(
-      names = "--topic",
-      paramLabel = "TOPIC[:LIST]",
-      description =
-          "Topic with optional partitions, such as orders:0-3,7. Repeatable. Default: all"
-              + " partitions with a committed offset.")
-  private List<String> topics = List.of();
+      names = "--export",
+      description = "Print the plan as CSV for --from-file. Applies it only with --apply.")
+  private boolean export;
+
+  @Option(names = "--reset-offsets", hidden = true)
+  private boolean unusedKafkaAction;
 
   @ArgGroup(exclusive = true, multiplicity = "1")
   private ResetTargetChoice target = new ResetTargetChoice();
@@ -95,19 +91,21 @@ public final class ResetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (mode.export && output.json()) {
-      throw new BadInputException("--export", "--export cannot be combined with --format json");
-    }
+    checkFormat();
     fallbacks.check();
     PlanTable table = new PlanTable(output, times.display());
-    List<PlanResetRequest> requests = requests();
+    Optional<ResetFile> file = target.file().map(this::read);
     try (Client client = server.connect()) {
       List<PlanResetResponse> plans = new ArrayList<>();
+      List<PlanResetRequest> requests = requests(client, file);
       for (PlanResetRequest request : requests) {
         plans.add(client.groups(groups -> groups.planReset(request)));
       }
       fallbacks.requirePlanned(plans);
-      boolean ready = show(plans, table);
+      boolean ready =
+          show(
+              file.map(rows -> plans.stream().map(rows::markFallbacks).toList()).orElse(plans),
+              table);
       if (!ready) {
         return ExitCode.SOME_FAILED;
       }
@@ -115,35 +113,52 @@ public final class ResetCommand implements Callable<Integer> {
         output.err().println("whence: no partitions to reset; select them with --topic");
         return ExitCode.NOTHING_FOUND;
       }
-      if (mode.export) {
+      if (export) {
         export(plans);
-      } else if (isWanted(plans)) {
+      }
+      if (isWanted(plans)) {
         apply(client, plans, table);
       }
       return ExitCode.ANSWERED;
     }
   }
 
-  private List<PlanResetRequest> requests() {
-    PlanResetRequest base =
+  private void checkFormat() {
+    if (export && !output.isTable()) {
+      throw new BadInputException(
+          "--export", "--export cannot be combined with --format " + output.format());
+    }
+    if (mode.apply && output.format() == Format.csv) {
+      throw new BadInputException(
+          "--format", "--format csv only previews a plan; use --export with --apply");
+    }
+  }
+
+  private ResetFile read(String file) {
+    if (!scope.topics().isEmpty()) {
+      throw new BadInputException("--topic", "--topic cannot be combined with --from-file");
+    }
+    return ResetFile.read(file, scope.namedGroups(), output);
+  }
+
+  private List<PlanResetRequest> requests(Client client, Optional<ResetFile> file) {
+    PlanResetRequest.Builder base =
         PlanResetRequest.newBuilder()
             .setSource(server.source())
-            .setGroup(group)
-            .addAllTopics(TopicScope.parseAll("--topic", topics))
+            .addAllTopics(scope.topics())
             .setIsolationLevel(isolation.level())
             .setAllowUnusualTime(times.allowUnusualTime())
-            .build();
-    Optional<String> file = target.file();
+            .setScan(budget.options(false));
     if (file.isPresent()) {
-      if (!topics.isEmpty()) {
-        throw new BadInputException("--topic", "--topic cannot be combined with --from-file");
-      }
-      return new ResetRequests(base).of(ResetRequests.read(file.get()), file.get(), group);
+      boolean unattended = mode.apply || export;
+      boolean preview = !unattended && (mode.dryRun || !output.isTable() || !Consent.canAsk());
+      return file.get()
+          .requests(base.build(), row -> fallbacks.keeps(row, preview, !unattended, output));
     }
-    if (group.isEmpty()) {
-      throw new BadInputException("GROUP", "missing GROUP; specify the group to reset");
-    }
-    return List.of(base.toBuilder().setTarget(target.target(times)).build());
+    base.setTarget(target.target(times));
+    return scope.groups(client, server.source(), output).stream()
+        .map(group -> base.setGroup(group).build())
+        .toList();
   }
 
   /** Shows the plans as far as the mode wants it; returns whether all could be planned. */
@@ -156,9 +171,11 @@ public final class ResetCommand implements Callable<Integer> {
       }
       return !tally.hasFailures();
     }
-    if (!mode.export) {
+    if (output.format() == Format.csv) {
+      new GroupCsv(output).plans(plans);
+    } else if (!export) {
       if (!target.note().isEmpty()) {
-        output.line("  " + target.note());
+        output.line("  " + target.note(), Ink.PLAIN);
       }
       plans.forEach(plan -> table.print(plan, target.words()));
       output.out().flush();
@@ -179,7 +196,7 @@ public final class ResetCommand implements Callable<Integer> {
       requireDecisions(plans);
       return true;
     }
-    if (mode.dryRun || output.json()) {
+    if (mode.dryRun || export || !output.isTable()) {
       return false;
     }
     if (!Consent.canAsk()) {
@@ -272,7 +289,7 @@ public final class ResetCommand implements Callable<Integer> {
                             + " was reset before this failure"));
         throw e;
       }
-      if (!output.json()) {
+      if (output.isTable() && !export) {
         table.print(applied.get(applied.size() - 1));
       }
     }

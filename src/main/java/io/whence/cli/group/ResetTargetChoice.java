@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /** Where a reset leads; the parser sees to it that exactly one is given. Single-writer. */
 final class ResetTargetChoice {
   @Option(
-      names = "--to-time",
+      names = {"--to-time", "--to-datetime"},
       paramLabel = "TIME",
       description = "First record (lowest offset) with a timestamp at or after TIME.")
   private @Nullable String time;
@@ -61,7 +61,7 @@ final class ResetTargetChoice {
       names = "--from-file",
       paramLabel = "FILE",
       description =
-          "Offsets from a CSV file, as exported by kafka-consumer-groups:"
+          "Offsets from a CSV file (- for standard input), as exported by kafka-consumer-groups:"
               + " topic,partition,offset or group,topic,partition,offset.")
   private @Nullable String file;
 

@@ -1,14 +1,15 @@
 package io.whence.cli.options;
 
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.DisplayText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Partitions as people write them: {@code 0-3,7}, both ends inclusive, in the order given.
- * Immutable.
+ * Partitions as people write them: {@code 0-3,7}, {@code [0, 1]} or {@code all}, both ends
+ * inclusive, in the order given. Immutable.
  */
 public final class PartitionList {
   private static final Pattern PART = Pattern.compile("\\s*(\\d{1,9})\\s*(?:-\\s*(\\d{1,9})\\s*)?");
@@ -32,8 +33,14 @@ public final class PartitionList {
    */
   static List<Integer> parse(String field, String text) {
     List<Integer> partitions = new ArrayList<>();
-    if (!text.isBlank()) {
-      for (String part : text.split(",", -1)) {
+    String list =
+        text.strip()
+            .replaceFirst("(?s)^[\\[({](.*)[\\])}]$", "$1")
+            .replaceAll("[\\s\\h]+", " ")
+            .replaceAll(" ?\\p{Pd} ?", "-")
+            .strip();
+    if (!text.isBlank() && !list.matches("(?i)all|\\*")) {
+      for (String part : list.split(" ?[,;] ?| ", -1)) {
         addPart(field, partitions, text, part);
       }
     }
@@ -43,7 +50,8 @@ public final class PartitionList {
   private static void addPart(String field, List<Integer> partitions, String text, String part) {
     Matcher matcher = PART.matcher(part);
     if (!matcher.matches()) {
-      throw refused(field, text, "'" + part + "' is neither a partition nor a range");
+      throw refused(
+          field, text, "'" + DisplayText.cut(part, 40) + "' is neither a partition nor a range");
     }
     int first = Integer.parseInt(matcher.group(1));
     int last = matcher.group(2) == null ? first : Integer.parseInt(matcher.group(2));
@@ -60,6 +68,7 @@ public final class PartitionList {
 
   private static BadInputException refused(String field, String text, String why) {
     return new BadInputException(
-        field, field + " '" + text + "': " + why + "; expected a list such as 0-3,7");
+        field,
+        field + " '" + DisplayText.cut(text, 80) + "': " + why + "; expected a list such as 0-3,7");
   }
 }

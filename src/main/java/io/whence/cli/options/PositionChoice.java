@@ -1,11 +1,13 @@
 package io.whence.cli.options;
 
 import io.whence.cli.output.BadInputException;
+import io.whence.time.TimeParser;
 import io.whence.v1.EarliestPosition;
 import io.whence.v1.LatestPosition;
 import io.whence.v1.MaxTimestampPosition;
 import io.whence.v1.Position;
 import io.whence.v1.TimePoint;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -44,12 +46,22 @@ public final class PositionChoice {
   @Option(names = "--max-timestamp", description = "Record with the largest timestamp.")
   private boolean maxTimestamp;
 
+  @Option(
+      names = "--time",
+      paramLabel = "TIME",
+      description =
+          "As in kafka-get-offsets: a TIME for --at-or-after, latest (-1), earliest (-2) or"
+              + " max-timestamp (-3).")
+  private @Nullable String kafkaTime;
+
   private String note = "";
 
   /** Returns the position as it is sent. */
   public Position position(TimeOptions options) {
     Position.Builder position = Position.newBuilder();
-    if (atOrAfter != null) {
+    if (kafkaTime != null) {
+      setKafkaTime(kafkaTime, position, options);
+    } else if (atOrAfter != null) {
       position.setAtOrAfter(time("--at-or-after", atOrAfter, options));
     } else if (atOrBefore != null) {
       position.setAtOrBefore(time("--at-or-before", atOrBefore, options));
@@ -72,6 +84,22 @@ public final class PositionChoice {
     return note;
   }
 
+  private void setKafkaTime(String text, Position.Builder position, TimeOptions options) {
+    switch (text.strip().toLowerCase(Locale.ROOT)) {
+      case "-1", "latest" -> position.setLatest(LatestPosition.getDefaultInstance());
+      case "-2", "earliest" -> position.setEarliest(EarliestPosition.getDefaultInstance());
+      case "-3", "max-timestamp" ->
+          position.setMaxTimestamp(MaxTimestampPosition.getDefaultInstance());
+      case "-4", "earliest-local", "-5", "latest-tiered", "-6", "earliest-pending-upload" ->
+          throw new BadInputException(
+              "--time",
+              "--time "
+                  + text
+                  + ": Whence does not track tiered storage boundaries; use kafka-get-offsets");
+      default -> position.setAtOrAfter(time("--time", text, options));
+    }
+  }
+
   private TimePoint time(String field, String text, TimeOptions options) {
     TimeText time = TimeText.parse(field, text, options);
     note = time.note();
@@ -84,7 +112,7 @@ public final class PositionChoice {
    * @throws BadInputException if it isn't one
    */
   public static TimePoint span(String field, String text) {
-    return DurationText.parse(text)
+    return TimeText.checked(field, text, TimeParser::ago)
         .map(TimeText::ago)
         .orElseThrow(
             () ->

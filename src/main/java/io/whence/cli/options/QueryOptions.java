@@ -1,48 +1,113 @@
 package io.whence.cli.options;
 
+import io.whence.cli.output.BadInputException;
 import io.whence.v1.IsolationLevel;
+import io.whence.v1.ListTopicsRequest;
+import io.whence.v1.ListTopicsResponse;
+import io.whence.v1.TopicPartitions;
+import io.whence.v1.TopicSummary;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** The options that say which partitions are asked, and which records count. Single-writer. */
+/** Selects the partitions and the isolation level of a lookup. Filled once by the parser. */
 public final class QueryOptions {
-  @Option(
-      names = "--topic",
-      required = true,
-      paramLabel = "TOPIC",
-      description = "Topic name. Repeatable.")
-  private List<String> topics = List.of();
+  private static final Set<String> INTERNAL =
+      Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
+
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "TOPIC[:LIST]",
+      description =
+          "Same as --topic. TOPIC may be a glob ('orders-*') or a regular expression"
+              + " ('orders-.*'). Default LIST: all partitions.")
+  private List<String> arguments = List.of();
+
+  @Mixin private TopicOptions topics = new TopicOptions();
+  @Mixin private IsolationOption isolation = new IsolationOption();
+
+  @Option(names = "--all-topics", description = "Select every topic.")
+  private boolean allTopics;
 
   @Option(
-      names = "--partitions",
-      paramLabel = "LIST",
-      description = "Partitions, such as 0-3,7. Default: all.")
-  private String partitions = "";
+      names = "--topic-partitions",
+      split = ",",
+      paramLabel = "SPEC",
+      description =
+          "As in kafka-get-offsets: ranges exclude their end, so orders:0-3 is 0, 1 and 2.")
+  private List<String> kafkaSpecs = List.of();
 
   @Option(
-      names = "--read-committed",
-      description = "Exclude records of aborted and open transactions.")
-  private boolean readCommitted;
+      names = "--exclude-internal-topics",
+      description = "Do not match Kafka's internal topics with patterns.")
+  private boolean excludeInternal;
 
-  /** Returns the topics, in the order given. */
-  public List<String> topics() {
-    return topics;
+  /**
+   * Returns the named topics in order, followed by the other matches of the patterns. An entry
+   * without partitions selects all of them. Only patterns need a request.
+   */
+  public List<TopicPartitions> scopes(Client client, String source) {
+    List<TopicPartitions> scopes = new ArrayList<>();
+    List<TopicPattern> patterns = new ArrayList<>();
+    for (TopicPartitions scope : topics.named(arguments)) {
+      if (TopicPattern.isPattern(scope.getTopic())) {
+        patterns.add(TopicPattern.of("--topic", scope.getTopic(), scope.getPartitionsList()));
+      } else {
+        scopes.add(scope);
+      }
+    }
+    if (allTopics) {
+      patterns.add(TopicPattern.of("--all-topics", "*", topics.partitions()));
+    }
+    if (!kafkaSpecs.isEmpty() && !topics.partitions().isEmpty()) {
+      throw new BadInputException(
+          "--partitions", "--partitions cannot be combined with --topic-partitions");
+    }
+    kafkaSpecs.forEach(spec -> patterns.add(TopicPattern.ofKafka(spec)));
+    if (!patterns.isEmpty()) {
+      ListTopicsRequest request = ListTopicsRequest.newBuilder().setSource(source).build();
+      addMatches(patterns, client.log(log -> log.listTopics(request)), scopes);
+    }
+    if (scopes.isEmpty()) {
+      throw new BadInputException(
+          "--topic", "missing TOPIC; name one as an argument or with --topic, or use --all-topics");
+    }
+    return scopes;
   }
 
-  /** Returns the partitions, in the order given; empty for all. */
-  public List<Integer> partitions() {
-    return PartitionList.parse(partitions);
+  private void addMatches(
+      List<TopicPattern> patterns, ListTopicsResponse listing, List<TopicPartitions> scopes) {
+    List<TopicSummary> candidates =
+        listing.getTopicsList().stream()
+            .filter(topic -> !excludeInternal || !INTERNAL.contains(topic.getTopic()))
+            .toList();
+    Map<String, Set<Integer>> matches = new TreeMap<>();
+    patterns.forEach(pattern -> pattern.select(candidates, matches));
+    for (TopicPartitions named : scopes) {
+      matches
+          .getOrDefault(named.getTopic(), new TreeSet<>())
+          .removeIf(
+              partition ->
+                  named.getPartitionsCount() == 0 || named.getPartitionsList().contains(partition));
+    }
+    matches.values().removeIf(Set::isEmpty);
+    matches.forEach(
+        (topic, partitions) ->
+            scopes.add(
+                TopicPartitions.newBuilder().setTopic(topic).addAllPartitions(partitions).build()));
   }
 
-  /** Returns which records count. */
   public IsolationLevel isolationLevel() {
-    return readCommitted
-        ? IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED
-        : IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED;
+    return isolation.level();
   }
 
-  /** Returns which records count, in words. */
   public String isolationWords() {
-    return readCommitted ? "read committed" : "read uncommitted";
+    return isolation.words();
   }
 }

@@ -2,16 +2,23 @@ package io.whence.cli.options;
 
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.TimeDisplay;
+import io.whence.time.EpochUnit;
+import io.whence.time.TimeParser;
+import io.whence.time.ZoneParser;
 import io.whence.v1.LocalTimeChoice;
-import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say how times are read and shown. Single-writer: filled once by the parser. */
 public final class TimeOptions {
+  /** The help footer of commands that take a time. */
+  public static final String HELP =
+      "TIME is a date and time as logs and dashboards print it (add --zone if it has no zone),%n"
+          + "a relative time (now, now-1h, '90m ago', 'yesterday 15:00'), or epoch time (see --unit).";
+
   enum ClockChange {
     earlier,
     later
@@ -31,7 +38,7 @@ public final class TimeOptions {
       description =
           "Unit of epoch timestamps: ${COMPLETION-CANDIDATES}. Default: ms, rejecting"
               + " values that look like another unit.")
-  private @Nullable TimeUnitOption unit;
+  private @Nullable EpochUnit unit;
 
   @Option(
       names = "--on-clock-change",
@@ -43,7 +50,7 @@ public final class TimeOptions {
 
   @Option(
       names = "--allow-unusual-time",
-      description = "Accept epoch milliseconds that look like another unit.")
+      description = "Accept epoch milliseconds that look like another unit or a date.")
   private boolean allowUnusualTime;
 
   /** Returns options with a zone only. */
@@ -53,14 +60,8 @@ public final class TimeOptions {
     return options;
   }
 
-  /** Returns the zone that was named. */
-  Optional<String> zoneName() {
-    return zone.isBlank() ? Optional.empty() : Optional.of(zone.strip());
-  }
-
-  /** Returns the unit of digits that was named. */
-  Optional<TimeUnitOption> unit() {
-    return Optional.ofNullable(unit);
+  TimeParser parser() {
+    return new TimeParser(zone(), Optional.ofNullable(unit), allowUnusualTime, Instant.now());
   }
 
   /** Returns what to do with local times that a clock change makes ambiguous or non-existent. */
@@ -84,17 +85,12 @@ public final class TimeOptions {
    * @throws BadInputException if there is no such zone
    */
   public TimeDisplay display() {
-    try {
-      return zoneName().map(name -> new TimeDisplay(ZoneId.of(name))).orElse(TimeDisplay.UTC);
-    } catch (DateTimeException e) {
-      throw new BadInputException(
-          "--zone",
-          "--zone '" + zone + "' is not a valid time zone; use an IANA name such as Asia/Shanghai");
-    }
+    return zone().map(TimeDisplay::new).orElse(TimeDisplay.UTC);
   }
 
-  /** Returns the zone in which the client reads local times itself; UTC if none was named. */
-  ZoneId zone() {
-    return zoneName().isEmpty() ? ZoneOffset.UTC : display().zone();
+  private Optional<ZoneId> zone() {
+    return zone.isBlank()
+        ? Optional.empty()
+        : Optional.of(TimeText.checked("--zone", zone, ZoneParser::parse));
   }
 }

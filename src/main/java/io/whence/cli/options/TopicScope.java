@@ -3,6 +3,7 @@ package io.whence.cli.options;
 import io.whence.cli.output.BadInputException;
 import io.whence.v1.TopicPartitions;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Topics with partitions as people write them: {@code orders}, {@code orders:0-3,7}. Immutable. */
 public final class TopicScope {
@@ -33,8 +34,16 @@ public final class TopicScope {
         .build();
   }
 
-  /** Reads several; see {@link #parse}. */
+  /** Reads several arguments, each of which may list topics separated by commas. */
   public static List<TopicPartitions> parseAll(String field, List<String> texts) {
-    return texts.stream().map(text -> parse(field, text)).toList();
+    return texts.stream().flatMap(TopicScope::split).map(text -> parse(field, text)).toList();
+  }
+
+  /** After a colon, numbers continue the partition list. Braces belong to a pattern or a list. */
+  private static Stream<String> split(String text) {
+    if (text.contains("{")) {
+      return Stream.of(text);
+    }
+    return Stream.of(text.split(text.contains(":") ? ",(?=[^,]*[A-Za-z_:])" : ",", -1));
   }
 }

@@ -7,6 +7,7 @@ import io.whence.v1.TimestampType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The cells that several tables share. Immutable. */
 public final class Cells {
@@ -17,6 +18,11 @@ public final class Cells {
   /** Returns the cell for something that isn't there. */
   public static Cell none() {
     return NONE;
+  }
+
+  /** Returns the cell for a value that the server did not compute within the scan budget. */
+  public static Cell unknown() {
+    return new Cell("unknown", Ink.YELLOW);
   }
 
   /** Returns the outcome in words. */
@@ -54,7 +60,7 @@ public final class Cells {
   }
 
   /** Returns the notes on an answer, separated by commas. */
-  public static Cell notes(RecordInfo record, boolean startCut, boolean future, String more) {
+  public static Cell notes(RecordInfo record, boolean startCut, boolean future, String... more) {
     List<String> notes = new ArrayList<>();
     if (startCut) {
       notes.add("older records deleted");
@@ -65,9 +71,7 @@ public final class Cells {
     if (record.getTimestampType() == TimestampType.TIMESTAMP_TYPE_LOG_APPEND_TIME) {
       notes.add("LogAppendTime");
     }
-    if (!more.isEmpty()) {
-      notes.add(more);
-    }
+    Stream.of(more).filter(note -> !note.isEmpty()).forEach(notes::add);
     return new Cell(String.join(", ", notes), startCut || future ? Ink.YELLOW : Ink.PLAIN);
   }
 }

@@ -1,6 +1,8 @@
 package io.whence.cli.output;
 
 import java.lang.Character.UnicodeScript;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Text as a terminal shows it: how many columns it takes, cut to a width, without control
@@ -37,6 +39,27 @@ public final class DisplayText {
       kept.appendCodePoint(text.codePointAt(i));
     }
     return kept.append('…').toString();
+  }
+
+  /** Wraps text at spaces with a hanging indent. Splits only words that are longer than a line. */
+  static List<String> wrap(String text, int columns) {
+    List<String> lines = new ArrayList<>();
+    String indent = " ".repeat(Math.min(8, text.length() - text.stripLeading().length() + 2));
+    String rest = text;
+    while (width(rest) > columns) {
+      int end = 0;
+      for (int used = width(rest.codePointAt(0));
+          used <= columns;
+          used += width(rest.codePointAt(end))) {
+        end = rest.offsetByCodePoints(end, 1);
+      }
+      int space = rest.lastIndexOf(' ', end);
+      end = space > indent.length() ? space : end;
+      lines.add(rest.substring(0, end).stripTrailing());
+      rest = indent + rest.substring(end).stripLeading();
+    }
+    lines.add(rest);
+    return lines;
   }
 
   private static void appendPrintable(StringBuilder safe, int c) {

@@ -74,6 +74,19 @@ public record Failure(
     }
     String text =
         status.getDescription() == null ? status.getCode().name() : status.getDescription();
+    if (info.getReason().isEmpty() && text.contains("invalid content-type")) {
+      return notGrpc(e.server());
+    }
+    if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+        && text.contains("exceeds maximum size")) {
+      return new Failure(
+          ExitCode.REFUSED,
+          status.getCode().name(),
+          info.getReason(),
+          text,
+          info.getMetadataMap(),
+          "Send or select less data. The server limits requests to whence.grpc.max-inbound-message-size.");
+    }
     return new Failure(
         exitCode(status.getCode()),
         status.getCode().name(),
@@ -114,6 +127,7 @@ public record Failure(
       Optional<String> option = status.isEmpty() ? Optional.of(field) : messages.option(field);
       details.put(option.isPresent() ? "argument" : "field", option.orElse(field));
     }
+    details.computeIfPresent("argument", (key, name) -> ServerMessages.isSyntax(name) ? "" : name);
     details.values().removeIf(String::isEmpty);
     details.forEach(
         (name, value) -> err.println("  " + DisplayText.printable(name + ": " + value)));
@@ -140,6 +154,16 @@ public record Failure(
 
   private static Value value(String text) {
     return Value.newBuilder().setStringValue(text).build();
+  }
+
+  private static Failure notGrpc(String server) {
+    return new Failure(
+        ExitCode.UNREACHABLE,
+        "UNAVAILABLE",
+        "",
+        server + " responded with HTTP, not gRPC",
+        Map.of(),
+        "Set --server to the gRPC port (9000 by default), not the port for health and metrics.");
   }
 
   private static Failure unreachable(String server, Status status) {

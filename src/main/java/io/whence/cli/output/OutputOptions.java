@@ -4,9 +4,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -14,18 +18,6 @@ import picocli.CommandLine.Spec;
  * whatever happens. Single-writer.
  */
 public final class OutputOptions {
-  enum Format {
-    table,
-    json
-  }
-
-  @Option(
-      names = "--format",
-      paramLabel = "FORMAT",
-      defaultValue = "table",
-      description =
-          "Output format: ${COMPLETION-CANDIDATES}. JSON prints the response as one"
-              + " document, with 64-bit numbers as strings.")
   private Format format = Format.table;
 
   @Option(
@@ -35,6 +27,48 @@ public final class OutputOptions {
 
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      defaultValue = "table",
+      description =
+          "table, json (one document, with 64-bit numbers as strings), csv (lookups, lists and"
+              + " plans), kafka (resolve, window, offsets) or spark (resolve, window).")
+  void selectFormat(Format selected) {
+    List<Format> supported = new ArrayList<>(List.of(Format.table, Format.json));
+    if (!supported.contains(selected)) {
+      Optional.ofNullable(commandSpec().userObject().getClass().getAnnotation(Formats.class))
+          .ifPresent(more -> supported.addAll(List.of(more.value())));
+      if (!supported.contains(selected)) {
+        throw new ParameterException(
+            commandSpec().commandLine(),
+            commandSpec().name()
+                + " does not support --format "
+                + selected
+                + "; use one of "
+                + supported);
+      }
+    }
+    format = selected;
+  }
+
+  public Format format() {
+    return format;
+  }
+
+  /** Returns whether the output is for people, so that notes and errors may be part of it. */
+  public boolean isTable() {
+    return format == Format.table;
+  }
+
+  /** Returns the terminal's width. Output to a pipe or file is unlimited unless COLUMNS is set. */
+  int columns() {
+    String columns = System.getProperty("whence.columns", "");
+    return columns.matches("[1-9]\\d{0,4}")
+        ? Math.max(40, Integer.parseInt(columns))
+        : Integer.MAX_VALUE;
+  }
 
   /** Returns whether to print one JSON document. */
   public boolean json() {
@@ -61,9 +95,9 @@ public final class OutputOptions {
     return !noColour && terminal() && System.getenv("NO_COLOR") == null;
   }
 
-  /** Prints a line with an ink. */
+  /** Prints prose, wrapped to the terminal's width. */
   public void line(String text, Ink ink) {
-    out().println(ink.paint(text, colour()));
+    DisplayText.wrap(text, columns()).forEach(line -> out().println(ink.paint(line, colour())));
   }
 
   /** Prints a line. */
@@ -71,9 +105,36 @@ public final class OutputOptions {
     out().println(text);
   }
 
+  /** Prints a warning to standard error, after any pending output. */
+  public void warn(String message) {
+    out().flush();
+    err().println("whence: " + DisplayText.printable(message));
+    err().flush();
+  }
+
+  /** Prints a caveat below a table, or to standard error for other formats. */
+  public void note(String message) {
+    if (isTable()) {
+      line("  " + DisplayText.printable(message), Ink.YELLOW);
+    } else {
+      warn(message);
+    }
+  }
+
+  /** Replaces the progress line if standard error is a terminal. Empty text clears it. */
+  public void progress(String text) {
+    if (Boolean.getBoolean("whence.progress")) {
+      err()
+          .print(
+              "\r\u001b[K"
+                  + DisplayText.cut(DisplayText.printable(text), Math.min(80, columns()) - 1));
+      err().flush();
+    }
+  }
+
   /** Prints a table. */
   public void table(TextTable table) {
-    table.lines(colour()).forEach(out()::println);
+    table.lines(colour(), columns()).forEach(out()::println);
   }
 
   /** Prints a message as one JSON document: default values shown, unset fields left out. */

@@ -24,7 +24,9 @@ record ServerMessages(CommandSpec command) {
           alias("partitions", "--partitions", "--topic", "TOPIC[:LIST]"),
           alias("topic", "--topic", "TOPIC", "TOPIC[:LIST]"),
           alias("topics", "--topic", "TOPIC[:LIST]"),
-          alias("group", "GROUP"),
+          alias("group", "GROUP", "--group"),
+          alias("max_bytes", "--scan-budget"),
+          alias("partition", "--partitions", "--topic"),
           alias("prefix", "PREFIX"),
           alias("entries", "TOPIC[:PARTITION]=OFFSET"),
           alias("next_offset", "TOPIC[:PARTITION]=OFFSET"),
@@ -39,7 +41,7 @@ record ServerMessages(CommandSpec command) {
           alias("time", "--at"),
           alias("progress_interval", "--progress"),
           alias("choice", "--on-clock-change"),
-          alias("at_or_after", "--at-or-after", "--ago", "--to-time", "--by-duration"),
+          alias("at_or_after", "--at-or-after", "--ago", "--time", "--to-time", "--by-duration"),
           alias("max_timestamp", "--max-timestamp", "--to-max-timestamp"),
           alias("target.offset", "--to-offset"),
           alias("target.group", "--to-group"),
@@ -52,6 +54,7 @@ record ServerMessages(CommandSpec command) {
   private static final Pattern TOKEN =
       Pattern.compile("(?<!\\w)'[^']*'|[\\w/-](?:[\\w/.\\[\\]-]*[\\w\\]])?");
 
+  private static final Pattern LEADING_FIELD = Pattern.compile("(\\S+): ");
   private static final Pattern DURATION = Pattern.compile("PT(?:\\d+(?:\\.\\d+)?[HMS])+");
 
   private static Map.Entry<String, List<String>> alias(String field, String... options) {
@@ -61,8 +64,14 @@ record ServerMessages(CommandSpec command) {
   /** Returns the message for the terminal. User data, such as a topic name, is left unchanged. */
   String translate(String message, Map<String, String> metadata) {
     String field = metadata.getOrDefault("field", "");
-    String prefix = !field.isEmpty() && message.startsWith(field + ":") ? field : "";
-    return option(prefix).orElse(prefix)
+    Matcher leading = LEADING_FIELD.matcher(message);
+    String prefix =
+        leading.lookingAt()
+                && (leading.group(1).equals(field) || leading.group(1).equals("next_offset"))
+            ? leading.group()
+            : "";
+    String name = prefix.isEmpty() ? "" : option(leading.group(1)).orElse(leading.group(1));
+    return (name.isEmpty() || isSyntax(name) ? "" : name + ": ")
         + TOKEN
             .matcher(message.substring(prefix.length()))
             .replaceAll(token -> Matcher.quoteReplacement(translateToken(token.group(), metadata)));
@@ -78,10 +87,17 @@ record ServerMessages(CommandSpec command) {
     }
     // Single words such as "topic" are prose, except for the remedy for an ambiguous local time.
     boolean isField =
-        token.matches("[a-z]+(_[a-z]+)+|[a-z_]+\\[\\d+].*|local_time\\.choice")
+        token.matches("[a-z]+(_[a-z]+)+|[a-z_]+\\[\\d+].*|local_time\\.choice|scan\\.[a-z_]+")
             || (token.equals(field) && token.contains("."))
             || (token.equals("choice") && field.contains("local_time"));
-    return isField ? option(token).orElse(token) : token;
+    return isField
+        ? option(token).map(name -> isSyntax(name) ? token.replace('_', ' ') : name).orElse(token)
+        : token;
+  }
+
+  /** A label such as {@code TOPIC[:LIST]} belongs in the help, not in a sentence. */
+  static boolean isSyntax(String label) {
+    return label.contains("[:");
   }
 
   private boolean isArgument(String token) {
@@ -112,6 +128,11 @@ record ServerMessages(CommandSpec command) {
   }
 
   private static String name(ArgSpec argument) {
-    return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+    return argument instanceof OptionSpec option
+        ? Stream.of(option.names())
+            .filter(name -> name.startsWith("--"))
+            .findFirst()
+            .orElse(option.longestName())
+        : argument.paramLabel();
   }
 }

@@ -3,14 +3,19 @@ package io.whence.cli.output;
 import io.whence.v1.Outcome;
 import io.whence.v1.PartitionError;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
 
 /** Counts outcomes, keeps failures, and says which exit code follows. Single-writer. */
 public final class Tally {
+  private static final int MAX_SIMILAR_LINES = 3;
+
   private int answers;
   private int found;
-  private final List<Map.Entry<String, PartitionError>> failures = new ArrayList<>();
+  private final List<Failed> failures = new ArrayList<>();
 
   /** Counts one answer. */
   public void add(Outcome outcome) {
@@ -22,7 +27,12 @@ public final class Tally {
 
   /** Keeps one failure, of the partition, group or query that {@code where} names. */
   public void failed(String where, PartitionError error) {
-    failures.add(Map.entry(where, error));
+    failures.add(new Failed(where, OptionalInt.empty(), error));
+  }
+
+  /** Records the failure of a partition. */
+  public void failed(String topic, int partition, PartitionError error) {
+    failures.add(new Failed(topic, OptionalInt.of(partition), error));
   }
 
   /** Returns how many answers there are. */
@@ -35,9 +45,11 @@ public final class Tally {
     return found;
   }
 
-  /** Prints the failures to standard error, one per line. */
+  /** Prints the failures to standard error. */
   public void printFailuresToStderr(OutputOptions output) {
-    failures.forEach(failure -> output.err().println(line(failure, output)));
+    output.out().flush();
+    lines(output)
+        .forEach(line -> DisplayText.wrap(line, output.columns()).forEach(output.err()::println));
   }
 
   /** Returns whether anything failed. */
@@ -45,9 +57,13 @@ public final class Tally {
     return !failures.isEmpty();
   }
 
-  /** Prints the failures, one to a line. */
+  /** Prints the failures below a table, or else to standard error. JSON already contains them. */
   public void printFailures(OutputOptions output) {
-    failures.forEach(failure -> output.line(line(failure, output), Ink.RED));
+    if (output.isTable()) {
+      lines(output).forEach(line -> output.line(line, Ink.RED));
+    } else if (!output.json()) {
+      printFailuresToStderr(output);
+    }
   }
 
   /** Returns the exit code for all that was counted. */
@@ -63,15 +79,54 @@ public final class Tally {
     return failures.isEmpty() ? ExitCode.ANSWERED : ExitCode.SOME_FAILED;
   }
 
-  private static String line(Map.Entry<String, PartitionError> failure, OutputOptions output) {
-    PartitionError error = failure.getValue();
+  /** Merges equal errors, and many errors that differ only in their numbers or topic. */
+  private List<String> lines(OutputOptions output) {
+    Map<List<Object>, List<Failed>> similar =
+        failures.stream()
+            .collect(Collectors.groupingBy(Failed::kind, LinkedHashMap::new, Collectors.toList()));
+    List<String> lines = new ArrayList<>();
+    for (List<Failed> group : similar.values()) {
+      Map<String, List<Failed>> equal =
+          group.stream()
+              .collect(
+                  Collectors.groupingBy(
+                      failed -> failed.error().getMessage(),
+                      LinkedHashMap::new,
+                      Collectors.toList()));
+      if (equal.size() > MAX_SIMILAR_LINES) {
+        lines.add(
+            line(group, output)
+                + " [first of "
+                + group.size()
+                + " similar errors; --format json lists all]");
+      } else {
+        equal.values().forEach(same -> lines.add(line(same, output)));
+      }
+    }
+    return lines;
+  }
+
+  private static String line(List<Failed> group, OutputOptions output) {
+    PartitionSet where = new PartitionSet();
+    group.forEach(failed -> where.add(failed.where(), failed.partition()));
+    PartitionError error = group.get(0).error();
     String message =
         new ServerMessages(output.commandSpec())
             .translate(error.getMessage(), error.getMetadataMap());
     String reason = error.getReason().name().replaceFirst("^ERROR_REASON_", "");
-    return DisplayText.printable("  " + failure.getKey() + ": " + message)
+    return "  "
+        + where
+        + ": "
+        + DisplayText.printable(message)
         + " ("
         + reason
         + (error.getRetriable() ? "; retriable)" : ")");
+  }
+
+  private record Failed(String where, OptionalInt partition, PartitionError error) {
+    List<Object> kind() {
+      String message = error.getMessage().replace(error.getMetadataOrDefault("topic", ""), "");
+      return List.of(error.getReason(), error.getRetriable(), message.replaceAll("\\d+", "0"));
+    }
   }
 }

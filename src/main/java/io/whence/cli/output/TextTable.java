@@ -9,7 +9,6 @@ import java.util.List;
  * Single-writer.
  */
 public final class TextTable {
-  private static final String GUTTER = "  ";
 
   /** A column: its header, and whether its cells stand at the right. */
   public record Column(String header, boolean right) {}
@@ -55,19 +54,21 @@ public final class TextTable {
     sums = cells(cells);
   }
 
-  /** Returns the lines of the table, without trailing spaces. */
-  public List<String> lines(boolean colour) {
-    int[] widths = widths();
-    List<String> lines = new ArrayList<>();
-    lines.add(
-        line(columns.stream().map(c -> new Cell(c.header(), Ink.BOLD)).toList(), widths, colour));
-    lines.add(Ink.DIM.paint(rule(widths), colour));
-    rows.forEach(row -> lines.add(line(row, widths, colour)));
+  /** Returns the lines of the table, at most {@code width} wide and without trailing spaces. */
+  public List<String> lines(boolean colour, int width) {
+    List<List<Cell>> all = new ArrayList<>(rows);
     if (!sums.isEmpty()) {
-      lines.add(Ink.DIM.paint(rule(widths), colour));
-      lines.add(line(sums, widths, colour));
+      all.add(sums);
     }
-    return lines;
+    List<TableColumn> shown = new ArrayList<>();
+    for (int i = 0; i < columns.size(); i++) {
+      int index = i;
+      List<Cell> cells = all.stream().map(row -> row.get(index)).toList();
+      if (rows.isEmpty() || cells.stream().anyMatch(cell -> !cell.text().isEmpty())) {
+        shown.add(TableColumn.of(columns.get(i), cells));
+      }
+    }
+    return new TableLayout(shown, width, colour).lines(rows.size(), !sums.isEmpty());
   }
 
   private List<Cell> cells(Object[] cells) {
@@ -80,49 +81,5 @@ public final class TextTable {
       row.add(cell instanceof Cell c ? c : Cell.of(cell));
     }
     return List.copyOf(row);
-  }
-
-  /** Returns the width of each column; 0 for one that is left out. */
-  private int[] widths() {
-    int[] widths = new int[columns.size()];
-    for (int i = 0; i < widths.length; i++) {
-      int widest = 0;
-      for (List<Cell> row : rows) {
-        widest = Math.max(widest, DisplayText.width(row.get(i).text()));
-      }
-      if (!sums.isEmpty()) {
-        widest = Math.max(widest, DisplayText.width(sums.get(i).text()));
-      }
-      boolean shown = widest > 0 || rows.isEmpty();
-      widths[i] = shown ? Math.max(widest, DisplayText.width(columns.get(i).header())) : 0;
-    }
-    return widths;
-  }
-
-  private static String rule(int[] widths) {
-    int width = 0;
-    for (int w : widths) {
-      width += w == 0 ? 0 : w + GUTTER.length();
-    }
-    return GUTTER + "─".repeat(Math.max(0, width - GUTTER.length()));
-  }
-
-  private String line(List<Cell> cells, int[] widths, boolean colour) {
-    StringBuilder line = new StringBuilder();
-    StringBuilder pending = new StringBuilder();
-    for (int i = 0; i < widths.length; i++) {
-      if (widths[i] == 0) {
-        continue;
-      }
-      Cell cell = cells.get(i);
-      String padding = " ".repeat(widths[i] - DisplayText.width(cell.text()));
-      pending.append(GUTTER).append(columns.get(i).right() ? padding : "");
-      if (!cell.text().isEmpty()) {
-        line.append(pending).append(cell.ink().paint(cell.text(), colour));
-        pending.setLength(0);
-      }
-      pending.append(columns.get(i).right() ? "" : padding);
-    }
-    return line.toString();
   }
 }

@@ -12,6 +12,7 @@ import io.whence.v1.PlanOutcome;
 import io.whence.v1.PlanResetRequest;
 import io.whence.v1.PlanResetResponse;
 import io.whence.v1.PlannedReset;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +20,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ResetFromFileTest extends CommandFixture {
   @TempDir private Path directory;
@@ -154,6 +157,54 @@ class ResetFromFileTest extends CommandFixture {
     assertThat(run("reset", "g", "--from-file", file.toString())).isEqualTo(2);
     assertThat(run("reset", "g", "--from-file", directory.toString())).isEqualTo(2);
     assertThat(err.toString()).contains("is not UTF-8 text", "cannot be read");
+  }
+
+  @Test
+  void joinedFilesOnStandardInput_keepEveryRowAndReportOtherGroups() {
+    System.setIn(
+        new ByteArrayInputStream(
+            "\uFEFFg,orders,0,6\r\n\uFEFFg,orders,1,7\r\nh,orders,0,1"
+                .getBytes(StandardCharsets.UTF_8)));
+    server
+        .answer(plan("g", PlanOutcome.PLAN_OUTCOME_MOVE))
+        .answer(ApplyResetResponse.getDefaultInstance());
+
+    assertThat(run("reset", "g", "--from-file", "-", "--execute", "--export")).isZero();
+    assertThat(server.request(PlanResetRequest.class).getTarget().getOffsets().getOffsetsList())
+        .containsExactly(offset(0, 6), offset(1, 7));
+    assertThat(server.requests(ApplyResetRequest.class)).hasSize(1);
+    assertThat(out).hasToString("orders,0,42\n");
+    assertThat(err.toString()).contains("skipped 1 row of other groups");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          --dry-run | 0 | 2 | 0  fallback
+          --apply | 2 | 0 | nothing was changed
+          --export | 2 | 0 | nothing was changed
+          --apply --accept-fallback orders:0 | 0 | 2 | substituted the log end
+          --apply --leave-out-fallbacks | 0 | 1 | skipped group 'g', orders partition 0
+          """)
+  void kafkaWarning_makesTheRowAFallback(String options, int exitCode, int planned, String message)
+      throws IOException {
+    System.setIn(
+        new ByteArrayInputStream(
+            ("\nWarn: Partition 0 from topic orders is empty. Falling back to latest known offset."
+                    + "\norders,0,42\norders,1,7\n")
+                .getBytes(StandardCharsets.UTF_8)));
+    server
+        .answer(plan("g", PlanOutcome.PLAN_OUTCOME_MOVE))
+        .answer(ApplyResetResponse.getDefaultInstance());
+
+    assertThat(run(("reset g --from-file - " + options).split(" "))).isEqualTo(exitCode);
+    assertThat(server.requests(PlanResetRequest.class))
+        .flatMap(request -> request.getTarget().getOffsets().getOffsetsList())
+        .hasSize(planned);
+    assertThat(out + "\n" + err).contains(message);
   }
 
   private String file(String lines) throws IOException {

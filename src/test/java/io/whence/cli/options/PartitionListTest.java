@@ -38,4 +38,10 @@ class PartitionListTest {
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("0-3,7");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0 1", "[0, 1]", "{0;1}", "0 – 1", "0\n1"})
+  void pastedList_isRead(String text) {
+    assertThat(PartitionList.parse(text)).containsExactly(0, 1);
+  }
 }

@@ -14,7 +14,7 @@ class TextTableTest {
     table.add(1234567890123L, "");
     table.sum("2", "all");
 
-    assertThat(table.lines(false))
+    assertThat(table.lines(false, 80))
         .containsExactly(
             "              n  word",
             "  ────────────────────",
@@ -31,7 +31,7 @@ class TextTableTest {
     table.add("e\u0301a", "b");
     table.add("abcd", "c");
 
-    assertThat(table.lines(false)).contains("  订单  a", "  e\u0301a    b", "  abcd  c");
+    assertThat(table.lines(false, 80)).contains("  订单  a", "  e\u0301a    b", "  abcd  c");
   }
 
   @Test
@@ -40,7 +40,7 @@ class TextTableTest {
         new TextTable(TextTable.left("a"), TextTable.left("notes"), TextTable.left("b"));
     table.add(1, "", 2);
 
-    assertThat(table.lines(false).get(0)).isEqualTo("  a  b");
+    assertThat(table.lines(false, 80).get(0)).isEqualTo("  a  b");
   }
 
   @Test
@@ -48,7 +48,7 @@ class TextTableTest {
     TextTable table = new TextTable(TextTable.left("value"));
     table.add("a\u001b[2Jb\nc\u202ed");
 
-    assertThat(table.lines(false).get(2)).isEqualTo("  a\\u001b[2Jb\\nc\\u202ed");
+    assertThat(table.lines(false, 80).get(2)).isEqualTo("  a\\u001b[2Jb\\nc\\u202ed");
   }
 
   @Test
@@ -56,9 +56,9 @@ class TextTableTest {
     TextTable table = new TextTable(TextTable.left("outcome"), TextTable.left("x"));
     table.add(new Cell("found", Ink.GREEN), "y");
 
-    String coloured = table.lines(true).get(2);
+    String coloured = table.lines(true, 80).get(2);
     assertThat(coloured).contains("\u001b[32mfound\u001b[0m");
-    assertThat(coloured.replaceAll("\u001b\\[\\d+m", "")).isEqualTo(table.lines(false).get(2));
+    assertThat(coloured.replaceAll("\u001b\\[\\d+m", "")).isEqualTo(table.lines(false, 80).get(2));
   }
 
   @Test

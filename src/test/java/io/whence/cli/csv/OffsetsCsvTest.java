@@ -1,9 +1,9 @@
-package io.whence.cli.group;
+package io.whence.cli.csv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whence.cli.group.OffsetsCsv.Row;
+import io.whence.cli.csv.OffsetsCsv.Row;
 import io.whence.cli.output.BadInputException;
 import java.util.List;
 import java.util.Random;
@@ -58,7 +58,7 @@ class OffsetsCsvTest {
         "orders,9999999999,1; column 2: '9999999999' is not a valid partition",
         "orders,0,; column 3: '' is not a valid offset",
         "orders,0,-1; column 3: '-1' is not a valid offset",
-        "orders,0,1.0; column 3: '1.0' is not a valid offset",
+        "orders,0,1.5; column 3: '1.5' is not a valid offset",
         "orders,0,9223372036854775808; column 3: '9223372036854775808' is larger than",
         ",0,1; column 1: the topic is empty",
         "g,,0,1; column 2: the topic is empty",
@@ -66,7 +66,7 @@ class OffsetsCsvTest {
         "orders; column 1: the line has 1 column;",
         "orders,0; column 2: the line has 2 columns;",
         "a,b,c,d,e; column 5: the line has 5 columns;",
-        "topic,partition,offset; column 2: 'partition' is not a valid partition",
+        "topic,partition,lag; column 2: 'partition' is not a valid partition",
         "\"orders,0,1; column 1: missing closing quote",
         "\"orders\"x,0,1; column 1: unexpected text after the closing quote",
       })
@@ -100,8 +100,8 @@ class OffsetsCsvTest {
   @Test
   void whatIsWritten_isReadBack() {
     String[] pieces = {
-      "a", "\"", ",", " ", "\t", "\uFEFF", "\u00A0", "\u2028", "\u0085", "\u000B", "\u001C", "é",
-      "\\"
+      "#", ";", "|", ":", "=", "'", "a", "\"", ",", " ", "\t", "\uFEFF", "\u00A0", "\u2028",
+      "\u0085", "\u000B", "\u001C", "é", "\\"
     };
     long seed = System.nanoTime();
     System.out.println("OffsetsCsvTest seed " + seed);
@@ -116,7 +116,7 @@ class OffsetsCsvTest {
       // As it is read from a file.
       List<String> lines = String.join("\n", csv.lines(true)).lines().toList();
 
-      assertThat(OffsetsCsv.parse("f.csv", lines)).isEqualTo(csv);
+      assertThat(parse(lines.toArray(String[]::new))).isEqualTo(csv);
     }
   }
 
@@ -132,6 +132,6 @@ class OffsetsCsvTest {
   }
 
   private static OffsetsCsv parse(String... lines) {
-    return OffsetsCsv.parse("f.csv", List.of(lines));
+    return new OffsetsCsvReader("f.csv", warning -> {}).read(String.join("\n", lines));
   }
 }

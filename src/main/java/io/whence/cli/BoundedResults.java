@@ -1,0 +1,68 @@
+package io.whence.cli;
+
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TopicWords;
+import io.whence.v1.BoundedResult;
+import io.whence.v1.OffsetRange;
+import io.whence.v1.TimestampAnswer;
+import io.whence.v1.TimestampQueryResult;
+import io.whence.v1.WindowAnswer;
+import io.whence.v1.WindowQueryResult;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Finds and explains the results whose scan stopped at the budget. */
+final class BoundedResults {
+  private BoundedResults() {}
+
+  static Map<Integer, BoundedResult> of(TimestampQueryResult result) {
+    Map<Integer, BoundedResult> bounded = new TreeMap<>();
+    result.getAnswersList().stream()
+        .filter(TimestampAnswer::hasBounded)
+        .forEach(answer -> bounded.put(answer.getPartition(), answer.getBounded()));
+    return bounded;
+  }
+
+  static Map<Integer, BoundedResult> of(WindowQueryResult result) {
+    Map<Integer, BoundedResult> bounded = new TreeMap<>();
+    result.getAnswersList().stream()
+        .filter(WindowAnswer::hasBounded)
+        .forEach(answer -> bounded.put(answer.getPartition(), answer.getBounded()));
+    return bounded;
+  }
+
+  /** Returns the note for a table row, or empty text if every offset was searched. */
+  static String note(BoundedResult bounded) {
+    OffsetRange range = bounded.getUnsearched();
+    return bounded.hasUnsearched()
+        ? "unsearched [" + range.getStartOffset() + ", " + range.getEndOffset() + ")"
+        : "";
+  }
+
+  /** Prints one caveat for all queries, if any result is bounded. */
+  static void printCaveat(Stream<Map<Integer, BoundedResult>> queries, OutputOptions output) {
+    List<BoundedResult> all = queries.flatMap(query -> query.values().stream()).toList();
+    if (all.isEmpty()) {
+      return;
+    }
+    long unsearched =
+        all.stream()
+            .map(BoundedResult::getUnsearched)
+            .mapToLong(range -> range.getEndOffset() - range.getStartOffset())
+            .sum();
+    output.note(
+        "bounded result: the scan stopped early in "
+            + TopicWords.count(all.size(), "partition")
+            + (unsearched == 0
+                ? ". The offsets are exact."
+                : ", leaving "
+                    + TopicWords.count(unsearched, "offset")
+                    + " unsearched for late records. The offsets are exact if timestamps are in order.")
+            + (all.stream().anyMatch(BoundedResult::getCountsUnknown)
+                ? " Some counts are unknown."
+                : "")
+            + " Use --exact to finish the scan, or raise --scan-budget.");
+  }
+}

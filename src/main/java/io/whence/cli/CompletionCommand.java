@@ -1,0 +1,38 @@
+package io.whence.cli;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Prints a completion script generated from the command definitions. */
+@Command(
+    name = "completion",
+    description = "Print a completion script for bash and zsh.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExample:%n",
+    footer = "  source <(whence completion)")
+final class CompletionCommand implements Runnable {
+  enum Shell {
+    bash,
+    zsh
+  }
+
+  @Spec private @Nullable CommandSpec spec;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "SHELL",
+      description = "bash or zsh. Both use the same script.")
+  private @Nullable Shell unusedShell;
+
+  @Override
+  public void run() {
+    CommandLine root = Objects.requireNonNull(spec).root().commandLine();
+    root.getOut().print(AutoComplete.bash(root.getCommandName(), root));
+  }
+}

@@ -1,0 +1,31 @@
+package io.whence.cli.csv;
+
+import java.util.regex.Pattern;
+
+/** Quotes CSV cells and protects them from evaluation by spreadsheets. */
+final class CsvCells {
+  /** Includes leading apostrophes, so that protection is reversible. */
+  private static final Pattern FORMULA = Pattern.compile("['\\s\\h]*[=+@＝＋＠－-]");
+
+  private CsvCells() {}
+
+  static String quote(String value) {
+    boolean plain =
+        CsvLine.trim(value).equals(value)
+            && !value.startsWith("#")
+            && value.chars().noneMatch(c -> ",;\"\t\r\n".indexOf(c) >= 0);
+    return plain ? value : '"' + value.replace("\"", "\"\"") + '"';
+  }
+
+  static boolean isFormula(String value) {
+    return FORMULA.matcher(value).lookingAt();
+  }
+
+  static String protect(String value) {
+    return isFormula(value) ? "'" + value : value;
+  }
+
+  static String unprotect(String value) {
+    return value.startsWith("'") && isFormula(value) ? value.substring(1) : value;
+  }
+}

@@ -1,0 +1,195 @@
+package io.whence.cli.csv;
+
+import io.whence.cli.csv.OffsetsCsv.Row;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.Cells;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.TopicWords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The delimiter and the meaning of each column, from a header or the first data row. Immutable. */
+record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
+  private static final String DELIMITERS = ",;\t|: ";
+  private static final Pattern NUMERIC = Pattern.compile("\\d[\\d.,'’_\\hE+]*");
+  private static final Pattern INTEGER =
+      Pattern.compile(
+          "(\\d+|[1-9]\\d{0,2}([,.'’_\\h])\\d{3}(?:\\2\\d{3}){0,5})(?:(?!\\2)[.,]0{1,2})?");
+  private static final Pattern ZERO_GROUP = Pattern.compile("\\d+[.,]000");
+
+  enum Field {
+    GROUP("(consumer)?group(id|name)?"),
+    TOPIC("topic(name)?"),
+    PARTITION("partition(id|no|number)?"),
+    OFFSET("(new|next|current|committed|planned|target|start)?offset"),
+    IGNORED(".*");
+
+    private final Pattern names;
+
+    Field(String names) {
+      this.names = Pattern.compile(names);
+    }
+
+    static Field of(String header) {
+      String name = header.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+      return Stream.of(values())
+          .filter(field -> field.names.matcher(name).matches())
+          .findFirst()
+          .orElseThrow();
+    }
+  }
+
+  /**
+   * Returns the layout that a header or a headerless data row implies, or empty for other lines.
+   */
+  static Optional<CsvLayout> detect(CsvLine line) {
+    return DELIMITERS
+        .chars()
+        .filter(delimiter -> line.text().indexOf(delimiter) >= 0)
+        .mapToObj(delimiter -> detect(line, (char) delimiter))
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  private static Optional<CsvLayout> detect(CsvLine line, char delimiter) {
+    List<String> cells;
+    try {
+      cells = cells(line, delimiter, 3);
+    } catch (BadInputException e) {
+      return Optional.empty(); // The quotes do not fit this delimiter.
+    }
+    int count = cells.size();
+    if ((count == 3 || count == 4)
+        && cells.subList(count - 2, count).stream().allMatch(NUMERIC.asMatchPredicate())) {
+      return Optional.of(positional(delimiter, count));
+    }
+    List<Field> fields = cells.stream().map(Field::of).toList();
+    return fields.containsAll(List.of(Field.TOPIC, Field.PARTITION, Field.OFFSET))
+        ? Optional.of(new CsvLayout(delimiter, fields, true))
+        : Optional.empty();
+  }
+
+  /** Explains why a line is neither a header nor a data row. */
+  static BadInputException diagnose(CsvLine line) {
+    char delimiter =
+        (char) ";\t,|:".chars().filter(c -> line.text().indexOf(c) >= 0).findFirst().orElse(',');
+    int count = cells(line, delimiter, 3).size();
+    requireDecoded(line, 0, line.text());
+    if (count == 3 || count == 4) {
+      Row unused = positional(delimiter, count).row(line); // Throws for the invalid cell.
+    }
+    return line.invalid(
+        Math.min(count, 5) - 1,
+        "the line has "
+            + TopicWords.count(count, "column")
+            + "; expected [group,]topic,partition,offset or a header with these names");
+  }
+
+  private static CsvLayout positional(char delimiter, int count) {
+    List<Field> all = List.of(Field.GROUP, Field.TOPIC, Field.PARTITION, Field.OFFSET);
+    return new CsvLayout(delimiter, all.subList(all.size() - count, all.size()), false);
+  }
+
+  /** Drops the empty trailing cells that spreadsheets add. */
+  private static List<String> cells(CsvLine line, char delimiter, int minimum) {
+    List<String> cells = line.cells(delimiter);
+    while (cells.size() > minimum && cells.get(cells.size() - 1).isEmpty()) {
+      cells.remove(cells.size() - 1);
+    }
+    return cells;
+  }
+
+  boolean hasGroups() {
+    return fields.contains(Field.GROUP);
+  }
+
+  /** Returns the names of the ignored columns. Rejects two columns with the same meaning. */
+  List<String> checkHeader(CsvLine header) {
+    List<String> names = header.cells(delimiter);
+    List<String> ignored = new ArrayList<>();
+    for (int i = 0; i < fields.size(); i++) {
+      int first = fields.indexOf(fields.get(i));
+      if (fields.get(i) == Field.IGNORED) {
+        ignored.add(names.get(i));
+      } else if (first != i) {
+        throw header.invalid(
+            i,
+            "'"
+                + names.get(first)
+                + "' and '"
+                + names.get(i)
+                + "' are ambiguous; remove or rename one of these columns");
+      }
+    }
+    ignored.removeIf(String::isEmpty);
+    return ignored;
+  }
+
+  Row row(CsvLine line) {
+    List<String> cells = cells(line, delimiter, fields.size());
+    if (cells.size() != fields.size()) {
+      throw line.invalid(
+          Math.min(cells.size(), fields.size()),
+          "the line has "
+              + TopicWords.count(cells.size(), "column")
+              + ", but there are "
+              + fields.size()
+              + " in the preceding lines");
+    }
+    return new Row(
+        hasGroups() ? name(line, cells, Field.GROUP) : "",
+        name(line, cells, Field.TOPIC),
+        (int) number(line, cells, Field.PARTITION),
+        number(line, cells, Field.OFFSET));
+  }
+
+  private String name(CsvLine line, List<String> cells, Field field) {
+    int index = fields.indexOf(field);
+    String name = cells.get(index);
+    if (name.isEmpty()) {
+      throw line.invalid(index, "the " + Cells.words(field, "") + " is empty");
+    }
+    requireDecoded(line, index, name);
+    return hasHeader ? CsvCells.unprotect(name) : name;
+  }
+
+  /** Guessing a legacy encoding could reset the wrong group. */
+  private static void requireDecoded(CsvLine line, int index, String text) {
+    if (text.indexOf('\uFFFD') >= 0) {
+      throw line.invalid(index, "this is not UTF-8 text; save the file as UTF-8");
+    }
+  }
+
+  private long number(CsvLine line, List<String> cells, Field field) {
+    int index = fields.indexOf(field);
+    String text = CsvLine.trim(cells.get(index));
+    String shown = "'" + DisplayText.cut(text, 40) + "'";
+    if (ZERO_GROUP.matcher(text).matches() && text.indexOf(delimiter) < 0) {
+      throw line.invalid(
+          index,
+          shown + " is ambiguous: the zeros could be decimals or thousands; use only digits");
+    }
+    Matcher integer = INTEGER.matcher(text);
+    String digits = integer.matches() ? integer.group(1).replaceAll("\\D", "") : "";
+    if (digits.isEmpty() || (field == Field.PARTITION && digits.length() > 9)) {
+      throw line.invalid(
+          index,
+          shown
+              + " is not a valid "
+              + Cells.words(field, "")
+              + (text.contains("E+")
+                  ? "; a spreadsheet rounded it, so format the column as text"
+                  : ""));
+    }
+    try {
+      return Long.parseLong(digits);
+    } catch (NumberFormatException e) {
+      throw line.invalid(index, shown + " is larger than " + Long.MAX_VALUE);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.whence.cli.csv;
+
+import com.google.common.base.CharMatcher;
+import io.whence.cli.output.BadInputException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** One line of a delimited file, with its position for error messages. Immutable. */
+record CsvLine(String file, int number, String text) {
+  private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"]++|\"\")*+)\"");
+
+  /** Returns the trimmed cells. A space as the delimiter stands for any amount of white space. */
+  List<String> cells(char delimiter) {
+    List<String> cells = new ArrayList<>();
+    for (int at = 0; at <= text.length(); at++) {
+      at = skipPadding(at, delimiter == ' ' ? '\n' : delimiter);
+      if (text.startsWith("\"", at)) {
+        Matcher quoted = QUOTED.matcher(text).region(at, text.length());
+        if (!quoted.lookingAt()) {
+          throw invalid(cells.size(), "missing closing quote");
+        }
+        at = skipPadding(quoted.end(), delimiter);
+        if (at < text.length() && text.charAt(at) != delimiter) {
+          throw invalid(cells.size(), "unexpected text after the closing quote");
+        }
+        cells.add(quoted.group(1).replace("\"\"", "\""));
+      } else {
+        int next = text.indexOf(delimiter, at);
+        int end = next < 0 ? text.length() : next;
+        cells.add(trim(text.substring(at, end)));
+        at = end;
+      }
+    }
+    return cells;
+  }
+
+  String location() {
+    return file + ", line " + number;
+  }
+
+  /** Returns the error for a cell, given its zero-based index. */
+  BadInputException invalid(int index, String problem) {
+    return new BadInputException(
+        "--from-file", location() + ", column " + (index + 1) + ": " + problem);
+  }
+
+  /** Also removes the no-break and zero-width spaces that come with pasted text. */
+  static String trim(String value) {
+    return CharMatcher.forPredicate(CsvLine::isPadding).trimFrom(value);
+  }
+
+  private static boolean isPadding(char c) {
+    return Character.isWhitespace(c)
+        || Character.isSpaceChar(c)
+        || Character.getType(c) == Character.FORMAT;
+  }
+
+  private int skipPadding(int from, char delimiter) {
+    int at = from;
+    while (at < text.length() && text.charAt(at) != delimiter && isPadding(text.charAt(at))) {
+      at++;
+    }
+    return at;
+  }
+}

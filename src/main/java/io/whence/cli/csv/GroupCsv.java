@@ -1,0 +1,84 @@
+package io.whence.cli.csv;
+
+import static io.whence.cli.csv.CsvTable.name;
+import static io.whence.cli.csv.CsvTable.optional;
+
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.OutputOptions;
+import io.whence.v1.FetchOffsetResponse;
+import io.whence.v1.GetGroupLagResponse;
+import io.whence.v1.GroupLag;
+import io.whence.v1.GroupOffsetsResult;
+import io.whence.v1.OffsetResult;
+import io.whence.v1.OffsetStatus;
+import io.whence.v1.PartitionLag;
+import io.whence.v1.PlanResetResponse;
+import io.whence.v1.PlannedReset;
+import java.util.List;
+
+/** The CSV columns of the group commands. Scripts depend on their order, so add new ones last. */
+public record GroupCsv(OutputOptions output) {
+  /** Leaves unusable offsets empty, so that they cannot be restored by accident. */
+  public void offsets(FetchOffsetResponse response) {
+    CsvTable csv = CsvTable.start(output, "group,topic,partition,offset,status,metadata");
+    for (GroupOffsetsResult group : response.getResultsList()) {
+      for (OffsetResult offset : group.getOffsetsList()) {
+        csv.row(
+            group.getGroup(),
+            offset.getTopic(),
+            offset.getPartition(),
+            optional(
+                offset.getStatus() == OffsetStatus.OFFSET_STATUS_CURRENT,
+                offset.getCommitted().getNextOffset()),
+            name(offset.getStatus(), "OFFSET_STATUS_"),
+            DisplayText.printable(offset.getCommitted().getMetadata()));
+      }
+    }
+  }
+
+  public void lag(GetGroupLagResponse response) {
+    CsvTable csv =
+        CsvTable.start(
+            output,
+            "group,topic,partition,committed_offset,end_offset,offset_lag,record_lag,"
+                + "staleness_ms,span_ms,status");
+    for (GroupLag group : response.getResultsList()) {
+      for (PartitionLag lag : group.getPartitionsList()) {
+        csv.row(
+            group.getGroup(),
+            lag.getTopic(),
+            lag.getPartition(),
+            optional(lag.hasCommittedOffset(), lag.getCommittedOffset()),
+            optional(lag.hasBounds(), lag.getBounds().getEndOffset()),
+            optional(lag.hasOffsetLag(), lag.getOffsetLag()),
+            optional(lag.hasRecordLag(), lag.getRecordLag()),
+            optional(lag.hasStalenessMs(), lag.getStalenessMs()),
+            optional(lag.hasSpanMs(), lag.getSpanMs()),
+            name(lag.getStatus(), "LAG_STATUS_"));
+      }
+    }
+  }
+
+  public void plans(List<PlanResetResponse> plans) {
+    CsvTable csv =
+        CsvTable.start(
+            output,
+            "group,topic,partition,offset_before,offset_after,outcome,records_skipped,"
+                + "records_replayed,reason,warnings");
+    for (PlanResetResponse plan : plans) {
+      for (PlannedReset reset : plan.getPartitionsList()) {
+        csv.row(
+            plan.getGroup(),
+            reset.getTopic(),
+            reset.getPartition(),
+            optional(reset.hasOffsetBefore(), reset.getOffsetBefore()),
+            optional(reset.hasPlannedOffset(), reset.getPlannedOffset()),
+            name(reset.getOutcome(), "PLAN_OUTCOME_"),
+            optional(reset.hasRecordsSkipped(), reset.getRecordsSkipped()),
+            optional(reset.hasRecordsReplayed(), reset.getRecordsReplayed()),
+            reset.getReason(),
+            String.join("; ", reset.getWarningsList()));
+      }
+    }
+  }
+}

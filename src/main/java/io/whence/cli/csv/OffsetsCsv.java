@@ -1,0 +1,167 @@
+package io.whence.cli.csv;
+
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.Cells;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.OutputOptions;
+import io.whence.text.TextInput;
+import io.whence.v1.FetchOffsetResponse;
+import io.whence.v1.GroupOffsetsResult;
+import io.whence.v1.OffsetResult;
+import io.whence.v1.OffsetStatus;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Offsets in the form of Kafka's own tool: lines of {@code topic,partition,offset} for one group,
+ * or of {@code group,topic,partition,offset}, without a header. Each partition of a group is there
+ * once. Immutable.
+ *
+ * @param hasGroups whether the lines name their group
+ * @param rows the lines
+ * @param fallbacks the partitions that Kafka's export warned about, as {@code topic:partition}
+ */
+public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallbacks) {
+  private static final int MAX_MEBIBYTES = 8;
+
+  /**
+   * One line.
+   *
+   * @param group the group; empty if the line names none
+   */
+  public record Row(String group, String topic, int partition, long offset) {}
+
+  public OffsetsCsv {
+    rows = List.copyOf(rows);
+    fallbacks = Set.copyOf(fallbacks);
+  }
+
+  public OffsetsCsv(boolean hasGroups, List<Row> rows) {
+    this(hasGroups, rows, Set.of());
+  }
+
+  /**
+   * Reads a file, or standard input for {@code -}.
+   *
+   * @param warnings receives a message for skipped rows and columns
+   * @throws BadInputException if the file is unreadable, too large, malformed or ambiguous
+   */
+  public static OffsetsCsv read(String file, Consumer<String> warnings) {
+    String name = file.equals("-") ? "standard input" : file;
+    try {
+      return new OffsetsCsvReader(name, warnings).read(text(file));
+    } catch (NoSuchFileException e) {
+      throw new BadInputException("--from-file", "--from-file: no such file: " + file);
+    } catch (InvalidPathException | IOException e) {
+      throw new BadInputException("--from-file", name + " cannot be read: " + e.getMessage());
+    }
+  }
+
+  private static String text(String file) throws IOException {
+    if (file.equals("-")) {
+      return TextInput.read(System.in, MAX_MEBIBYTES, StandardCharsets.UTF_8);
+    }
+    try (InputStream input = Files.newInputStream(Path.of(file))) {
+      return TextInput.read(input, MAX_MEBIBYTES, StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Returns whether Kafka's export substituted the log end offset in this partition. */
+  public boolean isFallback(String topic, int partition) {
+    return fallbacks.contains(topic + ":" + partition);
+  }
+
+  /** Takes what can be used as it is; says on standard error what is left out, and why. */
+  public static OffsetsCsv of(FetchOffsetResponse response, PrintWriter err) {
+    List<Row> rows = new ArrayList<>();
+    for (GroupOffsetsResult result : response.getResultsList()) {
+      if (result.getOffsetsCount() == 0 && !result.hasError()) {
+        err.println(
+            DisplayText.printable(
+                "whence: group " + result.getGroup() + " has no committed offsets"));
+      }
+      for (OffsetResult offset : result.getOffsetsList()) {
+        if (offset.getStatus() == OffsetStatus.OFFSET_STATUS_CURRENT) {
+          long next = offset.getCommitted().getNextOffset();
+          rows.add(new Row(result.getGroup(), offset.getTopic(), offset.getPartition(), next));
+        } else {
+          err.println(
+              DisplayText.printable(
+                  "whence: skipped: "
+                      + result.getGroup()
+                      + ", "
+                      + offset.getTopic()
+                      + " partition "
+                      + offset.getPartition()
+                      + ": "
+                      + Cells.words(offset.getStatus(), "OFFSET_STATUS_")));
+        }
+      }
+    }
+    return new OffsetsCsv(true, rows);
+  }
+
+  /**
+   * Returns the lines; {@link #read} gives the rows back.
+   *
+   * @throws BadInputException if a name can't be written
+   */
+  List<String> lines(boolean withGroups) {
+    return rows.stream()
+        .map(
+            row ->
+                (withGroups ? cell(row.group()) + "," : "")
+                    + cell(row.topic())
+                    + ","
+                    + row.partition()
+                    + ","
+                    + row.offset())
+        .toList();
+  }
+
+  /** Prints all rows with unchanged names, or fails before printing any. */
+  public void print(OutputOptions output, boolean withGroups) {
+    List<String> lines = lines(withGroups);
+    List<String> names =
+        rows.stream()
+            .flatMap(row -> Stream.of(withGroups ? row.group() : "", row.topic()))
+            .distinct()
+            .toList();
+    for (String name : names) {
+      if (name.chars().anyMatch(Character::isISOControl)) {
+        String problem = "'" + name + "' contains a control character";
+        if (output.terminal()) {
+          throw new BadInputException("--csv", problem + "; redirect the output to a file");
+        }
+        output.warn(problem);
+      }
+      if (CsvCells.isFormula(name)) {
+        output.warn(
+            "a spreadsheet may evaluate '"
+                + name
+                + "' as a formula; use --format csv for spreadsheets");
+      }
+    }
+    lines.forEach(output.out()::println);
+  }
+
+  private static String cell(String name) {
+    if (name.contains("\n") || name.contains("\r")) {
+      throw new BadInputException(
+          "--csv",
+          "'" + name + "' contains a line break and cannot be exported as CSV; use --format json");
+    }
+    return CsvCells.quote(name);
+  }
+}

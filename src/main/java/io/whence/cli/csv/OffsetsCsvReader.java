@@ -1,0 +1,144 @@
+package io.whence.cli.csv;
+
+import io.whence.cli.csv.OffsetsCsv.Row;
+import io.whence.cli.output.BadInputException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one offsets file. A line that could hold an offset is read, reported or rejected. Not
+ * thread-safe.
+ */
+final class OffsetsCsvReader {
+  private static final int MAX_ROWS = 100_000;
+  private static final int MAX_LINE_CHARACTERS = 65_536;
+  private static final int MAX_TITLE_LINES = 20;
+
+  /** Empty rows, table rules, Excel's delimiter hint and psql's row count. */
+  private static final Pattern DECORATION =
+      Pattern.compile("[\\s\\h,;:|\"+=-]*|\"?sep=.?\"?|\\(\\d+ rows?\\)");
+
+  private static final Pattern KAFKA_FALLBACK =
+      Pattern.compile("\"?Warn: Partition (\\d{1,9}) from topic (\\S+) is empty\\..*");
+  private static final Pattern KAFKA_NOTICE =
+      Pattern.compile(
+          "WARN: No action will be performed .*|Consumer group '.*' has no active members\\.|SLF4J.{0,3}: .*");
+
+  private final String file;
+  private final Consumer<String> warnings;
+  private final List<Row> rows = new ArrayList<>();
+  private final Map<Row, Integer> firstLines = new HashMap<>();
+  private final Set<String> fallbacks = new HashSet<>();
+  private final List<CsvLine> titles = new ArrayList<>();
+  private @Nullable CsvLayout layout;
+  private int lineNumber;
+
+  OffsetsCsvReader(String file, Consumer<String> warnings) {
+    this.file = file;
+    this.warnings = warnings;
+  }
+
+  OffsetsCsv read(String text) {
+    text.lines().forEach(line -> accept(new CsvLine(file, ++lineNumber, line)));
+    rejectTitles();
+    if (layout == null || rows.isEmpty()) {
+      throw new BadInputException(
+          "--from-file", file + " contains no offsets; expected topic,partition,offset lines");
+    }
+    return new OffsetsCsv(layout.hasGroups(), rows, fallbacks);
+  }
+
+  private void accept(CsvLine line) {
+    if (line.text().length() > MAX_LINE_CHARACTERS) {
+      throw line.invalid(0, "the line exceeds the limit of " + MAX_LINE_CHARACTERS + " characters");
+    }
+    String text = CsvLine.trim(line.text());
+    Matcher fallback = KAFKA_FALLBACK.matcher(text);
+    if (fallback.matches()) {
+      fallbacks.add(fallback.group(2) + ":" + fallback.group(1));
+    } else if (text.startsWith("#")) {
+      comment(line, text);
+    } else if (!DECORATION.matcher(text).matches() && !KAFKA_NOTICE.matcher(text).matches()) {
+      content(line);
+    }
+  }
+
+  private void comment(CsvLine line, String text) {
+    Optional<CsvLayout> shape = CsvLayout.detect(line).filter(found -> found.delimiter() != ' ');
+    if (shape.isEmpty()) {
+      return;
+    }
+    if (shape.get().hasHeader()) {
+      header(line, shape.get());
+    } else if (shape.get().hasGroups() && !text.startsWith("# ")) {
+      throw line.invalid(
+          0, "# could start a comment or a group ID; add a space after it, or quote the group ID");
+    } else {
+      warnings.accept(line.location() + ": skipped a row that is commented out");
+    }
+  }
+
+  private void content(CsvLine line) {
+    boolean mayBeHeader = line.text().toLowerCase(Locale.ROOT).contains("partition");
+    Optional<CsvLayout> shape =
+        layout == null || mayBeHeader ? CsvLayout.detect(line) : Optional.empty();
+    if (shape.isPresent() && shape.get().hasHeader()) {
+      header(line, shape.get());
+    } else if (layout != null) {
+      add(line, layout);
+    } else if (shape.isPresent()) {
+      // Without a header, a preceding line could be a malformed row.
+      rejectTitles();
+      layout = shape.get();
+      add(line, layout);
+    } else if (titles.size() < MAX_TITLE_LINES) {
+      titles.add(line);
+    } else {
+      rejectTitles();
+    }
+  }
+
+  private void header(CsvLine line, CsvLayout header) {
+    if (layout != null && !rows.isEmpty() && layout.hasGroups() != header.hasGroups()) {
+      throw line.invalid(0, "only part of the file has a group column; split the file");
+    }
+    titles.forEach(title -> warnings.accept(title.location() + ": skipped text above the header"));
+    titles.clear();
+    List<String> ignored = header.checkHeader(line);
+    if (!ignored.isEmpty() && !header.equals(layout)) {
+      warnings.accept(line.location() + ": ignored columns " + String.join(", ", ignored));
+    }
+    layout = header;
+  }
+
+  private void add(CsvLine line, CsvLayout columns) {
+    if (rows.size() == MAX_ROWS) {
+      throw line.invalid(0, "the file exceeds the limit of " + MAX_ROWS + " rows; split it");
+    }
+    Row row = columns.row(line);
+    Integer first =
+        firstLines.put(new Row(row.group(), row.topic(), row.partition(), 0), line.number());
+    if (first != null) {
+      throw line.invalid(
+          columns.fields().indexOf(CsvLayout.Field.PARTITION),
+          "duplicate of the partition on line " + first + "; remove one of them");
+    }
+    rows.add(row);
+  }
+
+  private void rejectTitles() {
+    if (!titles.isEmpty()) {
+      throw CsvLayout.diagnose(titles.get(0));
+    }
+  }
+}

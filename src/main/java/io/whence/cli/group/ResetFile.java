@@ -1,0 +1,89 @@
+package io.whence.cli.group;
+
+import io.whence.cli.csv.OffsetsCsv;
+import io.whence.cli.csv.OffsetsCsv.Row;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TopicWords;
+import io.whence.v1.PartitionOffset;
+import io.whence.v1.PlanOutcome;
+import io.whence.v1.PlanResetRequest;
+import io.whence.v1.PlanResetResponse;
+import io.whence.v1.PlannedReset;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** The rows of {@code --from-file} that a reset uses, each with its group. Immutable. */
+record ResetFile(OffsetsCsv csv) {
+  static final String FALLBACK_REASON =
+      "Kafka's export found no matching record and substituted the log end offset";
+
+  /** Selects the rows of the given groups. An empty list selects all. */
+  static ResetFile read(String file, List<String> groups, OutputOptions output) {
+    OffsetsCsv csv = OffsetsCsv.read(file, output::warn);
+    if (!csv.hasGroups() && groups.isEmpty()) {
+      throw new BadInputException(
+          "GROUP", file + " has no group column; specify the group to reset");
+    }
+    List<Row> rows = new ArrayList<>();
+    int skipped = 0;
+    for (Row row : csv.rows()) {
+      if (!csv.hasGroups()) {
+        groups.forEach(
+            group -> rows.add(new Row(group, row.topic(), row.partition(), row.offset())));
+      } else if (groups.isEmpty() || groups.contains(row.group())) {
+        rows.add(row);
+      } else {
+        skipped++;
+      }
+    }
+    for (String group : groups) {
+      if (rows.stream().noneMatch(row -> row.group().equals(group))) {
+        throw new BadInputException("GROUP", file + " has no offsets for group '" + group + "'");
+      }
+    }
+    if (skipped > 0) {
+      output.warn(file + ": skipped " + TopicWords.count(skipped, "row") + " of other groups");
+    }
+    return new ResetFile(new OffsetsCsv(true, rows, csv.fallbacks()));
+  }
+
+  /**
+   * Returns one request per group, in file order. The server sees the file's fallbacks as ordinary
+   * offsets, so {@code keepFallback} must decide on them before planning.
+   */
+  List<PlanResetRequest> requests(PlanResetRequest base, Predicate<Row> keepFallback) {
+    Map<String, PlanResetRequest.Builder> requests = new LinkedHashMap<>();
+    for (Row row : csv.rows()) {
+      if (!csv.isFallback(row.topic(), row.partition()) || keepFallback.test(row)) {
+        requests
+            .computeIfAbsent(row.group(), group -> base.toBuilder().setGroup(group))
+            .getTargetBuilder()
+            .getOffsetsBuilder()
+            .addOffsets(
+                PartitionOffset.newBuilder()
+                    .setTopic(row.topic())
+                    .setPartition(row.partition())
+                    .setOffset(row.offset()));
+      }
+    }
+    return requests.values().stream().map(PlanResetRequest.Builder::build).toList();
+  }
+
+  /** Returns a copy of the plan for display, with the file's fallbacks marked. */
+  PlanResetResponse markFallbacks(PlanResetResponse plan) {
+    PlanResetResponse.Builder marked = plan.toBuilder();
+    for (PlannedReset.Builder reset : marked.getPartitionsBuilderList()) {
+      boolean planned =
+          reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_MOVE
+              || reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_UNCHANGED;
+      if (planned && csv.isFallback(reset.getTopic(), reset.getPartition())) {
+        reset.setOutcome(PlanOutcome.PLAN_OUTCOME_FALLBACK).setReason(FALLBACK_REASON);
+      }
+    }
+    return marked.build();
+  }
+}

@@ -1,0 +1,35 @@
+package io.whence.cli.options;
+
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.OutputOptions;
+import io.whence.v1.ScanOptions;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Chooses what a lookup does when its scan exceeds the budget. Filled once by the parser. */
+public final class ExactnessOptions {
+  @Mixin private ScanBudgetOption budget = new ScanBudgetOption();
+
+  @Option(
+      names = "--exact",
+      description = "Keep scanning beyond the budget until the result is exact.")
+  private boolean exact;
+
+  @Option(
+      names = "--allow-bounded",
+      description =
+          "Beyond the budget, accept a result that may miss late records. Default for tables.")
+  private boolean allowBounded;
+
+  public boolean exact() {
+    return exact;
+  }
+
+  /** An exact scan also requests bounded results, because they carry the resume tokens. */
+  public ScanOptions options(OutputOptions output) {
+    if (exact && allowBounded) {
+      throw new BadInputException("--exact", "--exact and --allow-bounded are mutually exclusive");
+    }
+    return budget.options(exact || allowBounded || output.isTable());
+  }
+}

@@ -1,0 +1,49 @@
+package io.whence.cli.options;
+
+import io.whence.cli.output.BadInputException;
+import io.whence.v1.ScanOptions;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Limits what a request downloads outside the indexed range. Filled once by the parser. */
+public final class ScanBudgetOption {
+  /** The note below a table with unknown counts. */
+  public static final String UNKNOWN_NOTE =
+      "unknown: not counted within the scan budget; raise --scan-budget (up to 1G)";
+
+  private static final Pattern SIZE =
+      Pattern.compile("(\\d{1,12}(?:\\.\\d{1,2})?) ?(?:([KMG])I?)?B?");
+
+  @Option(
+      names = "--scan-budget",
+      paramLabel = "SIZE",
+      description =
+          "Bytes that a request may download from Kafka outside the indexed range, such as"
+              + " 256M (at most 1G). Default: the source's setting.")
+  private @Nullable String size;
+
+  public ScanOptions options(boolean allowBounded) {
+    ScanOptions.Builder options = ScanOptions.newBuilder().setAllowBounded(allowBounded);
+    if (size != null) {
+      options.setMaxBytes(bytes(size));
+    }
+    return options.build();
+  }
+
+  private static long bytes(String text) {
+    Matcher parts = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
+    if (parts.matches()) {
+      int exponent = parts.group(2) == null ? 0 : 10 * ("KMG".indexOf(parts.group(2)) + 1);
+      double bytes = Math.scalb(Double.parseDouble(parts.group(1)), exponent);
+      if (bytes <= 1 << 30) {
+        return (long) bytes;
+      }
+    }
+    throw new BadInputException(
+        "--scan-budget",
+        "--scan-budget '" + text + "': expected a size of at most 1G, such as 256M");
+  }
+}

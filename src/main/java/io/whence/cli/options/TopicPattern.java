@@ -1,0 +1,103 @@
+package io.whence.cli.options;
+
+import io.whence.cli.output.BadInputException;
+import io.whence.v1.TopicSummary;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
+
+/**
+ * Selects existing partitions of the topics whose whole name matches. Immutable.
+ *
+ * @param text the pattern as typed
+ */
+record TopicPattern(String field, String text, Pattern names, IntPredicate partitions) {
+  private static final Pattern KAFKA_SPEC =
+      Pattern.compile("([^:]*)(?::(?:(\\d{1,9})|(\\d{1,9})?-(\\d{1,9})?)?)?");
+
+  /** None of these characters is legal in a topic name. */
+  static boolean isPattern(String topic) {
+    return topic.chars().anyMatch(c -> "*?+|^$[({\\".indexOf(c) >= 0);
+  }
+
+  /**
+   * Reads {@code orders-*} as a glob, and {@code orders-.*} or other syntax as a regular
+   * expression.
+   */
+  static TopicPattern of(String field, String text, List<Integer> partitions) {
+    boolean glob = text.matches("[\\w.*?-]+") && !text.contains(".*");
+    String regex = glob ? text.replace(".", "\\.").replace('?', '.').replace("*", ".*") : text;
+    Set<Integer> selected = Set.copyOf(partitions);
+    return new TopicPattern(
+        field,
+        text,
+        compile(field, regex),
+        partition -> selected.isEmpty() || selected.contains(partition));
+  }
+
+  /**
+   * Reads an item of {@code kafka-get-offsets --topic-partitions}, whose ranges exclude their end.
+   */
+  static TopicPattern ofKafka(String text) {
+    String field = "--topic-partitions";
+    Matcher spec = KAFKA_SPEC.matcher(text.strip());
+    if (text.isBlank() || !spec.matches()) {
+      throw new BadInputException(
+          field,
+          field
+              + " '"
+              + text
+              + "': expected items such as orders, orders:1, orders:0-3 or orders:5-");
+    }
+    int start = number(spec, 2).or(() -> number(spec, 3)).orElse(0);
+    int end = spec.group(2) == null ? number(spec, 4).orElse(Integer.MAX_VALUE) : start + 1;
+    return new TopicPattern(
+        field,
+        text,
+        compile(field, spec.group(1).isEmpty() ? ".*" : spec.group(1)),
+        partition -> partition >= start && partition < end);
+  }
+
+  /**
+   * Adds the matching partitions. A pattern without a match is probably mistyped, so it is an
+   * error.
+   */
+  void select(List<TopicSummary> topics, Map<String, Set<Integer>> selected) {
+    boolean matched = false;
+    for (TopicSummary topic : topics) {
+      if (names.matcher(topic.getTopic()).matches()) {
+        for (int partition :
+            IntStream.range(0, topic.getPartitionCount()).filter(partitions).toArray()) {
+          selected.computeIfAbsent(topic.getTopic(), name -> new TreeSet<>()).add(partition);
+          matched = true;
+        }
+      }
+    }
+    if (!matched) {
+      throw new BadInputException(
+          field,
+          "no topic partition matches '" + text + "'; run 'whence topics' to list the topics");
+    }
+  }
+
+  private static Optional<Integer> number(Matcher spec, int group) {
+    return Optional.ofNullable(spec.group(group)).map(Integer::valueOf);
+  }
+
+  private static Pattern compile(String field, String regex) {
+    try {
+      return Pattern.compile(regex);
+    } catch (PatternSyntaxException e) {
+      throw new BadInputException(
+          field,
+          field + " '" + regex + "' is not a valid regular expression: " + e.getDescription());
+    }
+  }
+}

@@ -1,0 +1,10 @@
+package io.whence.cli.output;
+
+/** The values of {@code --format}. */
+public enum Format {
+  table,
+  json,
+  csv,
+  kafka,
+  spark
+}

@@ -1,0 +1,60 @@
+package io.whence.cli.output;
+
+import io.whence.v1.TopicPartitions;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+
+/** Names partitions compactly, such as {@code orders partitions 0-3,7}. Not thread-safe. */
+public final class PartitionSet {
+  private final Map<String, TreeSet<Integer>> topics = new LinkedHashMap<>();
+
+  public static PartitionSet of(List<TopicPartitions> scopes) {
+    PartitionSet set = new PartitionSet();
+    scopes.forEach(
+        scope ->
+            scope.getPartitionsList().forEach(partition -> set.add(scope.getTopic(), partition)));
+    scopes.stream()
+        .filter(scope -> scope.getPartitionsCount() == 0)
+        .forEach(scope -> set.topics.put(scope.getTopic(), new TreeSet<>()));
+    return set;
+  }
+
+  public void add(String topic, int partition) {
+    add(topic, OptionalInt.of(partition));
+  }
+
+  /** Without a partition, adds only the name. */
+  void add(String name, OptionalInt partition) {
+    partition.ifPresent(topics.computeIfAbsent(name, key -> new TreeSet<>())::add);
+  }
+
+  public boolean isEmpty() {
+    return topics.isEmpty();
+  }
+
+  @Override
+  public String toString() {
+    StringJoiner text = new StringJoiner(", ");
+    topics.forEach((topic, partitions) -> text.add((topic + ranges(partitions)).strip()));
+    return DisplayText.printable(text.toString());
+  }
+
+  private static String ranges(Set<Integer> sorted) {
+    StringJoiner text =
+        new StringJoiner(",", sorted.size() == 1 ? " partition " : " partitions ", "")
+            .setEmptyValue("");
+    int first = 0;
+    for (int partition : sorted) {
+      first = sorted.contains(partition - 1) ? first : partition;
+      if (!sorted.contains(partition + 1)) {
+        text.add(first == partition ? String.valueOf(first) : first + "-" + partition);
+      }
+    }
+    return text.toString();
+  }
+}

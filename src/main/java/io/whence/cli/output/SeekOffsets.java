@@ -1,0 +1,89 @@
+package io.whence.cli.output;
+
+import com.google.gson.JsonObject;
+import io.whence.v1.Outcome;
+import io.whence.v1.TimestampAnswer;
+import io.whence.v1.TimestampQueryResult;
+import io.whence.v1.WindowAnswer;
+import io.whence.v1.WindowQueryResult;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects offsets for {@code --format kafka} and {@code --format spark}. Not thread-safe. */
+public final class SeekOffsets {
+  private final List<String> kafka = new ArrayList<>();
+  private final JsonObject spark = new JsonObject();
+  private final PartitionSet unmatched = new PartitionSet();
+  private boolean includesOtherRecords;
+
+  /** A partition without a match starts at the end of the log that is nearest to the time. */
+  public void add(TimestampQueryResult result) {
+    for (TimestampAnswer answer : result.getAnswersList()) {
+      long nearest =
+          answer.getOutcome() == Outcome.OUTCOME_BEFORE_START
+              ? answer.getBounds().getLogStartOffset()
+              : answer.getBounds().getEndOffset();
+      start(
+          result.getTopic(),
+          answer.getPartition(),
+          answer.getOutcome(),
+          answer.hasOffset() ? answer.getOffset() : nearest);
+    }
+  }
+
+  /** A partition without a match gets an empty range at its log end. */
+  public void add(WindowQueryResult result) {
+    for (WindowAnswer answer : result.getAnswersList()) {
+      long logEnd = answer.getBounds().getEndOffset();
+      start(
+          result.getTopic(),
+          answer.getPartition(),
+          answer.getOutcome(),
+          answer.hasRange() ? answer.getRange().getStartOffset() : logEnd);
+      put(
+          "endingOffsets",
+          result.getTopic(),
+          answer.getPartition(),
+          answer.hasRange() ? answer.getRange().getEndOffset() : logEnd);
+      includesOtherRecords |= answer.getOutsideCount() > 0;
+    }
+  }
+
+  /** Omits unmatched partitions, as kafka-get-offsets does. Spark needs all partitions or none. */
+  public void print(OutputOptions output, Tally tally) {
+    if (output.format() == Format.kafka) {
+      kafka.forEach(output.out()::println);
+    } else if (tally.hasFailures()) {
+      output.warn("no offsets were printed, because Spark needs every partition and some failed");
+      return;
+    } else {
+      output.out().println(spark);
+    }
+    if (!unmatched.isEmpty()) {
+      output.warn(
+          "no matching record in "
+              + unmatched
+              + (output.format() == Format.kafka ? "; omitted" : "; using the log bounds"));
+    }
+    if (includesOtherRecords) {
+      output.warn("the ranges include records from outside the window; filter them by timestamp");
+    }
+  }
+
+  private void start(String topic, int partition, Outcome outcome, long offset) {
+    put("startingOffsets", topic, partition, offset);
+    if (outcome == Outcome.OUTCOME_FOUND) {
+      kafka.add(DisplayText.printable(topic) + ":" + partition + ":" + offset);
+    } else if (outcome != Outcome.OUTCOME_FAILED) {
+      unmatched.add(topic, partition);
+    }
+  }
+
+  private void put(String option, String topic, int partition, long offset) {
+    child(child(spark, option), topic).addProperty(String.valueOf(partition), offset);
+  }
+
+  private static JsonObject child(JsonObject parent, String name) {
+    return parent.asMap().computeIfAbsent(name, key -> new JsonObject()).getAsJsonObject();
+  }
+}

@@ -1,0 +1,65 @@
+package io.whence.cli.output;
+
+import io.whence.cli.output.TextTable.Cell;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A column with its cells and a header of up to two lines. Immutable.
+ *
+ * @param upper the upper header line, or empty
+ */
+record TableColumn(String upper, String lower, boolean right, List<Cell> cells, int width) {
+  private static final Pattern TIMESTAMP =
+      Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)T([\\d:.]{12})(Z|[+-]\\d\\d:\\d\\d)");
+
+  static TableColumn of(TextTable.Column column, List<Cell> cells) {
+    return of("", column.header(), column.right(), cells);
+  }
+
+  private static TableColumn of(String upper, String lower, boolean right, List<Cell> cells) {
+    int width =
+        Stream.concat(Stream.of(upper, lower), cells.stream().map(Cell::text))
+            .mapToInt(DisplayText::width)
+            .max()
+            .orElseThrow();
+    return new TableColumn(upper, lower, right, cells, width);
+  }
+
+  String header() {
+    return (upper + " " + lower).strip();
+  }
+
+  /** Splits the header over two lines if that narrows the column. */
+  TableColumn withWrappedHeader() {
+    int split = lower.contains(" (") ? lower.indexOf(" (") : lower.lastIndexOf(' ');
+    if (split < 0) {
+      return this;
+    }
+    TableColumn wrapped = of(lower.substring(0, split), lower.substring(split + 1), right, cells);
+    return wrapped.width < width ? wrapped : this;
+  }
+
+  /** Moves the date and UTC offset to the header if all timestamps share them. */
+  TableColumn withShortTimes() {
+    Set<String> days = new HashSet<>();
+    List<Cell> clocks = new ArrayList<>();
+    for (Cell cell : cells) {
+      Matcher time = TIMESTAMP.matcher(cell.text());
+      if (time.matches()) {
+        days.add(time.group(1) + " " + time.group(3));
+        clocks.add(new Cell(time.group(2), cell.ink()));
+      } else {
+        clocks.add(cell);
+      }
+    }
+    return days.size() == 1
+        ? of(header().replaceFirst(" \\(.*", ""), days.iterator().next(), right, clocks)
+        : this;
+  }
+}

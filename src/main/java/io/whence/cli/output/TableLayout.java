@@ -1,0 +1,108 @@
+package io.whence.cli.output;
+
+import io.whence.cli.output.TextTable.Cell;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fits a table to a width without dropping or truncating a value. Tries the least intrusive changes
+ * first, and finally moves columns to labelled lines below each row. Used once, by one thread.
+ */
+final class TableLayout {
+  private static final String INDENT = "  ";
+  private static final Set<String> PROSE = Set.of("notes", "reason", "effect");
+
+  private final List<TableColumn> inline;
+  private final List<TableColumn> below = new ArrayList<>();
+  private final List<String> lines = new ArrayList<>();
+  private final int width;
+  private final boolean colour;
+  private @Nullable TableColumn headings;
+  private int gutter = 2;
+
+  TableLayout(List<TableColumn> columns, int width, boolean colour) {
+    this.inline = new ArrayList<>(columns);
+    this.width = width;
+    this.colour = colour;
+  }
+
+  List<String> lines(int rowCount, boolean hasSums) {
+    fit();
+    if (inline.stream().anyMatch(column -> !column.upper().isEmpty())) {
+      addAligned(column -> new Cell(column.upper(), Ink.BOLD));
+    }
+    addAligned(column -> new Cell(column.lower(), Ink.BOLD));
+    String rule = Ink.DIM.paint(INDENT + "─".repeat(Math.max(0, used() - INDENT.length())), colour);
+    lines.add(rule);
+    IntStream.range(0, rowCount).forEach(this::addRow);
+    if (hasSums) {
+      lines.add(rule);
+      addRow(rowCount);
+    }
+    return lines;
+  }
+
+  private void fit() {
+    if (used() > width) {
+      inline.replaceAll(TableColumn::withWrappedHeader);
+    }
+    if (used() > width) {
+      inline.replaceAll(TableColumn::withShortTimes);
+    }
+    gutter = 1;
+    if (used() > width && suitsHeadings(inline.get(0))) {
+      headings = inline.remove(0);
+    }
+    while (used() > width) {
+      below.add(0, inline.remove(inline.size() - 1));
+    }
+    gutter = used() + inline.size() - 1 <= width ? 2 : 1;
+  }
+
+  private boolean suitsHeadings(TableColumn first) {
+    return !first.right()
+        && (first.width() > width / 2
+            || first.cells().stream().distinct().count() < first.cells().size());
+  }
+
+  private int used() {
+    return INDENT.length()
+        - gutter
+        + inline.stream().mapToInt(column -> column.width() + gutter).sum();
+  }
+
+  private void addRow(int row) {
+    if (headings != null
+        && (row == 0 || !headings.cells().get(row).equals(headings.cells().get(row - 1)))) {
+      addWrapped(INDENT + headings.cells().get(row).text(), Ink.BOLD);
+    }
+    addAligned(column -> column.cells().get(row));
+    for (TableColumn column : below) {
+      Cell cell = column.cells().get(row);
+      if (!cell.text().isEmpty() && !cell.equals(Cells.none())) {
+        String label = PROSE.contains(column.header()) ? "" : column.header() + ": ";
+        addWrapped(INDENT + INDENT + "└ " + label + cell.text(), cell.ink());
+      }
+    }
+  }
+
+  private void addWrapped(String text, Ink ink) {
+    DisplayText.wrap(text, width).forEach(line -> lines.add(ink.paint(line, colour)));
+  }
+
+  private void addAligned(Function<TableColumn, Cell> cells) {
+    StringJoiner line = new StringJoiner(" ".repeat(gutter), INDENT, "");
+    for (TableColumn column : inline) {
+      Cell cell = cells.apply(column);
+      String padding = " ".repeat(column.width() - DisplayText.width(cell.text()));
+      String text = cell.ink().paint(cell.text(), colour);
+      line.add(column.right() ? padding + text : text + padding);
+    }
+    lines.add(line.toString().stripTrailing());
+  }
+}

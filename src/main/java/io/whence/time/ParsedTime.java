@@ -1,0 +1,27 @@
+package io.whence.time;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.util.Optional;
+
+/** A parsed time. The service layer resolves relative times and clock changes. Immutable. */
+public sealed interface ParsedTime {
+  /** A whole number without a unit. The caller must check that it is plausible as milliseconds. */
+  record EpochMillis(long value) implements ParsedTime {}
+
+  /** An epoch time with an explicit unit. */
+  record Epoch(Instant instant, EpochUnit unit) implements ParsedTime {}
+
+  /** A date and time with a UTC offset. */
+  record Absolute(OffsetDateTime dateTime) implements ParsedTime {}
+
+  /** A wall-clock time, or the start of a day. A clock change can repeat or skip it. */
+  record Local(LocalDate date, Optional<LocalTime> time, ZoneId zone) implements ParsedTime {}
+
+  /** A non-negative duration before the current time. */
+  record Ago(Duration duration) implements ParsedTime {}
+}

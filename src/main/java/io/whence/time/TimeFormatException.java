@@ -1,0 +1,36 @@
+package io.whence.time;
+
+/** Rejects time input. The message continues a sentence whose subject is the input. Immutable. */
+public final class TimeFormatException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * A parser setting that could resolve the problem. Each user interface has its own name for it.
+   */
+  public enum Setting {
+    NONE,
+    ZONE,
+    UNIT
+  }
+
+  private final Setting setting;
+
+  TimeFormatException(String problem) {
+    this(problem, Setting.NONE);
+  }
+
+  TimeFormatException(String problem, Setting setting) {
+    super(problem, null, false, false);
+    this.setting = setting;
+  }
+
+  public Setting setting() {
+    return setting;
+  }
+
+  static TimeFormatException unrecognized() {
+    return new TimeFormatException(
+        "is not a valid time; use a form such as 2024-03-09T14:00:00+08:00,"
+            + " 'yesterday 15:00 UTC', '2h ago' or epoch milliseconds");
+  }
+}

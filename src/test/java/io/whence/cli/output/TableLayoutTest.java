@@ -1,0 +1,69 @@
+package io.whence.cli.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.testkit.Seeds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TableLayoutTest {
+  @Test
+  void narrowTerminal_movesTheTopicDateAndNotes() {
+    TextTable table =
+        new TextTable(
+            TextTable.left("topic"),
+            TextTable.right("log end"),
+            TextTable.left("time (UTC)"),
+            TextTable.left("notes"));
+    table.add(
+        "payments.settlement.events.v2",
+        10,
+        "2024-03-09T02:00:00.000Z",
+        "older records deleted, future");
+    table.add("payments.settlement.events.v2", 200, "2024-03-09T02:00:01.000Z", "");
+
+    assertThat(table.lines(false, 40))
+        .containsExactly(
+            "  log  time",
+            "  end  2024-03-09 Z",
+            "  ─────────────────",
+            "  payments.settlement.events.v2",
+            "   10  02:00:00.000",
+            "    └ older records deleted, future",
+            "  200  02:00:01.000");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {40, 80, 120})
+  void randomTables_fitAndKeepEveryValue(int width) {
+    Random random = Seeds.random(this);
+    for (int i = 0; i < 200; i++) {
+      int columns = random.nextInt(1, 13);
+      TextTable table =
+          new TextTable(
+              IntStream.range(0, columns)
+                  .mapToObj(n -> new TextTable.Column("column " + n, random.nextBoolean()))
+                  .toArray(TextTable.Column[]::new));
+      List<String> values = new ArrayList<>();
+      for (int row = 0; row < 3; row++) {
+        for (int column = 0; column < columns; column++) {
+          values.add(
+              "<"
+                  + values.size()
+                  + (random.nextBoolean() ? "x" : "订")
+                      .repeat(random.nextInt(random.nextInt(20) == 0 ? 250 : 8))
+                  + ">");
+        }
+        table.add(values.subList(row * columns, values.size()).toArray());
+      }
+      List<String> lines = table.lines(false, width);
+      assertThat(lines).allMatch(line -> DisplayText.width(line) <= width);
+      assertThat(String.join("", lines).replace(" ", "")).containsSubsequence(values);
+    }
+  }
+}
