@@ -1,5 +1,6 @@
 package io.whence.app;
 
+import io.quarkus.runtime.configuration.MemorySize;
 import io.whence.app.config.GroupsConfig;
 import io.whence.app.config.KafkaConfig;
 import io.whence.app.config.StartSetting;
@@ -16,6 +17,7 @@ import io.whence.resolve.LogResolver;
 import io.whence.source.LogSource;
 import io.whence.source.kafka.KafkaOptions;
 import io.whence.source.kafka.KafkaSource;
+import io.whence.source.kafka.index.IndexLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -110,7 +112,9 @@ final class KafkaLifecycle implements SourceLifecycle {
                 config.maxStaleness(),
                 config.compactionCheck()),
             config.lanes(),
-            resources);
+            resources,
+            new IndexLimits(
+                config.indexRetention(), config.bandwidth().map(MemorySize::asLongValue)));
     KafkaSource opened = KafkaSource.open(name, options);
     source = opened;
     unwatch = metrics.watch(name, opened::hasToldTopics, opened::health);

@@ -28,6 +28,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
             (key, value) -> output.line(DisplayText.printable("  " + key + "=" + value), Ink.DIM));
     output.line("");
     output.table(partitions(response));
+    new IndexTable(output, times).print(response.getPartitionsList());
     Tally failures = new Tally();
     for (PartitionDescription partition : response.getPartitionsList()) {
       if (partition.hasError()) {
@@ -68,8 +69,8 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
           partition.getLogStartOffset(),
           partition.getHighWatermark(),
           decided ? "" : partition.getLastStableOffset(),
-          health.getRecordCount(),
-          partition.getSizeBytes(),
+          IndexTable.isUnindexed(partition) ? "" : health.getRecordCount(),
+          IndexTable.isUnindexed(partition) ? "" : partition.getSizeBytes(),
           partition.getSegmentCount(),
           inMemory(partition),
           time(health.hasMinTimestampMs(), health.getMinTimestampMs()),
@@ -83,7 +84,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
   private static Cell inMemory(PartitionDescription partition) {
     PreloadState preload = partition.getPreload();
     return preload.getUnloadedSegmentCount() == 0
-        ? Cell.of(partition.hasPreload() ? "all" : "")
+        ? Cell.of(partition.hasPreload() && !IndexTable.isUnindexed(partition) ? "all" : "")
         : Cell.of(String.valueOf(preload.getLoadedSegmentCount()));
   }
 

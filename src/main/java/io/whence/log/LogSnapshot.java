@@ -13,7 +13,9 @@ import io.whence.record.RecordCursor;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +89,19 @@ public final class LogSnapshot {
     this.timelines = timelines(sealed, last, firstOffset(), highWatermark);
     this.committedTimelines =
         transactions == AbortedTransactions.NONE ? timelines : committedTimelines;
+  }
+
+  /** Describes a Kafka partition that has no local records: all offsets are an unfollowed head. */
+  public static LogSnapshot unindexed(String source, long start, long lastStable, long end) {
+    UnfollowedHead head =
+        start < end ? new UnfollowedHead(source, start, end, Long.MAX_VALUE) : null;
+    return new LogSnapshot(
+        SegmentTable.EMPTY,
+        null,
+        new LogExtent(start, end, head, LeaderEpochs.NONE),
+        new TransactionTracker(Map.of(), List.of()).transactions(OptionalLong.of(lastStable)),
+        List.of(),
+        null);
   }
 
   private static @Nullable TimelineSearch timelines(

@@ -35,8 +35,8 @@ public record UnfollowedHead(String source, long startOffset, long endOffset, lo
             + endOffset
             + "), which this server does not follow. Set whence.kafka."
             + source
-            + ".start earlier and restart with an empty directory for this source. Brokers can "
-            + "serve at_or_after and max_timestamp lookups in this range unless local_only is set",
+            + ".start earlier or to on-demand, and check its index-retention. After a restart, the server"
+            + " backfills the range in the background; whence describe shows the progress",
         "first_offset",
         endOffset);
   }

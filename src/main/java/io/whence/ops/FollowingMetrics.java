@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Timer;
 import io.whence.model.FailureText;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.ExpectedDownload;
 import io.whence.source.kafka.KafkaEvents;
 import io.whence.source.kafka.fetch.FetchFault;
 import java.util.Locale;
@@ -17,6 +18,7 @@ import org.jboss.logging.Logger;
 /** Counts and logs how the following of one cluster goes. Thread safety: thread-safe. */
 final class FollowingMetrics implements KafkaEvents {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
+  private static final long LARGE_DOWNLOAD_BYTES = 1L << 30;
 
   private final String source;
   private final MeterRegistry registry;
@@ -178,5 +180,36 @@ final class FollowingMetrics implements KafkaEvents {
           "following with errors: source=%s partitions=%d caught_up=%d: %s",
           name, partitionCount, caughtUpCount, failing);
     }
+  }
+
+  @Override
+  public void expectsDownload(String name, ExpectedDownload download) {
+    StringBuilder notes = new StringBuilder();
+    if (download.unsizedPartitions() > 0) {
+      notes
+          .append("; the size omits ")
+          .append(download.unsizedPartitions())
+          .append(" partitions whose leaders did not report one");
+    }
+    if (download.remoteOffsets() > 0) {
+      notes
+          .append("; ")
+          .append(download.remoteOffsets())
+          .append(" offsets are read from remote (tiered) storage");
+    }
+    if (download.remoteOffsets() > 0 || download.bytes() > LARGE_DOWNLOAD_BYTES) {
+      notes
+          .append("; to limit this, set whence.kafka.")
+          .append(name)
+          .append(".start, .index-retention or .bandwidth");
+    }
+    LOG.infof(
+        "expected download: source=%s offsets=%d megabytes=%d%s",
+        name, download.offsets(), Math.round(download.bytes() / 1e6), notes);
+  }
+
+  @Override
+  public void reread(String name, long bytes) {
+    KafkaMetric.BYTES.counter(registry, source, source + "-compaction").increment((double) bytes);
   }
 }

@@ -61,7 +61,12 @@ enum KafkaMetric implements Metric {
       "Records fetched, including transaction markers.",
       "source",
       "lane"),
-  BYTES("whence.kafka.bytes", Kind.COUNTER, "Record batch bytes fetched.", "source", "lane"),
+  BYTES(
+      "whence.kafka.bytes",
+      Kind.COUNTER,
+      "Bytes fetched for the index, including the lanes `NAME-backfill` and `NAME-compaction`.",
+      "source",
+      "lane"),
   THROTTLED_MS(
       "whence.kafka.throttled.ms",
       Kind.COUNTER,

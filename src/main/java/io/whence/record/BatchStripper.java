@@ -83,6 +83,11 @@ public final class BatchStripper {
    * @throws InvalidBatchException if its records are not as the header says; nothing was made then
    */
   public void strip(RecordBatch batch, long fromOffset, RecordSink sink) {
+    strip(batch, fromOffset, batch.lastOffset(), sink);
+  }
+
+  /** Strips a batch and also drops the records after {@code lastOffset}, which lies within it. */
+  public void strip(RecordBatch batch, long fromOffset, long lastOffset, RecordSink sink) {
     int start = size;
     long baseOffset = Math.max(batch.baseOffset(), fromOffset);
     try {
@@ -91,9 +96,9 @@ public final class BatchStripper {
       size += BatchFormat.RECORDS;
       int count =
           batch.isControl()
-              ? copyWhole(batch, baseOffset, sink)
-              : copyTimes(batch, baseOffset, sink);
-      finish(batch, start, baseOffset, count);
+              ? copyWhole(batch, baseOffset, lastOffset, sink)
+              : copyTimes(batch, baseOffset, lastOffset, sink);
+      finish(batch, start, baseOffset, lastOffset, count);
     } catch (InvalidBatchException e) {
       size = start;
       throw e;
@@ -102,14 +107,14 @@ public final class BatchStripper {
     }
   }
 
-  private int copyTimes(RecordBatch batch, long baseOffset, RecordSink sink) {
+  private int copyTimes(RecordBatch batch, long baseOffset, long lastOffset, RecordSink sink) {
     // Where the log sets the time, nobody sees what producers gave.
     boolean ownTimes = batch.timestampType() == TimestampType.CREATE_TIME;
     long baseMs = batch.baseTimestampMs();
     int count = 0;
     while (records.next()) {
       long delta = records.offset() - baseOffset;
-      if (delta >= 0) {
+      if (delta >= 0 && records.offset() <= lastOffset) {
         long timestampMs = records.timestampMs();
         addRecord((int) delta, ownTimes ? timestampMs - baseMs : 0);
         sink.accept((int) delta, timestampMs);
@@ -135,12 +140,12 @@ public final class BatchStripper {
     size = at;
   }
 
-  private int copyWhole(RecordBatch batch, long baseOffset, RecordSink sink) {
+  private int copyWhole(RecordBatch batch, long baseOffset, long lastOffset, RecordSink sink) {
     boolean ownTimes = batch.timestampType() == TimestampType.CREATE_TIME;
     int count = 0;
     while (records.next()) {
       long delta = records.offset() - baseOffset;
-      if (delta >= 0) {
+      if (delta >= 0 && records.offset() <= lastOffset) {
         long timestampDelta = records.timestampMs() - batch.baseTimestampMs();
         addRecord((int) delta, ownTimes ? timestampDelta : 0, records.key(), records.value());
         sink.accept((int) delta, records.timestampMs());
@@ -194,15 +199,15 @@ public final class BatchStripper {
     return at;
   }
 
-  private void finish(RecordBatch batch, int start, long baseOffset, int recordCount) {
+  private void finish(
+      RecordBatch batch, int start, long baseOffset, long lastOffset, int recordCount) {
     ByteBuffer out = view.clear();
     out.put(start, batch.buffer(), batch.position(), BatchFormat.RECORDS);
     int attributes = out.getShort(start + BatchFormat.ATTRIBUTES) & ~BatchFormat.CODEC_MASK;
     out.putShort(start + BatchFormat.ATTRIBUTES, (short) attributes);
     out.putLong(start + BatchFormat.BASE_OFFSET, baseOffset);
     out.putInt(start + BatchFormat.LENGTH, size - start - BatchFormat.UNCOUNTED_BYTES);
-    out.putInt(
-        start + BatchFormat.LAST_OFFSET_DELTA, Math.toIntExact(batch.lastOffset() - baseOffset));
+    out.putInt(start + BatchFormat.LAST_OFFSET_DELTA, Math.toIntExact(lastOffset - baseOffset));
     out.putInt(start + BatchFormat.RECORD_COUNT, recordCount);
     int shift = (int) (baseOffset - batch.baseOffset());
     if (batch.baseSequence() >= 0) {

@@ -12,6 +12,7 @@ import io.whence.model.WhenceException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A named set of topics and their logs. Thread safety: thread-safe.
@@ -55,6 +56,37 @@ public interface LogSource {
   default List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
     return log.read(
         range.offset(), range.maxRecords(), range.maxBytes(), range.isolation(), cancellation);
+  }
+
+  /**
+   * Returns logs for DescribeTopic and Read, which need only the bounds. An unindexed partition
+   * gets a snapshot without segments. This may wait for brokers, so call it on a worker.
+   */
+  default PartitionLogs logsOrBounds(
+      String topic, List<Integer> partitions, Cancellation cancellation) {
+    return logs(topic);
+  }
+
+  /**
+   * Reports that a query was served outside the index, so that an on-demand source extends it. It
+   * is cheap, idempotent and never blocks.
+   *
+   * @param fromMs the earliest time queried, or {@link Long#MAX_VALUE} to index only new records
+   */
+  default void requestIndex(String topic, long fromMs) {}
+
+  /**
+   * Returns whether {@link #requestIndex} and {@link #watch} extend the index back to this time.
+   */
+  default boolean indexesOnDemand(long fromMs) {
+    return false;
+  }
+
+  /**
+   * Returns the state of a partition's index; empty if the source has no replica to build for it.
+   */
+  default Optional<IndexProgress> indexProgress(TopicPartition partition) {
+    return Optional.empty();
   }
 
   /** Returns whether the logs are replicas, which may lag their leaders. */

@@ -48,7 +48,8 @@ class LayersTest {
       kafka: model text
       source.kafka.fetch: kafka record
       source.kafka.replica: source source.kafka.fetch log.follower
-      source.kafka: source.kafka.replica
+      source.kafka.index: source.kafka.replica
+      source.kafka: source.kafka.index
       commit: source
       commit.format: commit
       commit.rules: commit.format

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.LogEvents;
+import io.whence.log.follower.BackfillLog;
 import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.segment.LogConfig;
@@ -48,6 +49,8 @@ class FollowedHeadOracleTest {
   private final LogResolver resolver = new LogResolver();
   private long answered;
   private long refused;
+  private long backfilled;
+  private long expired;
 
   @Test
   void followedFromTheMiddle_answersEqualBruteForceOfAll() throws IOException {
@@ -62,6 +65,8 @@ class FollowedHeadOracleTest {
     }
     assertThat(answered).isGreaterThan(20L * LOGS);
     assertThat(refused).isGreaterThan(20L * LOGS);
+    assertThat(backfilled).isGreaterThan(LOGS / 5);
+    assertThat(expired).isGreaterThan(LOGS / 20);
   }
 
   private void check(long seed) throws IOException {
@@ -84,9 +89,55 @@ class FollowedHeadOracleTest {
       follow(log, batches, leader, start);
       long belowMs = prove(log, leader, start, from, random);
       new Questions(log.snapshot(), leader, start, from, belowMs, random).ask();
+      if (log.canPrepend()) {
+        LogSnapshot before = log.snapshot();
+        long earlier = between(random, start, from - 1);
+        if (earlier > start && backfill(log, earlier, batches, ends(leader, start))) {
+          new Questions(before, leader, start, from, belowMs, random).ask();
+          new Questions(log.snapshot(), leader, start, earlier, belowMs, random).ask();
+          log.abandon();
+          log = open(directory, random, 0);
+          log.confirm(ends(leader, start));
+          new Questions(log.snapshot(), leader, start, earlier, Long.MAX_VALUE, random).ask();
+          backfilled++;
+        }
+      }
+      expire(log, leader, start, random);
       log.abandon();
     } finally {
       Directories.delete(directory);
+    }
+  }
+
+  private static FollowedEnds ends(LeaderHistory leader, long start) {
+    return new FollowedEnds(
+        start, leader.endOffset(), Math.min(leader.firstOpenOffset(), leader.endOffset()));
+  }
+
+  private static boolean backfill(
+      FollowedLog log, long from, List<byte[]> batches, FollowedEnds ends) throws IOException {
+    BackfillLog older = BackfillLog.open(log, from);
+    for (byte[] batch : batches) {
+      older.append(ByteBuffer.wrap(batch), ends);
+    }
+    assertThat(older.isComplete()).isTrue();
+    return log.prepend(older);
+  }
+
+  private void expire(FollowedLog log, LeaderHistory leader, long start, Random random)
+      throws IOException {
+    long first = log.firstOffset();
+    log.expireBefore(Math.max(0, log.snapshot().segment(0).index().timestamps().maxMs() + 1));
+    if (log.firstOffset() > first) {
+      new Questions(
+              log.snapshot(),
+              leader,
+              start,
+              log.firstOffset(),
+              log.snapshot().head().belowMs(),
+              random)
+          .ask();
+      expired++;
     }
   }
 
@@ -112,9 +163,7 @@ class FollowedHeadOracleTest {
 
   private static void follow(
       FollowedLog log, List<byte[]> batches, LeaderHistory leader, long start) throws IOException {
-    FollowedEnds ends =
-        new FollowedEnds(
-            start, leader.endOffset(), Math.min(leader.firstOpenOffset(), leader.endOffset()));
+    FollowedEnds ends = ends(leader, start);
     for (byte[] batch : batches) {
       if (LeaderHistory.lastOffset(batch) >= log.position().nextOffset()) {
         log.append(ByteBuffer.wrap(batch), ends);

@@ -17,6 +17,7 @@ final class ConfigChecks {
   private static final int MAX_PORT = 65_535;
   private static final int MAX_HISTORY = 100;
   private static final int MAX_LANES = 64;
+  private static final long MIN_BANDWIDTH = 64 << 10;
 
   /** In UTF-8 they take three bytes each, and Kafka's format has two bytes for the length. */
   private static final int MAX_METADATA_CHARS = Short.MAX_VALUE / 3;
@@ -139,6 +140,7 @@ final class ConfigChecks {
     pattern(key + ".topics", kafka.topics().orElse(""));
     pattern(key + ".exclude", kafka.exclude().orElse(""));
     start(key + ".start", kafka.start());
+    indexLimits(key, kafka);
     between(key + ".lanes", 1, MAX_LANES, kafka.lanes());
     positive(key + ".refresh", kafka.refresh());
     positive(key + ".request-timeout", kafka.requestTimeout());
@@ -150,6 +152,22 @@ final class ConfigChecks {
     pattern(key + ".lag-groups", kafka.lagGroups().orElse(""));
     positive(key + ".lag-max-series", kafka.lagMaxSeries());
     positive(key + ".compaction-check", kafka.compactionCheck());
+  }
+
+  private void indexLimits(String key, KafkaConfig kafka) {
+    if (kafka
+        .indexRetention()
+        .filter(age -> age.toSeconds() < 1 || age.compareTo(StartSetting.LONGEST) > 0)
+        .isPresent()) {
+      problems.add(key + ".index-retention: must be between 1s and 36500d");
+    }
+    if (kafka
+        .bandwidth()
+        .map(MemorySize::asBigInteger)
+        .filter(rate -> rate.bitLength() >= Long.SIZE || rate.longValue() < MIN_BANDWIDTH)
+        .isPresent()) {
+      problems.add(key + ".bandwidth: must be at least 64K and below 8E (bytes per second)");
+    }
   }
 
   private void start(String key, String start) {

@@ -1,5 +1,6 @@
 package io.whence.app.config;
 
+import io.quarkus.runtime.configuration.MemorySize;
 import io.smallrye.config.WithDefault;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,12 +26,24 @@ public interface KafkaConfig {
   Optional<String> exclude();
 
   /**
-   * Where to start partitions that existed at first contact: {@code earliest}, {@code latest} or an
-   * age such as {@code 7d}. Existing replicas resume; new partitions start at their first record.
-   * Earlier lookups fall back to the brokers where possible.
+   * What to index: {@code earliest}, {@code latest}, an age such as {@code 7d}, {@code on-demand}
+   * (queried topics and times; recommended for large clusters) or {@code never}. An earlier value
+   * backfills existing replicas. Other queries go to the brokers.
    */
   @WithDefault(StartSetting.EARLIEST)
   String start();
+
+  /**
+   * Age after which records are dropped from the index; 1s to 36500d. Default: as long as Kafka
+   * retains them.
+   */
+  Optional<Duration> indexRetention();
+
+  /**
+   * Bytes per second shared by catch-up, backfill and compaction checks, such as {@code 20M}; at
+   * least 64K. Default: unlimited catch-up, and 32M for the others (8M with {@code on-demand}).
+   */
+  Optional<MemorySize> bandwidth();
 
   /**
    * Local replica directory; safe to delete while stopped. Default: {@code

@@ -14,7 +14,7 @@ public final class StartSetting {
 
   private static final String LATEST = "latest";
 
-  private static final Duration LONGEST = Duration.ofDays(36_500);
+  static final Duration LONGEST = Duration.ofDays(36_500);
 
   private StartSetting() {}
 
@@ -27,6 +27,8 @@ public final class StartSetting {
     return switch (text) {
       case EARLIEST -> new StartPoint.Earliest();
       case LATEST -> new StartPoint.Latest();
+      case "on-demand" -> new StartPoint.OnDemand();
+      case "never" -> new StartPoint.Never();
       default -> new StartPoint.Ago(span(text));
     };
   }
@@ -46,7 +48,7 @@ public final class StartSetting {
   private static String message(String text) {
     return "'"
         + text
-        + "' must be earliest, latest, or a positive duration up to 36500d, such as 7d or"
-        + " 12h";
+        + "' must be earliest, latest, on-demand, never, or a positive duration up to 36500d,"
+        + " such as 7d or 12h";
   }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,6 +219,53 @@ final class FollowedContents {
         context.warn("could not delete a segment: " + e);
       }
     }
+  }
+
+  /**
+   * Returns whether the leader has older records, and no local segment holds any of their offsets.
+   */
+  boolean canPrepend() {
+    long start = segments.logStartOffset();
+    return head.before(start) != null && segments.all().get(0).baseOffset() == start;
+  }
+
+  /**
+   * Returns the contents with older segments in front, or empty if those belong to another history.
+   * Transactions are replayed from all segment indexes, which resolves those that span both parts.
+   * Writing the state file commits the change; until then this object stays valid.
+   */
+  Optional<FollowedContents> prepend(BackfillLog.Prefix prefix) throws IOException {
+    long first = segments.logStartOffset();
+    if (!epochs.prepend(prefix.epochs(), first)) {
+      return Optional.empty();
+    }
+    FollowedState older = prefix.state();
+    long start = Math.max(older.logStartOffset(), toldLast.logStartOffset());
+    FollowedState state =
+        new FollowedState(
+            start,
+            older.followedFrom(),
+            segments.endOffset(),
+            state(first, first).decided(),
+            concat(older.poison(), segments.poison()),
+            concat(older.unknown(), unknown));
+    FollowedSegments all =
+        new FollowedSegments(
+            context,
+            concat(prefix.segments(), segments.all()),
+            state.poison(),
+            older.logStartOffset());
+    FollowedContents merged =
+        new FollowedContents(context, new FollowedLoader.Loaded(all, state), head);
+    merged.note(toldLast);
+    merged.raiseStart(start);
+    merged.writeState();
+    head.shrinkTo(start);
+    return Optional.of(merged);
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   /** Rolls a non-empty active segment and returns all sealed segments. */

@@ -56,6 +56,31 @@ final class FollowedEpochs {
     }
   }
 
+  /**
+   * Adds the epochs of records that precede {@code firstOffset}.
+   *
+   * @return false, without a change, if they are newer than this log's: the leader's log has
+   *     diverged
+   */
+  boolean prepend(LeaderEpochs older, long firstOffset) throws IOException {
+    List<EpochEntry> merged = new ArrayList<>(older.entries());
+    if (merged.isEmpty()) {
+      return true;
+    }
+    EpochEntry last = merged.get(merged.size() - 1);
+    for (EpochEntry entry : all.entries()) {
+      if (entry.epoch() < last.epoch() && entry.startOffset() >= firstOffset) {
+        return false;
+      }
+      if (entry.epoch() > last.epoch() && entry.startOffset() > last.startOffset()) {
+        merged.add(entry);
+      }
+    }
+    file.write(merged);
+    all = new LeaderEpochs(merged);
+    return true;
+  }
+
   LeaderEpochs all() {
     return all;
   }

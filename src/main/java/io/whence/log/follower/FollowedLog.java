@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +98,10 @@ public final class FollowedLog {
     return context.directory();
   }
 
+  LogContext context() {
+    return context;
+  }
+
   /** Returns the current snapshot without blocking. */
   public LogSnapshot snapshot() {
     return snapshot;
@@ -120,7 +125,8 @@ public final class FollowedLog {
    */
   public void proveHead(long endOffset, long belowMs) {
     synchronized (lock) {
-      if (stopped == null && !broken && head.prove(endOffset, belowMs)) {
+      // A backfill may have shortened the head since the caller looked.
+      if (stopped == null && !broken && head.prove(Math.min(endOffset, firstOffset()), belowMs)) {
         publish();
       }
     }
@@ -246,6 +252,59 @@ public final class FollowedLog {
       }
     }
     restartAt(logStartOffset); // No concurrent append: there is one writer at a time.
+  }
+
+  /** Returns whether the leader has older records that a {@link BackfillLog} can add. */
+  public boolean canPrepend() {
+    synchronized (lock) {
+      return stopped == null && !broken && contents.canPrepend();
+    }
+  }
+
+  /**
+   * Closes a complete backfill and atomically adds its records. Appends continue while its files
+   * are moved.
+   *
+   * @return false if the range no longer adjoins this log
+   */
+  public boolean prepend(BackfillLog older) throws IOException {
+    older.close();
+    compactor.interrupt();
+    synchronized (rewriting) {
+      if (!adjoins(older)) {
+        return false;
+      }
+      BackfillLog.Prefix prefix = older.moveInto(context);
+      synchronized (lock) {
+        Optional<FollowedContents> merged =
+            adjoins(older) ? contents.prepend(prefix) : Optional.empty();
+        if (merged.isEmpty()) {
+          return false;
+        }
+        contents = merged.get();
+        startOffset = Math.min(startOffset, older.startOffset());
+        publish();
+      }
+    }
+    watchers.tellAll();
+    return true;
+  }
+
+  private boolean adjoins(BackfillLog older) {
+    return canPrepend() && older.nextOffset() == firstOffset();
+  }
+
+  /**
+   * Drops the leading segments that are older than {@code cutoffMs}. Call it only once the leader's
+   * log start is known, so that they do not appear deleted.
+   */
+  public void expireBefore(long cutoffMs) throws IOException {
+    synchronized (lock) {
+      ReplicaRetention.roll(makeReady(), cutoffMs);
+      if (ReplicaRetention.drop(contents, head, publish(), cutoffMs)) {
+        publish();
+      }
+    }
   }
 
   /** Trims the first timeline to the log start. Call after loading a timeline. */

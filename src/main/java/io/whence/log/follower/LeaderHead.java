@@ -46,6 +46,11 @@ final class LeaderHead {
     return isNew;
   }
 
+  /** Narrows the proof to a head that a backfill has shortened, so that it can be improved. */
+  void shrinkTo(long endOffset) {
+    provenEnd = Math.min(provenEnd, endOffset);
+  }
+
   /** Drops what was proven: what lies before may be another history now. */
   void forgetProof() {
     provenEnd = 0;

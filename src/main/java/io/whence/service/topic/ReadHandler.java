@@ -49,7 +49,10 @@ public final class ReadHandler {
     LogSource source = scope.source(request.getSource());
     TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
     Optional<TopicId> topicId = source.topic(request.getTopic()).topicId();
-    LogSnapshot log = source.snapshot(partition);
+    LogSnapshot log =
+        source
+            .logsOrBounds(partition.topic(), List.of(partition.partition()), scope.cancellation())
+            .snapshot(partition.partition());
     LogBounds bounds = log.bounds(isolation);
     long offset = offset(request, bounds);
     ReadRange range = new ReadRange(partition, offset, maxRecords, maxBytes, isolation);

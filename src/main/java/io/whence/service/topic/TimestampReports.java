@@ -4,6 +4,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentInfo;
 import io.whence.log.index.TimestampHealth;
 import io.whence.log.segment.LogSetting;
+import io.whence.model.IsolationLevel;
 import io.whence.model.TimestampSurvey;
 import io.whence.model.TopicPartition;
 import io.whence.resolve.LogResolver;
@@ -42,6 +43,10 @@ final class TimestampReports {
   }
 
   private TimestampReport found(LogSnapshot log) {
+    if (log.segmentCount() == 0) { // An unindexed partition must not look free of problems.
+      log.requireReadable(
+          log.logStartOffset(), log.highWatermark(), IsolationLevel.READ_UNCOMMITTED);
+    }
     TimestampSurvey survey =
         resolver.surveyTimestamps(log, scope.serverTimeMs(), scope.cancellation());
     TimestampReport.Builder report =

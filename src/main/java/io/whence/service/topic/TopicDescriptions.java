@@ -2,6 +2,7 @@ package io.whence.service.topic;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentInfo;
+import io.whence.log.UnfollowedHead;
 import io.whence.log.file.Damage;
 import io.whence.log.index.TimestampHealth;
 import io.whence.model.TopicPartition;
@@ -12,16 +13,22 @@ import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
+import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
-import io.whence.source.PartitionReads;
+import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
 import io.whence.v1.DamagedRange;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.IndexState;
+import io.whence.v1.IndexStatus;
 import io.whence.v1.PartitionDescription;
 import io.whence.v1.PreloadState;
 import io.whence.v1.SegmentDescription;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Handles DescribeTopic. */
@@ -46,11 +53,20 @@ public final class TopicDescriptions {
         DescribeTopicResponse.newBuilder()
             .setTopic(TopicHandlers.summary(source, topic))
             .putAllConfig(topic.config());
-    PartitionReads logs = new PartitionReads(source);
+    PartitionLogs logs = source.logsOrBounds(topic.name(), partitions, scope.cancellation());
+    Map<Integer, PartitionDescription> described = new HashMap<>();
     TimestampReports reports = new TimestampReports(scope, source, topic);
     for (int number : partitions) {
       TopicPartition partition = new TopicPartition(topic.name(), number);
-      response.addPartitions(partition(request, partition, logs, reports, scope));
+      // Read first, so that a finished backfill is never reported with the coverage before it.
+      Optional<IndexProgress> progress = source.indexProgress(partition);
+      PartitionDescription.Builder description =
+          described
+              .computeIfAbsent(
+                  number, unused -> partition(request, partition, logs, reports, scope))
+              .toBuilder();
+      progress.ifPresent(known -> setProgress(description.getIndexBuilder(), known));
+      response.addPartitions(description);
     }
     return response.build();
   }
@@ -58,7 +74,7 @@ public final class TopicDescriptions {
   private static PartitionDescription partition(
       DescribeTopicRequest request,
       TopicPartition partition,
-      PartitionReads logs,
+      PartitionLogs logs,
       TimestampReports reports,
       CallScope scope) {
     scope.cancellation().check();
@@ -67,7 +83,7 @@ public final class TopicDescriptions {
         partition.topic(),
         partition.partition(),
         () -> {
-          LogSnapshot log = logs.snapshot(partition);
+          LogSnapshot log = logs.snapshot(partition.partition());
           PartitionDescription.Builder description =
               describe(log, request.getIncludeSegments(), scope.serverTimeMs())
                   .setPartition(partition.partition());
@@ -99,14 +115,32 @@ public final class TopicDescriptions {
             .setSegmentCount(segments.size())
             .setTimestamps(health(health, serverTimeMs))
             .setPreload(preload(segments));
-    if (log.head() != null) {
+    UnfollowedHead head = log.head();
+    if (head != null && !segments.isEmpty()) {
       description.setFollowedFrom(log.firstOffset());
+      if (head.belowMs() < Long.MAX_VALUE) {
+        description.getIndexBuilder().setCompleteFromMs(head.belowMs());
+      }
     }
     log.damages().forEach(damage -> description.addDamages(damage(damage)));
     if (withSegments) {
       segments.forEach(segment -> description.addSegments(segment(segment)));
     }
     return description;
+  }
+
+  private static void setProgress(IndexStatus.Builder status, IndexProgress progress) {
+    status
+        .setState(
+            switch (progress.state()) {
+              case NOT_INDEXED -> IndexState.INDEX_STATE_NOT_INDEXED;
+              case CATCHING_UP -> IndexState.INDEX_STATE_CATCHING_UP;
+              case BACKFILLING -> IndexState.INDEX_STATE_BACKFILLING;
+              case FOLLOWING -> IndexState.INDEX_STATE_FOLLOWING;
+            })
+        .setFetchedOffsetCount(progress.fetchedOffsets())
+        .setRemainingOffsetCount(progress.remainingOffsets());
+    progress.remainingMs().ifPresent(status::setRemainingMs);
   }
 
   private static PreloadState preload(List<SegmentInfo> segments) {

@@ -3,6 +3,7 @@ package io.whence.service.watch;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.log.UnfollowedHead;
+import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.request.SameTopic;
@@ -81,7 +82,7 @@ final class WatchTarget {
     Optional<WhenceException> failure = watch(source, onRecords);
     Optional<LogSnapshot> log = snapshot(source);
     SameTopic.require(source, partition.topic(), topic.flatMap(TopicInfo::topicId));
-    Optional<A> found = log.filter(WatchTarget::isKnown).flatMap(find::in);
+    Optional<A> found = log.filter(known -> isKnown(source, known)).flatMap(find::in);
     if (found.isEmpty() && failure.isPresent()) {
       throw failure.get();
     }
@@ -93,16 +94,24 @@ final class WatchTarget {
     try {
       return Optional.of(source.snapshot(partition));
     } catch (WhenceException e) {
-      if (source.isFollower() && e.reason().isRetriable()) {
+      boolean willBeIndexed =
+          e.reason() == ErrorReason.NOT_FOLLOWED && source.indexesOnDemand(target.timestampMs());
+      if (willBeIndexed || (source.isFollower() && e.reason().isRetriable())) {
         return Optional.empty();
       }
       throw e;
     }
   }
 
-  /** An unreplicated prefix soon gets a timestamp bound, and listeners are then notified. */
-  private static boolean isKnown(LogSnapshot log) {
+  /**
+   * An unreplicated prefix soon gets a timestamp bound or a backfill, and listeners are then
+   * notified.
+   */
+  private boolean isKnown(LogSource source, LogSnapshot log) {
     UnfollowedHead head = log.head();
+    if (head != null && source.indexesOnDemand(target.timestampMs())) {
+      return !head.mayHave(target.timestampMs());
+    }
     return head == null || head.belowMs() < Long.MAX_VALUE;
   }
 

@@ -30,4 +30,25 @@ record CleaningMeasure(Optional<LeaderSize> size, Fetched fetched, long endOffse
         && fetched.endOffset() == endOffset
         && grownBytes == fetched.bytes() - before.fetched.bytes();
   }
+
+  /** Returns whether records were written during the measurement, which makes it imprecise. */
+  boolean isBusy() {
+    return size.isPresent() && endOffset > fetched.endOffset();
+  }
+
+  /**
+   * Returns whether concurrent writes can explain the size without any removal. They can also hide
+   * a removal of up to their own size, so this is not a proof.
+   *
+   * @param inFlightBytes the bytes that {@code before} may count in its size but not as fetched
+   */
+  boolean suggestsNothingRemovedSince(@Nullable CleaningMeasure before, long inFlightBytes) {
+    if (before == null || size.isEmpty() || before.size.isEmpty()) {
+      return false;
+    }
+    long grownBytes = size.get().sizeBytes() - before.size.get().sizeBytes();
+    return isBusy()
+        && size.get().leaderId() == before.size.get().leaderId()
+        && grownBytes + inFlightBytes >= fetched.bytes() - before.fetched.bytes();
+  }
 }

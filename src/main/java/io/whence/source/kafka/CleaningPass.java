@@ -17,10 +17,12 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * single-writer, but for {@link #wakeUp}.
  */
 final class CleaningPass implements LeaderRecords, AutoCloseable {
-  private static final long MAX_BYTES_PER_SECOND = 32L << 20;
+
   private static final int MAX_POLL_RECORDS = 10_000;
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
@@ -43,7 +45,8 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
   private final Duration limit;
   private final CountDownLatch stopping;
   private final KafkaConsumer<Void, Void> consumer;
-  private final long begunNanos = System.nanoTime();
+  private final LongUnaryOperator charge;
+  private final Metric receivedBytes;
   private long readBytes;
 
   /** What was read and not asked for yet. */
@@ -61,13 +64,16 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
    *
    * @param limit how long to wait for the leader when nothing comes
    * @param stopping is counted down when the pass is to end
+   * @param charge records downloaded bytes and returns the milliseconds to pause
    */
   CleaningPass(
       FollowedPartition followed,
       CleaningQuestions questions,
       Map<String, Object> client,
       Duration limit,
-      CountDownLatch stopping) {
+      CountDownLatch stopping,
+      LongUnaryOperator charge) {
+    this.charge = charge;
     this.followed = followed;
     this.partition =
         new TopicPartition(followed.partition().topic(), followed.partition().partition());
@@ -75,6 +81,14 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
     this.limit = limit;
     this.stopping = stopping;
     this.consumer = consumer(client, limit);
+    this.receivedBytes =
+        consumer.metrics().values().stream()
+            .filter(
+                metric ->
+                    metric.metricName().name().equals("incoming-byte-total")
+                        && metric.metricName().group().equals("consumer-metrics"))
+            .findAny()
+            .orElseThrow();
     consumer.assign(List.of(partition));
   }
 
@@ -86,7 +100,7 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
     return new KafkaConsumer<>(config, new Nothing(), new Nothing());
   }
 
-  /** Of keys and values only the size counts. */
+  /** Discards keys and values. */
   private static final class Nothing implements Deserializer<Void> {
     @Override
     public @Nullable Void deserialize(String topic, byte @Nullable [] data) {
@@ -149,7 +163,7 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
       if (!records.isEmpty()) {
         read = records.iterator();
         next = read.next();
-        records.forEach(this::count);
+
         pause();
         return;
       }
@@ -161,20 +175,16 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
     }
   }
 
-  private void count(ConsumerRecord<?, ?> record) {
-    readBytes +=
-        Math.max(0, record.serializedKeySize()) + (long) Math.max(0, record.serializedValueSize());
+  /** Charges the bytes received since the last call, and returns the pause in milliseconds. */
+  private long chargeReceived() {
+    long before = readBytes;
+    readBytes = ((Number) receivedBytes.metricValue()).longValue();
+    return charge.applyAsLong(readBytes - before);
   }
 
-  /** Waits for as long as what was read would have taken. */
   private void pause() {
-    long dueNanos = TimeUnit.SECONDS.toNanos(1) * readBytes / MAX_BYTES_PER_SECOND;
-    long aheadNanos = dueNanos - (System.nanoTime() - begunNanos);
-    if (aheadNanos <= 0) {
-      return;
-    }
     try {
-      if (stopping.await(aheadNanos, TimeUnit.NANOSECONDS)) {
+      if (stopping.await(chargeReceived(), TimeUnit.MILLISECONDS)) {
         requireGoingOn();
       }
     } catch (InterruptedException e) {
@@ -206,6 +216,7 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
 
   @Override
   public void close() {
+    chargeReceived();
     consumer.close(CloseOptions.timeout(CLOSE_LIMIT));
   }
 }

@@ -16,13 +16,17 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -98,7 +102,7 @@ final class CleaningQuestions {
   /** Asks how large the copies of partitions are that their leaders have. */
   Map<TopicPartition, LeaderSize> sizes(Collection<TopicPartition> partitions)
       throws InterruptedException {
-    Map<TopicPartition, Integer> leaders = leaders(partitions);
+    Map<TopicPartition, Integer> leaders = leaders(Set.copyOf(partitions));
     if (leaders.isEmpty()) {
       return Map.of();
     }
@@ -137,8 +141,33 @@ final class CleaningQuestions {
             });
   }
 
-  private Map<TopicPartition, Integer> leaders(Collection<TopicPartition> partitions)
+  /** Lists one offset per partition, omitting failures. Every partition must have a leader. */
+  Map<TopicPartition, Long> offsets(
+      Set<TopicPartition> partitions, Function<TopicPartition, OffsetSpec> spec)
       throws InterruptedException {
+    Map<org.apache.kafka.common.TopicPartition, OffsetSpec> specs = new HashMap<>();
+    partitions.forEach(
+        each ->
+            specs.put(
+                new org.apache.kafka.common.TopicPartition(each.topic(), each.partition()),
+                spec.apply(each)));
+    ListOffsetsResult result =
+        admin.client().listOffsets(specs, new ListOffsetsOptions().timeoutMs(limitMs));
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    for (var each : specs.keySet()) {
+      try {
+        offsets.put(
+            new TopicPartition(each.topic(), each.partition()),
+            get(result.partitionResult(each)).offset());
+      } catch (ExecutionException | TimeoutException e) {
+        // The leader is unreachable, or too old for this spec.
+      }
+    }
+    return offsets;
+  }
+
+  /** Returns the leader of each partition that has one. */
+  Map<TopicPartition, Integer> leaders(Set<TopicPartition> partitions) throws InterruptedException {
     Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     Map<TopicPartition, Integer> leaders = new HashMap<>();
     for (KafkaFuture<TopicDescription> answer : describe(topics).values()) {

@@ -8,6 +8,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.index.Indexer;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.Follower;
@@ -24,18 +25,20 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The topics that are followed, kept as the cluster has them. A topic that was deleted and created
- * again is another one: its id names its directory, so the two never mix. Thread safety: one thread
- * changes it; readers are safe.
+ * again is another one: its id names its directory, so the two never mix. Thread safety: changes
+ * are synchronized; readers take no lock.
  */
-final class ClusterTopics {
+final class ClusterTopics implements Indexer.Topics {
   /** A topic that is missing so often in a row is gone: one answer may be from a broker behind. */
   private static final int ABSENCES_UNTIL_GONE = 2;
 
@@ -49,7 +52,8 @@ final class ClusterTopics {
   private final PartitionMaker maker;
   private final Follower follower;
   private final Map<String, Integer> absences = new TreeMap<>();
-  private volatile Map<String, FollowedTopic> topics = Map.of();
+  private final Predicate<TopicId> indexed;
+  private final Map<String, FollowedTopic> topics = new ConcurrentSkipListMap<>();
   private volatile Map<String, WhenceException> failures = Map.of();
 
   /** How many partitions the topics had that the cluster had at first; null before. */
@@ -66,7 +70,9 @@ final class ClusterTopics {
       Path directory,
       LogEnvironment environment,
       PartitionMaker maker,
-      Follower follower) {
+      Follower follower,
+      Predicate<TopicId> indexed) {
+    this.indexed = indexed;
     this.source = source;
     this.directory = directory;
     this.environment = environment;
@@ -76,14 +82,24 @@ final class ClusterTopics {
 
   /** Returns the topics, by name. */
   Map<String, FollowedTopic> all() {
-    return topics;
+    return Collections.unmodifiableMap(topics);
   }
 
-  Optional<FollowedTopic> find(String name) {
+  @Override
+  public Optional<FollowedTopic> find(String name) {
     return Optional.ofNullable(topics.get(name));
   }
 
-  List<FollowedPartition> partitions() {
+  @Override
+  public synchronized void index(String name, BooleanSupplier closed) throws IOException {
+    FollowedTopic known = topics.get(name);
+    if (known != null) {
+      publish(name, grown(name, new ClusterAdmin.Topic(known.id(), known.count()), closed));
+    }
+  }
+
+  @Override
+  public List<FollowedPartition> partitions() {
     return topics.values().stream().flatMap(topic -> topic.partitions().stream()).toList();
   }
 
@@ -99,7 +115,7 @@ final class ClusterTopics {
    *
    * @param closed whether nobody wants it any more; looked at before each log is opened
    */
-  void update(Map<String, ClusterAdmin.Topic> cluster, BooleanSupplier closed) {
+  synchronized void update(Map<String, ClusterAdmin.Topic> cluster, BooleanSupplier closed) {
     if (atFirst == null) {
       Map<TopicId, Integer> counts = new HashMap<>();
       cluster.values().forEach(topic -> counts.put(topic.id(), topic.partitionCount()));
@@ -161,13 +177,11 @@ final class ClusterTopics {
   }
 
   private void publish(String name, @Nullable FollowedTopic topic) {
-    Map<String, FollowedTopic> now = new TreeMap<>(topics);
     if (topic == null) {
-      now.remove(name);
+      topics.remove(name);
     } else {
-      now.put(name, topic);
+      topics.put(name, topic);
     }
-    topics = Collections.unmodifiableMap(now);
   }
 
   private boolean isGone(String name) {
@@ -187,6 +201,11 @@ final class ClusterTopics {
     if (known != null && !isOther && all.size() >= seen.partitionCount()) {
       return known;
     }
+    if (all.isEmpty() && !indexed.test(seen.id())) {
+      // A lagging broker can report fewer partitions, but a topic never shrinks.
+      int count = Math.max(seen.partitionCount(), known == null || isOther ? 0 : known.count());
+      return new FollowedTopic(source, name, seen.id(), count, List.of());
+    }
     List<FollowedPartition> added = new ArrayList<>();
     try {
       for (int number = all.size(); number < seen.partitionCount(); number++) {
@@ -205,7 +224,7 @@ final class ClusterTopics {
       throw e; // Next time all of these are opened anew.
     }
     all.addAll(added);
-    return new FollowedTopic(name, seen.id(), all);
+    return new FollowedTopic(source, name, seen.id(), all.size(), all);
   }
 
   private FollowedPartition open(TopicPartition partition, TopicId id) throws IOException {
@@ -229,6 +248,9 @@ final class ClusterTopics {
   }
 
   private void delete(FollowedTopic topic) throws IOException {
+    if (!topic.isIndexed()) {
+      return;
+    }
     FirstFailure failures = new FirstFailure();
     failures.keep(() -> end(topic));
     failures.keep(() -> ForgottenTopics.delete(directory, topic.id()));

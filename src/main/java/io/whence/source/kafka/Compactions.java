@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
@@ -45,6 +46,13 @@ final class Compactions implements AutoCloseable {
 
   private static final Position END = new Position.Latest();
 
+  /** A busy partition whose size shows no removal is still reread at every twelfth check. */
+  private static final int MAX_DEFERRALS = 11;
+
+  /** The time allowed for fetching the records that were written during a measurement. */
+  private static final long IN_FLIGHT_MS = 200;
+
+  private final Bandwidth bandwidth;
   private final String source;
   private final Supplier<List<FollowedPartition>> partitions;
   private final ClusterAdmin admin;
@@ -73,6 +81,9 @@ final class Compactions implements AutoCloseable {
   private static final class State {
     private boolean wasTried;
     private long triedNanos;
+    private long firstOffset;
+    private long inFlightBytes;
+    private int deferrals;
 
     /** The measure of when the last pass began; null if that is not known. */
     private @Nullable CleaningMeasure before;
@@ -87,7 +98,9 @@ final class Compactions implements AutoCloseable {
       String source,
       Supplier<List<FollowedPartition>> partitions,
       ClusterAdmin admin,
-      KafkaOptions options) {
+      KafkaOptions options,
+      Bandwidth bandwidth) {
+    this.bandwidth = bandwidth;
     this.source = source;
     this.partitions = partitions;
     this.admin = admin;
@@ -122,11 +135,13 @@ final class Compactions implements AutoCloseable {
       if (!due.isEmpty()) {
         long measuredNanos = System.nanoTime();
         Map<FollowedPartition, CleaningMeasure> measures = measure(due);
+        Map<FollowedPartition, Long> inFlight = inFlightBytes(measures);
         for (FollowedPartition partition : due) {
           look(
               partition,
               Objects.requireNonNull(measures.get(partition), "one of each"),
-              measuredNanos);
+              measuredNanos,
+              inFlight.getOrDefault(partition, 0L));
         }
       }
       problem = null;
@@ -191,6 +206,18 @@ final class Compactions implements AutoCloseable {
     return measures;
   }
 
+  private Map<FollowedPartition, Long> inFlightBytes(
+      Map<FollowedPartition, CleaningMeasure> measures) throws InterruptedException {
+    Map<FollowedPartition, Long> bytes = new HashMap<>();
+    if (measures.values().stream().anyMatch(CleaningMeasure::isBusy)
+        && !stopping.await(IN_FLIGHT_MS, TimeUnit.MILLISECONDS)) {
+      measures.forEach(
+          (partition, measure) ->
+              bytes.put(partition, partition.fetchedSoFar().bytes() - measure.fetched().bytes()));
+    }
+    return bytes;
+  }
+
   private long await(CompletableFuture<LeaderOffset> end) throws InterruptedException {
     try {
       return end.get(options.timing().request().toMillis(), TimeUnit.MILLISECONDS).offset();
@@ -199,7 +226,8 @@ final class Compactions implements AutoCloseable {
     }
   }
 
-  private void look(FollowedPartition partition, CleaningMeasure now, long measuredNanos) {
+  private void look(
+      FollowedPartition partition, CleaningMeasure now, long measuredNanos, long inFlightBytes) {
     State state = Objects.requireNonNull(states.get(partition), "one that is due");
     long beganNanos = System.nanoTime();
     state.wasTried = true;
@@ -207,9 +235,21 @@ final class Compactions implements AutoCloseable {
     if (stopping.getCount() == 0) {
       return;
     }
+    long firstOffset = partition.log().firstOffset();
+    if (firstOffset < state.firstOffset) {
+      state.before = null; // Backfilled records may predate a compaction that the last pass saw.
+    }
+    state.firstOffset = firstOffset;
+    if (state.deferrals < MAX_DEFERRALS
+        && now.suggestsNothingRemovedSince(state.before, state.inFlightBytes)) {
+      state.deferrals++;
+      return;
+    }
     boolean isUnchanged = now.provesNothingRemovedSince(state.before);
     if (isUnchanged || readAgain(partition)) {
       state.before = now;
+      state.inFlightBytes = inFlightBytes;
+      state.deferrals = 0;
       partition.removalsSeen(isUnchanged ? measuredNanos : beganNanos);
       if (!compacted.contains(partition.partition().topic())) {
         states.remove(partition); // That was the last time: nothing is cleaned any more.
@@ -224,7 +264,12 @@ final class Compactions implements AutoCloseable {
     TopicPartition name = partition.partition();
     try (CleaningPass pass =
         new CleaningPass(
-            partition, questions, options.client(), options.timing().request(), stopping)) {
+            partition,
+            questions,
+            options.client(),
+            options.timing().request(),
+            stopping,
+            this::charge)) {
       running = pass;
       OptionalLong removed = partition.log().keepOnly(pass);
       if (removed.isPresent()) {
@@ -242,6 +287,11 @@ final class Compactions implements AutoCloseable {
     } finally {
       running = null;
     }
+  }
+
+  private long charge(long bytes) {
+    options.resources().events().reread(source, bytes);
+    return bandwidth.charge(bytes);
   }
 
   /** Returns what the operator should know. */

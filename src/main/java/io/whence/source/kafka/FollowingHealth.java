@@ -61,6 +61,21 @@ final class FollowingHealth {
     return new SourceHealth(state, count.partitions(), reason);
   }
 
+  /**
+   * Returns the health of a listed source that serves unindexed partitions from the brokers. A
+   * replica that is still catching up does not affect it.
+   */
+  SourceHealth withOptionalIndex(
+      boolean reachable, @Nullable String problem, List<FollowedPartition> partitions) {
+    Count all = new Count();
+    Count relevant = new Count();
+    partitions.forEach(all::add);
+    partitions.stream().filter(p -> p.isCaughtUp() || p.fault().isPresent()).forEach(relevant::add);
+    String reason = problem == null ? relevant.reason : problem;
+    State degraded = reachable || all.answering > 0 ? State.STALE : State.NOT_SERVING;
+    return new SourceHealth(reason.isEmpty() ? State.READY : degraded, all.partitions(), reason);
+  }
+
   private State state(Count count, @Nullable String problem) {
     if (count.followed > 0 && count.failing == count.followed && count.answering == 0) {
       return State.NOT_SERVING;

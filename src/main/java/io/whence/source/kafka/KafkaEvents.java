@@ -41,4 +41,10 @@ public interface KafkaEvents extends FetchEvents {
    * then.
    */
   default void repaired(String source, TopicPartition partition, long fromOffset) {}
+
+  /** Reports once, after startup, what catch-up and backfill still have to fetch. */
+  default void expectsDownload(String source, ExpectedDownload download) {}
+
+  /** A compaction check has downloaded more bytes. */
+  default void reread(String source, long bytes) {}
 }

@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
+import io.whence.source.kafka.index.IndexLimits;
 import io.whence.source.kafka.replica.StartPoint;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
  * @param timing how often and how long
  * @param lanes how many connections to each broker fetch, with the partitions spread over them
  * @param resources what it shares with others
+ * @param limits index retention and download rate
  */
 public record KafkaOptions(
     Path directory,
@@ -29,7 +31,20 @@ public record KafkaOptions(
     StartPoint start,
     Timing timing,
     int lanes,
-    Resources resources) {
+    Resources resources,
+    IndexLimits limits) {
+  /** Uses the default limits. */
+  public KafkaOptions(
+      Path directory,
+      Map<String, Object> client,
+      Topics topics,
+      StartPoint start,
+      Timing timing,
+      int lanes,
+      Resources resources) {
+    this(directory, client, topics, start, timing, lanes, resources, IndexLimits.DEFAULT);
+  }
+
   /** Copies the settings. */
   public KafkaOptions {
     client = Map.copyOf(client);

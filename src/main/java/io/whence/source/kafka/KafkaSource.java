@@ -1,6 +1,8 @@
 package io.whence.source.kafka;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.kafka.Bandwidth;
+import io.whence.kafka.Deadline;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.log.StoredRecord;
@@ -20,6 +22,7 @@ import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import io.whence.source.ClusterAnswer;
 import io.whence.source.ClusterQuestion;
+import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
 import io.whence.source.ReadRange;
@@ -28,13 +31,19 @@ import io.whence.source.SourceKind;
 import io.whence.source.TopicInfo;
 import io.whence.source.kafka.fetch.FetchLane;
 import io.whence.source.kafka.fetch.FetchLimits;
+import io.whence.source.kafka.index.BackfillPlanner;
+import io.whence.source.kafka.index.Backfills;
+import io.whence.source.kafka.index.IndexDemand;
+import io.whence.source.kafka.index.Indexer;
 import io.whence.source.kafka.replica.BoundsQuestion;
 import io.whence.source.kafka.replica.BrokerAnswers;
 import io.whence.source.kafka.replica.CatchUp;
+import io.whence.source.kafka.replica.ClusterPartition;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.HeadProofs;
 import io.whence.source.kafka.replica.Lanes;
+import io.whence.source.kafka.replica.LeaderBounds;
 import io.whence.source.kafka.replica.LeaderResponses;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
@@ -46,7 +55,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topics of a Kafka cluster, followed: each partition into a log of this server, without keys
@@ -85,9 +96,14 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final DamageRepair repair;
   private final DelayedDeleter deleter;
   private final FollowingHealth health;
-  private final DirectoryLock processLock;
+  private final Bandwidth bandwidth;
+  private final IndexDemand demand;
+  private final Indexer indexer;
 
-  private KafkaSource(String name, KafkaOptions options, DirectoryLock processLock) {
+  /** Null if the source never indexes, and therefore has no directory. */
+  private final @Nullable DirectoryLock processLock;
+
+  private KafkaSource(String name, KafkaOptions options, @Nullable DirectoryLock processLock) {
     this.name = name;
     this.processLock = processLock;
     this.options = options;
@@ -97,12 +113,20 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.deleter = new DelayedDeleter(options.resources().scheduler(), DELETE_DELAY);
     this.tasks =
         new SourceTasks(name, options.resources().scheduler(), options.resources().events());
-    this.lanes = startLanes(name, options);
-    this.configured = starting(options.start());
+    this.bandwidth =
+        new Bandwidth(options.limits().backgroundRate(options.start()), System::nanoTime);
+    this.demand =
+        new IndexDemand(
+            options.directory(), options.start(), options.limits(), options.resources().clock());
+    int laneCount = processLock == null ? 0 : options.lanes();
+    this.lanes =
+        new Lanes(IntStream.range(0, laneCount).mapToObj(i -> startLane("-" + i)).toList());
+    this.configured = starting(options.limits().clamp(options.start()));
     this.earliest = starting(new StartPoint.Earliest());
     this.starts = new Starts(admin, configured, lanes, tasks);
     this.topics =
-        new ClusterTopics(name, options.directory(), environment(), this::partition, starts);
+        new ClusterTopics(
+            name, options.directory(), environment(), this::partition, starts, demand::includes);
     this.filter = new TopicFilter(name, options.topics());
     this.refresh =
         new TopicRefresh(
@@ -115,21 +139,28 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.proofs = new HeadProofs(admin, topics::partitions, tasks, options.timing().request());
     this.progress = new FollowingProgress(name, topics::partitions, options.resources().events());
     this.repair = new DamageRepair(name, topics::partitions, lanes, options.resources().events());
-    this.compactions = new Compactions(name, topics::partitions, admin, options);
+    this.compactions = new Compactions(name, topics::partitions, admin, options, bandwidth);
+    this.indexer = newIndexer();
   }
 
-  private static Lanes startLanes(String name, KafkaOptions options) {
-    return new Lanes(
-        IntStream.range(0, options.lanes())
-            .mapToObj(
-                i ->
-                    FetchLane.start(
-                        name + "-" + i,
-                        options.client(),
-                        FetchLimits.configured(options.client(), options.timing().request()),
-                        options.resources().threads(),
-                        options.resources().events()))
-            .toList());
+  private Indexer newIndexer() {
+    BackfillPlanner planner = new BackfillPlanner(demand, admin, options.timing().request());
+    return new Indexer(
+        demand,
+        topics,
+        new Backfills(planner, () -> startLane("-backfill"), lanes, bandwidth),
+        starts::ask,
+        options.resources().threads(),
+        failure -> options.resources().events().taskFailed(name, failure));
+  }
+
+  private FetchLane startLane(String suffix) {
+    return FetchLane.start(
+        name + suffix,
+        options.client(),
+        FetchLimits.configured(options.client(), options.timing().request()),
+        options.resources().threads(),
+        options.resources().events());
   }
 
   private StartOffsets starting(StartPoint point) {
@@ -149,13 +180,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   /** Everything is new in what the cluster did not have at first. */
   private FollowedPartition partition(TopicId id, FollowedLog log) {
-    boolean isOld = topics.wasThereAtFirst(id, log.partition().partition());
+    boolean isOld =
+        !options.start().isEager() || topics.wasThereAtFirst(id, log.partition().partition());
     return new FollowedPartition(
         name,
         id,
         log,
         new BoundsQuestion(isOld ? configured : earliest, lanes),
-        options.timing().maxStaleness());
+        options.timing().maxStaleness(),
+        options.limits().bytesPerSecond().isPresent() ? bandwidth : Bandwidth.UNLIMITED);
   }
 
   /**
@@ -165,6 +198,11 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
    * @throws IllegalArgumentException if Kafka's client doesn't take the settings
    */
   public static KafkaSource open(String name, KafkaOptions options) throws IOException {
+    if (options.start() instanceof StartPoint.Never) {
+      KafkaSource source = new KafkaSource(name, options, null);
+      source.refresh.start();
+      return source;
+    }
     Files.createDirectories(options.directory());
     DirectoryLock processLock = DirectoryLock.take(options.directory());
     try {
@@ -185,6 +223,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     tasks.every(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::look);
     tasks.every(TELL_INTERVAL, TELL_INTERVAL, this::tellOfLastingFaults);
     compactions.start();
+    indexer.start();
+    new DownloadForecast(name, admin.cleaning(), demand, options)
+        .announceAfter(refresh.firstListing(), topics::partitions);
   }
 
   private void tellOfLastingFaults() {
@@ -204,11 +245,16 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public boolean isReady() {
     return refresh.isListed()
-        && topics.partitions().stream().allMatch(p -> p.isCaughtUp() || p.fault().isPresent());
+        && (!options.start().isEager()
+            || topics.partitions().stream().allMatch(p -> p.isCaughtUp() || p.fault().isPresent()));
   }
 
   @Override
   public SourceHealth health() {
+    if (refresh.isListed() && !options.start().isEager()) {
+      return health.withOptionalIndex(
+          refresh.isReachable(), refresh.problem(), topics.partitions());
+    }
     return health.look(
         refresh.hasTold(), refresh.isListed(), refresh.problem(), topics.partitions());
   }
@@ -227,6 +273,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       FollowingProgress.failing(partition).ifPresent(all::add);
     }
     all.addAll(compactions.warnings());
+    all.addAll(indexer.warnings());
     if (all.size() <= MAX_WARNINGS) {
       return List.copyOf(all);
     }
@@ -265,8 +312,37 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
+  public PartitionLogs logsOrBounds(
+      String topic, List<Integer> partitions, Cancellation cancellation) {
+    return options.start().isEager()
+        ? existing(topic)
+        : LeaderBounds.list(
+            admin, existing(topic), partitions, Deadline.in(limit(cancellation)), cancellation);
+  }
+
+  @Override
+  public void requestIndex(String topic, long fromMs) {
+    topics.find(topic).ifPresent(found -> indexer.request(found, fromMs));
+  }
+
+  @Override
+  public boolean indexesOnDemand(long fromMs) {
+    return demand.extendsTo(fromMs);
+  }
+
+  @Override
+  public Optional<IndexProgress> indexProgress(TopicPartition partition) {
+    return topicOf(partition).map(topic -> indexer.progress(topic, partition.partition()));
+  }
+
+  private Optional<FollowedTopic> topicOf(TopicPartition partition) {
+    return topics.find(partition.topic()).filter(topic -> partition.partition() < topic.count());
+  }
+
+  @Override
   public List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
-    FollowedPartition partition = existing(range.partition());
+    ClusterPartition partition =
+        existing(range.partition().topic()).identify(range.partition().partition());
     try (ClusterWait unused = ClusterWait.begin()) {
       try {
         List<StoredRecord> records =
@@ -282,7 +358,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     }
   }
 
-  private void requireSameTopic(FollowedPartition partition, Cancellation cancellation) {
+  private void requireSameTopic(ClusterPartition partition, Cancellation cancellation) {
     String topic = partition.partition().topic();
     Duration timeout = limit(cancellation);
     LeaderResponses.requireSameTopic(
@@ -302,11 +378,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       Collection<TopicPartition> partitions, BrokerWait wait) {
     CatchUp catchUp = new CatchUp(admin, limit(wait.cancellation()), wait);
     for (TopicPartition partition : partitions) {
-      topics
-          .find(partition.topic())
-          .filter(topic -> partition.partition() < topic.count())
-          .map(topic -> topic.partition(partition.partition()))
-          .ifPresent(catchUp::add);
+      topicOf(partition).ifPresent(topic -> catchUp.add(topic, partition));
     }
     return catchUp.confirm();
   }
@@ -332,7 +404,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public LogWatch watch(TopicPartition partition, long targetMs, Runnable onRecords) {
-    return existing(partition).log().watch(targetMs, onRecords);
+    return indexer.watch(existing(partition.topic()), partition.partition(), targetMs, onRecords);
   }
 
   @Override
@@ -357,18 +429,20 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public void close() throws IOException {
     refresh.stop(); // It ends while compactions are waited for, and tells of nothing any more.
+    indexer.stop();
     admin.close(); // What asks the cluster just now fails, and ends.
     boolean isClosed = true;
     try {
       compactions.close();
       refresh.close();
+      boolean indexerStopped = indexer.awaitStop();
       starts.close();
       lanes.close();
-      isClosed = topics.close(options.resources().threads());
+      isClosed = topics.close(options.resources().threads()) && indexerStopped;
       isClosed &= refresh.hasEnded(); // Else it may be opening a log, which nobody knows yet.
       deleter.deletePending();
     } finally {
-      if (isClosed) {
+      if (isClosed && processLock != null) {
         processLock.close(); // Else the end of this process lets go of it.
       }
     }

@@ -5,6 +5,7 @@ import io.whence.model.Durations;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.replica.StartPoint;
 import io.whence.source.kafka.replica.Starts;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,6 +14,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -50,6 +53,9 @@ final class TopicRefresh implements AutoCloseable {
 
   /** Whether the cluster could not be asked for want of rights, or for a wrong password. */
   private volatile boolean denied;
+
+  private volatile boolean reachable;
+  private final CompletableFuture<Void> firstListing = new CompletableFuture<>();
 
   private volatile @Nullable String problem;
 
@@ -108,11 +114,13 @@ final class TopicRefresh implements AutoCloseable {
   private void run() throws InterruptedException {
     try {
       Map<String, ClusterAdmin.Topic> cluster = question.ask();
+      reachable = true;
       if (!told) {
         problem = null; // It was that the cluster had not told them.
         told = true;
       }
-      if (!begun) {
+      boolean hasFiles = !(options.start() instanceof StartPoint.Never);
+      if (hasFiles && !begun) {
         forgotten.begin();
         begun = true;
       }
@@ -121,8 +129,9 @@ final class TopicRefresh implements AutoCloseable {
         return;
       }
       starts.ask();
-      String undeleted = listed ? deleteForgotten(cluster) : null;
+      String undeleted = hasFiles && listed ? deleteForgotten(cluster) : null;
       listed = true;
+      firstListing.complete(null);
       tell(
           topics.failures().values().stream()
               .findFirst()
@@ -131,6 +140,7 @@ final class TopicRefresh implements AutoCloseable {
     } catch (IOException e) {
       tell("cannot read the data directory: " + e);
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
+      reachable = false;
       denied = isDenied(e.getCause());
       tell(
           "cannot list the cluster's topics: "
@@ -172,6 +182,16 @@ final class TopicRefresh implements AutoCloseable {
   /** Returns whether the cluster has told its topics since the start. */
   boolean hasTold() {
     return told;
+  }
+
+  /** Returns whether the last attempt to list the topics succeeded. */
+  boolean isReachable() {
+    return reachable;
+  }
+
+  /** Completes when {@link #isListed} becomes true. */
+  CompletionStage<Void> firstListing() {
+    return firstListing;
   }
 
   /** Returns whether, since then, the logs of its topics were opened, which may take minutes. */

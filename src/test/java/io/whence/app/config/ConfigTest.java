@@ -99,6 +99,8 @@ class ConfigTest {
   @CsvSource({
     "earliest, true",
     "latest, true",
+    "on-demand, true",
+    "never, true",
     "7d, true",
     "12h, true",
     "PT90M, true",
@@ -118,6 +120,25 @@ class ConfigTest {
         .allSatisfy(
             problem ->
                 assertThat(problem).startsWith("whence.kafka.prod.start: ").contains("earliest"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "bandwidth, 64K, 0",
+    "bandwidth, 10G, 0",
+    "bandwidth, 20, 1",
+    "bandwidth, 9Z, 1",
+    "index-retention, 7d, 0",
+    "index-retention, 0s, 1",
+    "index-retention, 99999d, 1"
+  })
+  void kafkaIndexLimits_rejectedOutsideTheirRange(String name, String value, int problems) {
+    String key = "whence.kafka.prod." + name;
+    assertThat(
+            ConfigChecks.problems(
+                config(Map.of("whence.kafka.prod.bootstrap", "a:9092", key, value))))
+        .hasSize(problems)
+        .allMatch(problem -> problem.startsWith(key + ": "));
   }
 
   @Test

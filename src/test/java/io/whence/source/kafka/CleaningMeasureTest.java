@@ -51,4 +51,14 @@ class CleaningMeasureTest {
     assertThat(BEFORE.provesNothingRemovedSince(untold)).isFalse();
     assertThat(BEFORE.provesNothingRemovedSince(null)).isFalse();
   }
+
+  @Test
+  void busyPartition_deferredUnlessItsSizeShowsARemoval() {
+    assertThat(measure(1, 1_250, 14, 800, 17).suggestsNothingRemovedSince(BEFORE, 50)).isTrue();
+    assertThat(measure(1, 1_249, 14, 800, 17).suggestsNothingRemovedSince(BEFORE, 50)).isFalse();
+    assertThat(measure(2, 1_250, 14, 800, 17).suggestsNothingRemovedSince(BEFORE, 50)).isFalse();
+    assertThat(measure(1, 1_250, 14, 800, 14).suggestsNothingRemovedSince(BEFORE, 50))
+        .as("idle")
+        .isFalse();
+  }
 }

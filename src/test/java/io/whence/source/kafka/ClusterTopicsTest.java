@@ -47,7 +47,8 @@ class ClusterTopicsTest {
           return new FollowedPartition(
               "cluster", id, log, new BoundsQuestion(null, null), Duration.ofSeconds(1));
         },
-        new Lanes(List.of(FollowedCluster.idleLane())));
+        new Lanes(List.of(FollowedCluster.idleLane())),
+        id -> true);
   }
 
   @Test

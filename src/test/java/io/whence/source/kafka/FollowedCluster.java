@@ -5,6 +5,7 @@ import io.whence.log.index.LogMemory;
 import io.whence.source.kafka.fetch.FetchEvents;
 import io.whence.source.kafka.fetch.FetchLane;
 import io.whence.source.kafka.fetch.FetchLimits;
+import io.whence.source.kafka.index.IndexLimits;
 import io.whence.source.kafka.replica.StartPoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,6 +55,18 @@ public final class FollowedCluster implements AutoCloseable {
   private static FollowedCluster open(
       Path directory, Map<String, Object> client, StartPoint start, String topics, Duration refresh)
       throws IOException {
+    return open(directory, client, start, topics, refresh, IndexLimits.DEFAULT, KafkaEvents.NOOP);
+  }
+
+  static FollowedCluster open(
+      Path directory,
+      Map<String, Object> client,
+      StartPoint start,
+      String topics,
+      Duration refresh,
+      IndexLimits limits,
+      KafkaEvents events)
+      throws IOException {
     ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     KafkaOptions options =
         new KafkaOptions(
@@ -68,9 +81,10 @@ public final class FollowedCluster implements AutoCloseable {
                 InstantSource.system(),
                 scheduler,
                 Thread::new,
-                KafkaEvents.NOOP,
+                events,
                 LogEvents.NOOP,
-                LogMemory.usual()));
+                LogMemory.usual()),
+            limits);
     return new FollowedCluster(scheduler, KafkaSource.open("cluster", options));
   }
 

@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedLog;
@@ -76,7 +77,8 @@ class TopicRefreshTest {
     LogEnvironment environment =
         new LogEnvironment(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
-    topics = new ClusterTopics("prod", directory, environment, this::slowlyOpened, idle);
+    topics =
+        new ClusterTopics("prod", directory, environment, this::slowlyOpened, idle, id -> true);
     StartOffsets rule =
         new StartOffsets(leaders, new StartPoint.Earliest(), InstantSource.system(), LIMIT);
     refresh =

@@ -32,6 +32,7 @@ final class BrokerFetches {
   private final BrokerClient client;
   private final FetchSessionHandler session;
   private final FetchBudget budget;
+  private final FetchPacer pacer = new FetchPacer();
   private final List<Followed> partitions = new ArrayList<>();
   private final Map<TopicPartition, FetchedBounds> sessionBounds = new HashMap<>();
   private Node node;
@@ -94,9 +95,13 @@ final class BrokerFetches {
   private long soonest(long nowMs) {
     long wait = FOREVER;
     for (Followed followed : partitions) {
-      wait = Math.min(wait, followed.fetchableIn(nowMs));
+      wait = Math.min(wait, dueInMs(followed, nowMs));
     }
     return wait;
+  }
+
+  private long dueInMs(Followed followed, long nowMs) {
+    return Math.max(followed.fetchableIn(nowMs), pacer.pauseMs(followed, nowMs));
   }
 
   private boolean connect(long nowMs) {
@@ -143,7 +148,7 @@ final class BrokerFetches {
     rotation = (rotation + 1) % partitions.size();
     for (int i = 0; i < partitions.size(); i++) {
       Followed followed = partitions.get((rotation + i) % partitions.size());
-      if (followed.fetchableIn(nowMs) == 0) {
+      if (dueInMs(followed, nowMs) == 0) {
         Ticket ticket = followed.ticket();
         tickets.put(followed.partition(), ticket);
         builder.add(
@@ -160,7 +165,8 @@ final class BrokerFetches {
     parts.events().asked(parts.name(), node.id());
     client.send(
         node,
-        FetchQuestion.of(builder.build(), budget.maxBytes(), waitMs),
+        FetchQuestion.of(
+            builder.build(), FetchPacer.maxBytes(tickets.values(), budget.maxBytes()), waitMs),
         budget.timeoutMs(),
         response -> answered(response, sent));
   }
@@ -233,6 +239,7 @@ final class BrokerFetches {
             (partition, data) -> {
               Ticket ticket = sent.tickets().remove(partition);
               if (ticket != null) {
+                pacer.received(ticket.followed(), FetchResponse.recordsSize(data), nowMs);
                 reader.read(ticket, data);
               }
             });

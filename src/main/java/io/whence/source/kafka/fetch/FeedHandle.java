@@ -1,5 +1,6 @@
 package io.whence.source.kafka.fetch;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -54,6 +55,14 @@ final class FeedHandle {
 
   TopicId topicId() {
     return feed.topicId();
+  }
+
+  Bandwidth bandwidth() {
+    return feed.bandwidth();
+  }
+
+  boolean isFinished() {
+    return feed.isFinished();
   }
 
   boolean isFor(PartitionFeed other) {

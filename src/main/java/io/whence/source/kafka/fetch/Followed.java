@@ -129,6 +129,9 @@ final class Followed {
 
   /** Returns in how many ms it may be fetched; 0 for now. Asks for the position if that is due. */
   long fetchableIn(long nowMs) {
+    if (feed.isFinished()) {
+      return Long.MAX_VALUE;
+    }
     long wait = Math.max(0, notBeforeMs - nowMs);
     if (position != null) {
       return wait;

@@ -1,5 +1,6 @@
 package io.whence.source.kafka.fetch;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import java.nio.ByteBuffer;
@@ -71,4 +72,14 @@ public interface PartitionFeed {
 
   /** Called when a quota made the broker withhold a response. The log may have changed. */
   default void throttled() {}
+
+  /** Returns the limit on this partition's next fetch. Called by the I/O thread; must not block. */
+  default Bandwidth bandwidth() {
+    return Bandwidth.UNLIMITED;
+  }
+
+  /** Returns whether the feed will never need another fetch. Called like {@link #bandwidth}. */
+  default boolean isFinished() {
+    return false;
+  }
 }

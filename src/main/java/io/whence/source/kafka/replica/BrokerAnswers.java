@@ -138,7 +138,7 @@ public final class BrokerAnswers {
       TopicPartition name = lookups.get(i).partition();
       try {
         if (answered.contains(name)) {
-          LeaderResponses.requireSameTopic(partition(name), ids);
+          LeaderResponses.requireSameTopic(partition(name).id(), ids);
         }
       } catch (WhenceException e) {
         answers.set(i, ClusterAnswer.failed(e));

@@ -59,6 +59,17 @@ public final class CatchUp {
     }
   }
 
+  /**
+   * Adds a partition of a topic, or fails it with {@code NOT_FOLLOWED} if the topic is not indexed.
+   */
+  public void add(FollowedTopic topic, TopicPartition partition) {
+    if (topic.isIndexed()) {
+      add(topic.partition(partition.partition()));
+    } else {
+      failures.put(partition, topic.notIndexed(partition.partition()));
+    }
+  }
+
   /** Emits the partitions that could not be confirmed. */
   public Uni<Map<TopicPartition, WhenceException>> confirm() {
     if (partitions.isEmpty()) {

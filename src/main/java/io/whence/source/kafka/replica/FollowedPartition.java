@@ -1,5 +1,6 @@
 package io.whence.source.kafka.replica;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.FollowPosition;
@@ -35,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FollowedPartition implements PartitionFeed {
 
-  private final String source;
-  private final TopicId topicId;
+  private final ClusterPartition id;
+  private final Bandwidth catchUpLimit;
   private final FollowedLog log;
   private final BoundsQuestion start;
   private final Completeness completeness;
@@ -73,8 +74,19 @@ public final class FollowedPartition implements PartitionFeed {
       FollowedLog log,
       BoundsQuestion start,
       Duration maxStaleness) {
-    this.source = source;
-    this.topicId = topicId;
+    this(source, topicId, log, start, maxStaleness, Bandwidth.UNLIMITED);
+  }
+
+  /** Creates a partition whose fetches are limited until it has caught up. */
+  public FollowedPartition(
+      String source,
+      TopicId topicId,
+      FollowedLog log,
+      BoundsQuestion start,
+      Duration maxStaleness,
+      Bandwidth catchUpLimit) {
+    this.id = new ClusterPartition(source, topicId, log.partition());
+    this.catchUpLimit = catchUpLimit;
     this.log = log;
     this.start = start;
     this.completeness = new Completeness(maxStaleness);
@@ -87,7 +99,16 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public TopicId topicId() {
-    return topicId;
+    return id.topicId();
+  }
+
+  ClusterPartition id() {
+    return id;
+  }
+
+  @Override
+  public Bandwidth bandwidth() {
+    return isCaughtUp() ? Bandwidth.UNLIMITED : catchUpLimit;
   }
 
   public FollowedLog log() {
@@ -110,7 +131,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /** Returns what its leader has told last; empty if it has told nothing since the start. */
-  Optional<FetchedBounds> bounds() {
+  public Optional<FetchedBounds> bounds() {
     return Optional.ofNullable(bounds);
   }
 
@@ -179,7 +200,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /** Returns how often the log was begun anew or cut, or is about to be. */
-  int cuts() {
+  public int cuts() {
     return cuts.get();
   }
 
@@ -214,16 +235,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Returns a failure of this partition. */
   public WhenceException failure(ErrorReason reason, String what) {
-    TopicPartition partition = partition();
-    return WhenceException.of(
-        reason,
-        "partition " + partition.partition() + " of topic '" + partition.topic() + "' " + what,
-        "source",
-        source,
-        "topic",
-        partition.topic(),
-        "partition",
-        partition.partition());
+    return id.failure(reason, what);
   }
 
   /** Returns whether it has nothing yet and does not begin at the first record that there is. */

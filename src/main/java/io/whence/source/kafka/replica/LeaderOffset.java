@@ -12,7 +12,7 @@ import io.whence.source.kafka.fetch.FetchedBounds;
  */
 public record LeaderOffset(long offset, long timestampMs, int leaderEpoch) {
   /** Returns whether there is an answer. */
-  boolean isFound() {
+  public boolean isFound() {
     return offset >= 0;
   }
 

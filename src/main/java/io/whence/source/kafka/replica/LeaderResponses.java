@@ -20,6 +20,11 @@ public final class LeaderResponses {
   /** Returns the response to the Kafka request named {@code api}, or throws a partition error. */
   static <T> T get(
       FollowedPartition partition, String api, @Nullable CompletableFuture<T> response) {
+    return get(partition.id(), api, response);
+  }
+
+  static <T> T get(
+      ClusterPartition partition, String api, @Nullable CompletableFuture<T> response) {
     if (!Objects.requireNonNull(response, api).isDone()) {
       throw partition.failure(
           ErrorReason.LEADER_UNAVAILABLE,
@@ -39,7 +44,7 @@ public final class LeaderResponses {
    * name: ids are never reused, so a match then covers those requests too.
    */
   public static void requireSameTopic(
-      FollowedPartition partition, Map<String, CompletableFuture<TopicId>> ids) {
+      ClusterPartition partition, Map<String, CompletableFuture<TopicId>> ids) {
     String topic = partition.partition().topic();
     TopicId current = get(partition, "DescribeTopics", ids.get(topic));
     if (!current.equals(partition.topicId())) {

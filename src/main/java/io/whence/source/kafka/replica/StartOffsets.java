@@ -52,8 +52,7 @@ public final class StartOffsets {
     if (point instanceof StartPoint.Ago ago) {
       return since(partitions, Math.max(0, clock.instant().minus(ago.span()).toEpochMilli()));
     }
-    Position position =
-        point instanceof StartPoint.Latest ? new Position.Latest() : new Position.Earliest();
+    Position position = isEarliest() ? new Position.Earliest() : new Position.Latest();
     Map<TopicPartition, CompletableFuture<Begin>> begins = new HashMap<>();
     ask(partitions, position)
         .forEach(

@@ -13,6 +13,17 @@ public sealed interface StartPoint {
   /** At the end: only what comes from then on. */
   record Latest() implements StartPoint {}
 
+  /** At the end once the topic is queried, and then backwards to the times that are queried. */
+  record OnDemand() implements StartPoint {}
+
+  /** Nowhere: nothing is indexed or stored, and every query goes to the brokers. */
+  record Never() implements StartPoint {}
+
+  /** Returns whether all topics are indexed from startup. */
+  default boolean isEager() {
+    return !(this instanceof OnDemand || this instanceof Never);
+  }
+
   /**
    * At the first record that is no older than a span of time; at the end if there is none.
    *

@@ -1,0 +1,77 @@
+package io.whence.cli;
+
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextTable;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.v1.IndexState;
+import io.whence.v1.IndexStatus;
+import io.whence.v1.PartitionDescription;
+import java.util.List;
+
+/** Prints the index coverage and download progress of a Kafka topic, unless it is fully indexed. */
+record IndexTable(OutputOptions output, TimeDisplay times) {
+  void print(List<PartitionDescription> partitions) {
+    List<PartitionDescription> known =
+        partitions.stream().filter(PartitionDescription::hasIndex).toList();
+    if (known.stream()
+        .allMatch(
+            p ->
+                p.getIndex().getState() == IndexState.INDEX_STATE_FOLLOWING
+                    && !p.hasFollowedFrom())) {
+      return;
+    }
+    TextTable table =
+        new TextTable(
+            TextTable.right("partition"),
+            TextTable.left("index"),
+            TextTable.right("coverage"),
+            TextTable.left("complete from (" + times.zoneName() + ")"),
+            TextTable.right("progress"),
+            TextTable.right("time left"));
+    for (PartitionDescription partition : known) {
+      IndexStatus index = partition.getIndex();
+      long fetched = index.getFetchedOffsetCount();
+      long remaining = index.getRemainingOffsetCount();
+      table.add(
+          partition.getPartition(),
+          state(index.getState()),
+          coverage(partition),
+          index.hasCompleteFromMs() ? times.text(index.getCompleteFromMs()) : "",
+          remaining > 0 ? percent(fetched, fetched + remaining) : "",
+          index.hasRemainingMs()
+              ? TimeDisplay.span((index.getRemainingMs() / 1000 + 1) * 1000)
+              : "");
+    }
+    output.line("");
+    output.table(table);
+  }
+
+  /** Returns whether the partition has only its leader's offsets and no statistics. */
+  static boolean isUnindexed(PartitionDescription partition) {
+    return partition.hasIndex() && partition.getSegmentCount() == 0;
+  }
+
+  private static String state(IndexState state) {
+    return switch (state) {
+      case INDEX_STATE_NOT_INDEXED -> "not indexed";
+      case INDEX_STATE_CATCHING_UP -> "catching up";
+      case INDEX_STATE_BACKFILLING -> "backfilling";
+      case INDEX_STATE_FOLLOWING -> "following";
+      default -> "unknown";
+    };
+  }
+
+  private static String coverage(PartitionDescription partition) {
+    if (isUnindexed(partition)) {
+      return "0%";
+    }
+    long end = partition.getHighWatermark();
+    return partition.hasFollowedFrom()
+        ? percent(end - partition.getFollowedFrom(), end - partition.getLogStartOffset())
+        : "100%";
+  }
+
+  private static String percent(long part, long total) {
+    return (int) (100.0 * part / total) + "%";
+  }
+}

@@ -1,0 +1,258 @@
+package io.whence.log.follower;
+
+import io.whence.log.LogSnapshot;
+import io.whence.log.SegmentView;
+import io.whence.log.file.AtomicFile;
+import io.whence.log.file.Damage;
+import io.whence.log.file.LeaderEpochs;
+import io.whence.log.file.SegmentNames;
+import io.whence.log.index.SegmentIndex;
+import io.whence.log.index.StoredBlocks;
+import io.whence.log.segment.LoadedSegment;
+import io.whence.log.segment.LogContext;
+import io.whence.log.segment.LogSegment;
+import io.whence.log.segment.PartitionFiles;
+import io.whence.model.OffsetRange;
+import io.whence.record.BatchFault;
+import io.whence.record.BatchFormat;
+import io.whence.record.BatchStripper;
+import io.whence.record.BatchValidator;
+import io.whence.record.RecordBatch;
+import io.whence.record.RecordCursor;
+import io.whence.record.RecordSink;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * Stages the records that precede a replica, in a subdirectory, until {@link FollowedLog#prepend}
+ * adopts them.
+ *
+ * <p>Invariant: a complete range ends exactly at the replica's first offset, because recovery
+ * treats a gap between segments as a lost file. Thread safety: one writer at a time.
+ */
+public final class BackfillLog {
+  private static final String DIRECTORY = "backfill";
+  private static final List<String> SUFFIXES =
+      Stream.concat(
+              Stream.of(SegmentNames.LOG, SegmentNames.COMMITTED),
+              LogSegment.INDEX_SUFFIXES.stream())
+          .toList();
+
+  private final FollowedLog staged;
+  private final long endOffset;
+
+  private BackfillLog(FollowedLog staged, long endOffset) {
+    this.staged = staged;
+    this.endOffset = endOffset;
+  }
+
+  /**
+   * Stages the offsets from {@code fromOffset} up to the replica. An interrupted backfill that
+   * reached into this range is resumed with its original start offset.
+   */
+  public static BackfillLog open(FollowedLog replica, long fromOffset) throws IOException {
+    long endOffset = replica.firstOffset();
+    if (Files.exists(directory(replica))) {
+      FollowedLog previous = openStaged(replica, 0);
+      long position = previous.position().nextOffset();
+      if (position > Math.max(fromOffset, previous.firstOffset()) && position <= endOffset) {
+        return new BackfillLog(previous, endOffset);
+      }
+      previous.abandon();
+      delete(replica);
+    }
+    return new BackfillLog(openStaged(replica, fromOffset), endOffset);
+  }
+
+  private static FollowedLog openStaged(FollowedLog replica, long fromOffset) throws IOException {
+    LogContext context = replica.context();
+    return FollowedLog.open(
+        directory(replica),
+        context.partition(),
+        context.config(),
+        context.environment(),
+        DIRECTORY,
+        fromOffset);
+  }
+
+  /** Repeats the partition directory's name, which is part of every index file's fingerprint. */
+  private static Path directory(FollowedLog replica) {
+    return replica
+        .directory()
+        .resolve(DIRECTORY)
+        .resolve(String.valueOf(replica.directory().getFileName()));
+  }
+
+  /** Deletes a replica's staged files, which must be closed. */
+  public static void delete(FollowedLog replica) throws IOException {
+    Path directory = directory(replica);
+    if (!Files.exists(directory)) {
+      return;
+    }
+    // Without the state file, recovery discards whatever a crash leaves here.
+    Files.deleteIfExists(directory.resolve(FollowedState.FILE_NAME));
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.toList()) {
+        Files.deleteIfExists(file);
+      }
+    }
+    Files.delete(directory);
+    Files.delete(replica.directory().resolve(DIRECTORY));
+  }
+
+  public long startOffset() {
+    return staged.firstOffset();
+  }
+
+  public long endOffset() {
+    return endOffset;
+  }
+
+  public FollowPosition position() {
+    return staged.position();
+  }
+
+  /** Returns the next offset to fetch, without blocking. */
+  public long nextOffset() {
+    return staged.snapshot().highWatermark();
+  }
+
+  public boolean isComplete() {
+    return nextOffset() >= endOffset;
+  }
+
+  /** Appends whole batches, dropping the records that the replica already has. */
+  public void append(ByteBuffer batches, FollowedEnds ends) throws IOException {
+    ByteBuffer in = batches.slice();
+    RecordBatch batch = new RecordBatch();
+    int below = 0;
+    while (below < in.limit() && batch.wrap(in, below).lastOffset() < endOffset) {
+      below += (int) batch.sizeInBytes();
+    }
+    staged.append(in.slice(0, below), ends);
+    if (below < in.limit() && !isComplete()) {
+      staged.append(batch.baseOffset() < endOffset ? shortened(batch) : padding(), ends);
+    }
+    // Staged timelines are outside the preload budget, and nothing reads them.
+    for (SegmentView view : staged.snapshot().views()) {
+      if (view.index().blocks() instanceof StoredBlocks) {
+        view.slot().set(Optional.empty());
+      }
+    }
+  }
+
+  private ByteBuffer shortened(RecordBatch batch) {
+    Optional<BatchFault> fault =
+        BatchValidator.fault(batch, batch.sizeInBytes(), FollowPosition.NO_EPOCH);
+    if (fault.isPresent()) {
+      throw new Damage(
+              new OffsetRange(batch.baseOffset(), endOffset),
+              FollowedLoader.nameOf(staged.partition()),
+              0,
+              fault.get().expected(),
+              fault.get().found())
+          .asFailure();
+    }
+    BatchStripper stripper = new BatchStripper(RecordCursor.MAX_DECOMPRESSED_BYTES);
+    stripper.strip(batch, batch.baseOffset(), endOffset - 1, RecordSink.NOTHING);
+    return stripper.bytes();
+  }
+
+  /** Returns an empty batch for the last offset of the range, which compaction has removed. */
+  private ByteBuffer padding() {
+    byte[] header = new byte[BatchFormat.RECORDS];
+    Arrays.fill(header, (byte) -1); // No epoch, timestamps or producer.
+    ByteBuffer batch =
+        ByteBuffer.wrap(header)
+            .putLong(BatchFormat.BASE_OFFSET, endOffset - 1)
+            .putInt(BatchFormat.LENGTH, BatchFormat.MIN_LENGTH)
+            .put(BatchFormat.MAGIC, BatchFormat.MAGIC_V2)
+            .putShort(BatchFormat.ATTRIBUTES, (short) 0)
+            .putInt(BatchFormat.LAST_OFFSET_DELTA, 0)
+            .putInt(BatchFormat.RECORD_COUNT, 0);
+    CRC32C crc = new CRC32C();
+    crc.update(header, BatchFormat.ATTRIBUTES, header.length - BatchFormat.ATTRIBUTES);
+    return batch.putInt(BatchFormat.CRC, (int) crc.getValue());
+  }
+
+  /** Flushes and closes the staged files, so that a later backfill can resume. Idempotent. */
+  public void close() throws IOException {
+    staged.close();
+  }
+
+  /** The sealed segments of a complete range, and the state that belongs to them. */
+  record Prefix(List<LogSegment> segments, FollowedState state, LeaderEpochs epochs) {}
+
+  /**
+   * Moves the closed segments into the replica's directory. They lie below its stored log start, so
+   * recovery deletes them unless the caller lowers that.
+   */
+  Prefix moveInto(LogContext replica) throws IOException {
+    FollowedState state =
+        FollowedState.read(staged.directory(), FollowedLoader.nameOf(staged.partition()))
+            .orElseThrow(() -> new IOException(staged.directory() + " has lost its checkpoint"));
+    deleteMoved(replica);
+    LogSnapshot log = staged.snapshot();
+    List<LogSegment> segments = new ArrayList<>();
+    long nextBase = endOffset;
+    // Newest first: after a crash, the remaining staged segments are still a valid log.
+    for (int i = log.segmentCount() - 1; i >= 0; i--) {
+      SegmentIndex index = log.segment(i).index();
+      if (index.baseOffset() < endOffset) {
+        segments.add(0, move(index, nextBase, replica));
+        nextBase = index.baseOffset();
+      }
+    }
+    AtomicFile.forceDirectory(replica.directory());
+    return new Prefix(segments, state, log.leaderEpochs());
+  }
+
+  /** Deletes the segments that an earlier, failed attempt left below the replica. */
+  private void deleteMoved(LogContext replica) throws IOException {
+    try (Stream<Path> files = Files.list(replica.directory())) {
+      for (Path file : files.toList()) {
+        long base =
+            SegmentNames.baseOffset(String.valueOf(file.getFileName()), SegmentNames.LOG)
+                .orElse(endOffset);
+        if (base < endOffset) {
+          PartitionFiles.deleteIndexes(replica.directory(), base);
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  private LogSegment move(SegmentIndex index, long nextBase, LogContext replica)
+      throws IOException {
+    long base = index.baseOffset();
+    for (String suffix : SUFFIXES) {
+      Path file = SegmentNames.path(staged.directory(), base, suffix);
+      if (Files.exists(file)) {
+        Files.move(
+            file,
+            SegmentNames.path(replica.directory(), base, suffix),
+            StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+    Path path = SegmentNames.path(replica.directory(), base, SegmentNames.LOG);
+    LoadedSegment loaded =
+        LoadedSegment.load(
+            path, base, nextBase, new LoadedSegment.StoredOffsets(Long.MAX_VALUE, base), replica);
+    LogSegment segment = loaded.segment();
+    if (!loaded.damages().isEmpty() || segment.sizeBytes() != index.sizeBytes()) {
+      throw new IOException(path + " changed after it was written");
+    }
+    segment.settle();
+    segment.releaseBlocks(replica.environment().memory());
+    return segment;
+  }
+}

@@ -1,0 +1,49 @@
+package io.whence.source.kafka;
+
+import io.whence.model.OffsetRange;
+
+/**
+ * An estimate of what catch-up and backfill will fetch.
+ *
+ * @param offsets the offsets that the replicas lack
+ * @param remoteOffsets those that exist only in tiered storage
+ * @param bytes their size, extrapolated from the leaders' local logs
+ * @param unsizedPartitions the partitions that {@code bytes} omits because their size is unknown
+ */
+public record ExpectedDownload(
+    long offsets, long remoteOffsets, long bytes, int unsizedPartitions) {
+  static final ExpectedDownload NONE = new ExpectedDownload(0, 0, 0, 0);
+  static final ExpectedDownload UNKNOWN = new ExpectedDownload(0, 0, 0, 1);
+
+  /**
+   * Estimates one partition.
+   *
+   * @param fromOffset where its index should start
+   * @param indexed the offsets that the replica has
+   * @param local the offsets on the leader's disk
+   * @param localBytes their size, or 0 if it is unknown
+   */
+  static ExpectedDownload of(
+      long fromOffset, OffsetRange indexed, OffsetRange local, long localBytes) {
+    long offsets = missing(fromOffset, local.endOffset(), indexed);
+    long remote = missing(fromOffset, local.startOffset(), indexed);
+    long localOffsets = local.endOffset() - local.startOffset();
+    return localBytes == 0 || localOffsets == 0
+        ? new ExpectedDownload(offsets, remote, 0, offsets > 0 ? 1 : 0)
+        : new ExpectedDownload(
+            offsets, remote, Math.round((double) localBytes * offsets / localOffsets), 0);
+  }
+
+  private static long missing(long from, long to, OffsetRange indexed) {
+    long overlap = Math.min(to, indexed.endOffset()) - Math.max(from, indexed.startOffset());
+    return Math.max(0, to - from) - Math.max(0, overlap);
+  }
+
+  ExpectedDownload plus(ExpectedDownload other) {
+    return new ExpectedDownload(
+        offsets + other.offsets,
+        remoteOffsets + other.remoteOffsets,
+        bytes + other.bytes,
+        unsizedPartitions + other.unsizedPartitions);
+  }
+}

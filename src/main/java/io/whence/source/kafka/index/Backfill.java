@@ -1,0 +1,145 @@
+package io.whence.source.kafka.index;
+
+import io.whence.kafka.Bandwidth;
+import io.whence.log.file.StorageFailures;
+import io.whence.log.follower.BackfillLog;
+import io.whence.log.follower.FollowPosition;
+import io.whence.log.follower.FollowedEnds;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.IndexProgress;
+import io.whence.source.kafka.fetch.FetchFault;
+import io.whence.source.kafka.fetch.FetchPosition;
+import io.whence.source.kafka.fetch.FetchedBounds;
+import io.whence.source.kafka.fetch.PartitionFeed;
+import io.whence.source.kafka.replica.FollowedPartition;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches the records before one replica into a {@link BackfillLog}. The fetcher writes; any thread
+ * may read its state.
+ */
+final class Backfill implements PartitionFeed {
+  private final FollowedPartition replica;
+  private final BackfillLog log;
+  private final Bandwidth bandwidth;
+  private final Runnable onEnd;
+  private final int cuts;
+  private final DownloadMeter meter;
+
+  /**
+   * Set only by a Fetch response, so that the leader has checked a resumed range for divergence.
+   */
+  private volatile boolean complete;
+
+  private volatile boolean rejected;
+  private volatile @Nullable String problem;
+
+  Backfill(FollowedPartition replica, BackfillLog log, Bandwidth bandwidth, Runnable onEnd) {
+    this.replica = replica;
+    this.log = log;
+    this.bandwidth = bandwidth;
+    this.onEnd = onEnd;
+    this.cuts = replica.cuts();
+    this.meter = new DownloadMeter(log.nextOffset(), System.nanoTime());
+  }
+
+  BackfillLog log() {
+    return log;
+  }
+
+  boolean isComplete() {
+    return complete;
+  }
+
+  /** Returns whether a truncation or deletion has made the staged records unusable. */
+  boolean isObsolete() {
+    return rejected || cuts != replica.cuts() || log.endOffset() != replica.log().firstOffset();
+  }
+
+  Optional<String> problem() {
+    return Optional.ofNullable(problem);
+  }
+
+  IndexProgress progress() {
+    return meter.progress(
+        IndexProgress.State.BACKFILLING, log.startOffset(), log.nextOffset(), log.endOffset());
+  }
+
+  @Override
+  public TopicPartition partition() {
+    return replica.partition();
+  }
+
+  @Override
+  public TopicId topicId() {
+    return replica.topicId();
+  }
+
+  @Override
+  public Bandwidth bandwidth() {
+    return bandwidth;
+  }
+
+  @Override
+  public boolean isFinished() {
+    return complete || rejected;
+  }
+
+  @Override
+  public FetchPosition position() {
+    FollowPosition position = log.position();
+    return new FetchPosition(position.nextOffset(), position.lastEpoch());
+  }
+
+  @Override
+  public void fetched(ByteBuffer batches, FetchedBounds bounds) {
+    if (isFinished()) {
+      return;
+    }
+    try {
+      log.append(
+          batches,
+          new FollowedEnds(
+              bounds.logStartOffset(), bounds.highWatermark(), bounds.lastStableOffset()));
+    } catch (IOException e) {
+      throw reported(StorageFailures.of(e, "backfill " + partition(), replica.log().directory()));
+    } catch (WhenceException e) {
+      throw reported(e);
+    }
+    unchanged(bounds);
+  }
+
+  private WhenceException reported(WhenceException failure) {
+    problem = failure.getMessage();
+    return failure;
+  }
+
+  @Override
+  public void unchanged(FetchedBounds bounds) {
+    problem = null;
+    if (log.isComplete()) {
+      complete = true;
+      onEnd.run();
+    }
+  }
+
+  @Override
+  public void diverged(int leaderEpoch, long endOffset) {
+    rejected = true;
+  }
+
+  @Override
+  public void outOfRange() {
+    rejected = true;
+  }
+
+  @Override
+  public void failed(FetchFault fault) {
+    problem = fault.message();
+  }
+}

@@ -1,0 +1,37 @@
+package io.whence.source.kafka.index;
+
+import io.whence.source.kafka.replica.StartPoint;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Bounds what a Kafka source stores and downloads.
+ *
+ * @param retention the age beyond which records are not indexed
+ * @param bytesPerSecond the rate shared by catch-up, backfill and compaction checks
+ */
+public record IndexLimits(Optional<Duration> retention, Optional<Long> bytesPerSecond) {
+  /** No retention, unlimited catch-up and the default rate for background downloads. */
+  public static final IndexLimits DEFAULT = new IndexLimits(Optional.empty(), Optional.empty());
+
+  private static final long EAGER_RATE = 32L << 20;
+
+  /** Lower, because any client can trigger a backfill. */
+  private static final long ON_DEMAND_RATE = 8L << 20;
+
+  /** Returns the bytes per second for backfill and compaction checks. */
+  public long backgroundRate(StartPoint start) {
+    return bytesPerSecond.orElse(start.isEager() ? EAGER_RATE : ON_DEMAND_RATE);
+  }
+
+  /** Moves a start point forward to the retention limit. */
+  public StartPoint clamp(StartPoint start) {
+    return retention
+        .filter(
+            age ->
+                start instanceof StartPoint.Earliest
+                    || (start instanceof StartPoint.Ago ago && ago.span().compareTo(age) > 0))
+        .<StartPoint>map(StartPoint.Ago::new)
+        .orElse(start);
+  }
+}

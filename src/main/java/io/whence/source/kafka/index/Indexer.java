@@ -1,0 +1,204 @@
+package io.whence.source.kafka.index;
+
+import io.whence.log.LogSnapshot;
+import io.whence.log.LogWatch;
+import io.whence.source.IndexProgress;
+import io.whence.source.kafka.fetch.FetchedBounds;
+import io.whence.source.kafka.replica.ClusterPartition;
+import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.FollowedTopic;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the replicas in line with the {@link IndexDemand}: it opens queried topics, backfills them
+ * and applies index retention. Thread-safe; one background thread does all I/O.
+ */
+public final class Indexer {
+  private static final long INTERVAL_MS = 500;
+  private static final long CLOSE_TIMEOUT_MS = 5_000;
+  private static final int CHECKS_PER_RETENTION = 8;
+
+  private final IndexDemand demand;
+  private final Topics topics;
+  private final Backfills backfills;
+  private final Runnable onOpened;
+  private final Consumer<RuntimeException> onFailure;
+  private final Thread thread;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final PendingWatches watches = new PendingWatches();
+  private final Map<FollowedPartition, DownloadMeter> catchUps = new ConcurrentHashMap<>();
+
+  /** The retention cutoff last applied to each partition. */
+  private final Map<FollowedPartition, Long> cutoffs = new HashMap<>();
+
+  private volatile boolean closed;
+
+  /** The topics of a source. */
+  public interface Topics {
+    Optional<FollowedTopic> find(String name);
+
+    /** Returns the partitions that have replicas. */
+    List<FollowedPartition> partitions();
+
+    /** Opens the replicas of a topic that the demand now includes. */
+    void index(String name, BooleanSupplier closed) throws IOException;
+  }
+
+  /** {@code onOpened} runs after new replicas were opened. */
+  public Indexer(
+      IndexDemand demand,
+      Topics topics,
+      Backfills backfills,
+      Runnable onOpened,
+      ThreadFactory threads,
+      Consumer<RuntimeException> onFailure) {
+    this.demand = demand;
+    this.topics = topics;
+    this.backfills = backfills;
+    this.onOpened = onOpened;
+    this.onFailure = onFailure;
+    this.thread = threads.newThread(this::run);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  /** Records a query; see {@link io.whence.source.LogSource#requestIndex}. */
+  public void request(FollowedTopic topic, long fromMs) {
+    if (demand.request(topic, fromMs)) {
+      wakeUps.release();
+    }
+  }
+
+  /** Registers a watch, which counts as a query for its target time. */
+  public LogWatch watch(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
+    ClusterPartition id = topic.identify(partition);
+    request(topic, targetMs);
+    return !topic.isIndexed() && demand.extendsTo(targetMs)
+        ? watches.add(id, targetMs, listener)
+        : topic.partition(partition).log().watch(targetMs, listener);
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        attempt(this::update);
+        if (wakeUps.tryAcquire(INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+          wakeUps.drainPermits();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      attempt(backfills::close);
+    }
+  }
+
+  private void update() {
+    demand.takeChanged().forEach(name -> attempt(() -> open(name)));
+    watches.attach(topics);
+    Set<FollowedPartition> partitions = new LinkedHashSet<>(topics.partitions());
+    catchUps
+        .keySet()
+        .removeIf(partition -> partition.isCaughtUp() || !partitions.contains(partition));
+    cutoffs.keySet().retainAll(partitions);
+    for (FollowedPartition partition : partitions) {
+      if (partition.isCaughtUp()) {
+        demand.retention().ifPresent(age -> expire(partition, age));
+      } else if (partition.bounds().isPresent()) {
+        catchUps.putIfAbsent(
+            partition,
+            new DownloadMeter(partition.log().snapshot().highWatermark(), System.nanoTime()));
+      }
+    }
+    backfills.update(partitions, wakeUps::release, () -> closed);
+  }
+
+  private void open(String name) throws IOException {
+    topics.index(name, () -> closed);
+    onOpened.run();
+    Optional<FollowedTopic> topic = topics.find(name).filter(FollowedTopic::isIndexed);
+    if (topic.isPresent()) {
+      demand.save(topic.get().id());
+    }
+  }
+
+  private void expire(FollowedPartition partition, Duration retention) {
+    long cutoffMs = demand.cutoffMs();
+    long elapsedMs = cutoffMs - cutoffs.getOrDefault(partition, 0L);
+    if (!closed
+        && elapsedMs >= retention.toMillis() / CHECKS_PER_RETENTION
+        && !backfills.isRunning(partition)) {
+      cutoffs.put(partition, cutoffMs);
+      attempt(() -> partition.log().expireBefore(cutoffMs));
+    }
+  }
+
+  @FunctionalInterface
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private void attempt(Step step) {
+    try {
+      step.run();
+    } catch (IOException e) {
+      onFailure.accept(new UncheckedIOException(e));
+    } catch (RuntimeException e) {
+      if (!closed) {
+        onFailure.accept(e);
+      }
+    }
+  }
+
+  /** Returns the state of a partition's index without blocking. */
+  public IndexProgress progress(FollowedTopic topic, int number) {
+    if (!topic.isIndexed()) {
+      return IndexProgress.of(IndexProgress.State.NOT_INDEXED);
+    }
+    FollowedPartition partition = topic.partition(number);
+    if (partition.isCaughtUp()) {
+      return backfills.progress(partition);
+    }
+    LogSnapshot log = partition.log().snapshot();
+    long end = partition.bounds().map(FetchedBounds::highWatermark).orElse(0L);
+    return catchUps
+        .getOrDefault(partition, new DownloadMeter(log.highWatermark(), System.nanoTime()))
+        .progress(IndexProgress.State.CATCHING_UP, log.firstOffset(), log.highWatermark(), end);
+  }
+
+  public List<String> warnings() {
+    return backfills.warnings();
+  }
+
+  /** Begins to shut down without waiting. */
+  public void stop() {
+    closed = true;
+    wakeUps.release();
+  }
+
+  /** Waits briefly after {@link #stop}; returns whether all file access has ended. */
+  public boolean awaitStop() {
+    try {
+      thread.join(CLOSE_TIMEOUT_MS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return !thread.isAlive();
+  }
+}

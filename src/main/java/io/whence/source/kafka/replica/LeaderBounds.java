@@ -1,0 +1,132 @@
+package io.whence.source.kafka.replica;
+
+import io.whence.kafka.Deadline;
+import io.whence.log.LogSnapshot;
+import io.whence.model.Cancellation;
+import io.whence.model.ClusterWait;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.Position;
+import io.whence.model.TopicPartition;
+import io.whence.source.BrokerWait;
+import io.whence.source.PartitionLogs;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * A topic's logs, with bounds from ListOffsets in place of the replicas that cannot serve yet.
+ * Immutable.
+ */
+public final class LeaderBounds implements PartitionLogs {
+  private final FollowedTopic topic;
+  private final Set<Integer> listed;
+  private final Map<String, CompletableFuture<Map<Integer, Integer>>> nodes;
+
+  /** The responses for the log starts, last stable offsets and high watermarks. */
+  private final List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> offsets;
+
+  private LeaderBounds(
+      FollowedTopic topic,
+      Set<Integer> listed,
+      Map<String, CompletableFuture<Map<Integer, Integer>>> nodes,
+      List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> offsets) {
+    this.topic = topic;
+    this.listed = listed;
+    this.nodes = nodes;
+    this.offsets = offsets;
+  }
+
+  /**
+   * Queries the leaders of those partitions that have no caught-up replica, blocking the caller.
+   */
+  public static PartitionLogs list(
+      Leaders leaders,
+      FollowedTopic topic,
+      List<Integer> partitions,
+      Deadline deadline,
+      Cancellation cancellation) {
+    Set<Integer> missing =
+        partitions.stream()
+            .filter(number -> number < topic.count())
+            .filter(number -> !topic.isIndexed() || !topic.partition(number).isCaughtUp())
+            .collect(Collectors.toSet());
+    if (missing.isEmpty()) {
+      return topic;
+    }
+    try (ClusterWait unused = ClusterWait.begin()) {
+      var nodes =
+          BrokerWait.block(
+              cancellation,
+              wait ->
+                  wait.await(
+                      deadline.remaining(),
+                      () -> leaders.nodes(List.of(topic.name())),
+                      Map::values));
+      Set<Integer> led =
+          Objects.requireNonNull(nodes.get(topic.name()))
+              .exceptionally(failure -> Map.of())
+              .getNow(Map.of())
+              .keySet();
+      List<TopicPartition> names =
+          missing.stream()
+              .filter(led::contains)
+              .map(number -> new TopicPartition(topic.name(), number))
+              .toList();
+      var offsets =
+          BrokerWait.block(
+              cancellation,
+              wait ->
+                  wait.await(
+                      deadline.remaining(),
+                      () -> send(leaders, names, deadline.remaining()),
+                      sent -> sent.stream().flatMap(each -> each.values().stream()).toList()));
+      return new LeaderBounds(topic, missing, nodes, offsets);
+    }
+  }
+
+  private static List<Map<TopicPartition, CompletableFuture<LeaderOffset>>> send(
+      Leaders leaders, List<TopicPartition> partitions, Duration timeout) {
+    Map<TopicPartition, Position> starts = new HashMap<>();
+    Map<TopicPartition, Position> ends = new HashMap<>();
+    for (TopicPartition partition : partitions) {
+      starts.put(partition, new Position.Earliest());
+      ends.put(partition, new Position.Latest());
+    }
+    return List.of(
+        leaders.ask(starts, IsolationLevel.READ_UNCOMMITTED, timeout),
+        leaders.ask(ends, IsolationLevel.READ_COMMITTED, timeout),
+        leaders.ask(ends, IsolationLevel.READ_UNCOMMITTED, timeout));
+  }
+
+  @Override
+  public int count() {
+    return topic.count();
+  }
+
+  @Override
+  public LogSnapshot snapshot(int number) {
+    if (!listed.contains(number)) {
+      return topic.snapshot(number);
+    }
+    ClusterPartition partition = topic.identify(number);
+    LeaderResponses.get(partition, "DescribeTopics", nodes.get(topic.name()));
+    if (!offsets.get(0).containsKey(partition.partition())) {
+      throw partition.failure(ErrorReason.LEADER_UNAVAILABLE, "has no leader; retry later");
+    }
+    long[] bounds =
+        offsets.stream()
+            .mapToLong(
+                each ->
+                    LeaderResponses.get(partition, "ListOffsets", each.get(partition.partition()))
+                        .offset())
+            .toArray();
+    return LogSnapshot.unindexed(
+        topic.source(), bounds[0], bounds[1], Math.max(bounds[0], bounds[2]));
+  }
+}

@@ -1,0 +1,168 @@
+package io.whence.log.follower;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.log.UnfollowedHead;
+import io.whence.log.segment.LogEnvironment;
+import io.whence.model.IsolationLevel;
+import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackfillLogTest {
+  private static final long SEAM = 203;
+  private static final long END = 208;
+  private static final FollowedEnds ENDS = new FollowedEnds(0, END, END);
+  private static final List<Long> COMMITTED =
+      LongStream.concat(LongStream.rangeClosed(0, 200), LongStream.of(205)).boxed().toList();
+
+  @TempDir private Path directory;
+
+  /** A committed and an aborted transaction span the seam, which splits a batch. */
+  private static byte[][] leader(int epoch) {
+    List<byte[]> batches = new ArrayList<>();
+    for (int offset = 0; offset < 200; offset += 4) {
+      batches.add(BatchBuilder.batch(offset).leaderEpoch(epoch).records(1, 4, 2, offset).build());
+    }
+    batches.add(
+        BatchBuilder.batch(200)
+            .leaderEpoch(epoch)
+            .producer(1, 0)
+            .transactional()
+            .record(300)
+            .build());
+    batches.add(
+        BatchBuilder.batch(201)
+            .leaderEpoch(epoch)
+            .producer(2, 0)
+            .transactional()
+            .records(5, 6, 7, 8)
+            .build());
+    batches.add(BatchBuilder.batch(205).leaderEpoch(epoch).record(400).build());
+    batches.add(BatchBuilder.abort(206, 2, 0, 500));
+    batches.add(BatchBuilder.commit(207, 1, 0, 500));
+    return batches.toArray(byte[][]::new);
+  }
+
+  private Follower open(String name) {
+    return Follower.open(directory.resolve(name), 0, "segment.bytes", 1024);
+  }
+
+  private Follower partial() throws IOException {
+    Follower replica = open("replica");
+    replica.log().restartAt(SEAM);
+    replica.log().append(Follower.joined(leader(1)), ENDS);
+    return replica;
+  }
+
+  private static BackfillLog stage(Follower replica, byte[]... batches) throws IOException {
+    BackfillLog older = BackfillLog.open(replica.log(), 0);
+    older.append(Follower.joined(batches), ENDS);
+    return older;
+  }
+
+  @Test
+  void transactionsAcrossTheSeam_resolvedAlsoAfterReopening() throws IOException {
+    try (Follower replica = partial()) {
+      assertThat(replica.log().prepend(stage(replica, leader(1)))).isTrue();
+      assertThat(replica.offsets(IsolationLevel.READ_COMMITTED)).isEqualTo(COMMITTED);
+      assertThat(replica.reopen().offsets(IsolationLevel.READ_COMMITTED)).isEqualTo(COMMITTED);
+      assertThat(replica.offsets(IsolationLevel.READ_UNCOMMITTED)).hasSize(206);
+      assertThat(replica.warnings).isEmpty();
+    }
+  }
+
+  @Test
+  void compactedGapAtTheSeam_isNotMistakenForALostSegment() throws IOException {
+    try (Follower replica = partial()) {
+      assertThat(replica.log().prepend(stage(replica, leader(1)[0], leader(1)[52]))).isTrue();
+      assertThat(replica.reopen().offsets(IsolationLevel.READ_COMMITTED))
+          .containsExactly(0L, 1L, 2L, 3L, 205L);
+    }
+  }
+
+  @Test
+  void crashAfterAnyMovedFile_keepsTheReplicaAndCompletesLater() throws IOException {
+    try (Follower replica = partial()) {
+      stage(replica, leader(1)).close();
+    }
+    Path home = directory.resolve("replica");
+    List<Path> files;
+    try (Stream<Path> staged = Files.list(home.resolve("backfill/replica"))) {
+      files =
+          staged
+              .filter(file -> file.getFileName().toString().startsWith("0"))
+              .sorted(Comparator.reverseOrder())
+              .toList();
+    }
+    assertThat(files).hasSizeGreaterThan(10);
+    for (Path file : files) {
+      String name = file.getFileName().toString();
+      Files.move(file, home.resolve(name));
+      Directories.copy(home, Files.createDirectory(directory.resolve(name)).resolve("replica"));
+      try (Follower recovered = open(name + "/replica")) {
+        recovered.log().confirm(ENDS);
+        assertThat(recovered.log().firstOffset()).isEqualTo(SEAM);
+        assertThat(recovered.position()).isEqualTo(END);
+        assertThat(recovered.log().prepend(stage(recovered, leader(1)))).isTrue();
+        assertThat(recovered.reopen().offsets(IsolationLevel.READ_COMMITTED)).isEqualTo(COMMITTED);
+      }
+    }
+  }
+
+  @Test
+  void interrupted_resumesAtItsPosition() throws IOException {
+    try (Follower replica = partial()) {
+      assertThat(replica.log().prepend(stage(replica, Arrays.copyOf(leader(1), 30)))).isFalse();
+      assertThat(BackfillLog.open(replica.reopen().log(), 0).position())
+          .isEqualTo(new FollowPosition(120, 1));
+    }
+  }
+
+  @Test
+  void newerEpochThanTheReplica_rejected() throws IOException {
+    try (Follower replica = partial()) {
+      assertThat(replica.log().prepend(stage(replica, leader(2)))).isFalse();
+      assertThat(replica.reopen().log().firstOffset()).isEqualTo(SEAM);
+    }
+  }
+
+  @Test
+  void recordsDeletedDuringTheBackfill_stayDeleted() throws IOException {
+    try (Follower replica = partial()) {
+      BackfillLog older = stage(replica, leader(1));
+      replica.log().confirm(new FollowedEnds(199, END, END));
+      assertThat(replica.log().prepend(older)).isTrue();
+      assertThat(replica.offsets(IsolationLevel.READ_COMMITTED)).containsExactly(199L, 200L, 205L);
+      assertThat(replica.reopen().offsets(IsolationLevel.READ_COMMITTED))
+          .containsExactly(199L, 200L, 205L);
+    }
+  }
+
+  @Test
+  void expiredSegments_becomeAHeadThatCanBeBackfilled() throws IOException {
+    try (Follower replica = open("replica").append(leader(1))) {
+      replica.log().expireBefore(150);
+      long first = replica.log().firstOffset();
+      assertThat(first).isBetween(100L, 152L);
+      assertThat(replica.log().snapshot().head())
+          .isEqualTo(new UnfollowedHead("prod", 0, first, first - 3));
+      assertThat(replica.deletions).isNotEmpty();
+      assertThat(replica.log().prepend(stage(replica, leader(1)))).isTrue();
+      for (LogEnvironment.Deletion deletion : replica.deletions) {
+        deletion.run();
+      }
+      assertThat(replica.offsets(IsolationLevel.READ_COMMITTED)).isEqualTo(COMMITTED);
+    }
+  }
+}

@@ -1,0 +1,299 @@
+package io.whence.source.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.whence.log.LogSnapshot;
+import io.whence.log.LogWatch;
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
+import io.whence.model.TopicPartition;
+import io.whence.source.IndexProgress;
+import io.whence.source.ReadRange;
+import io.whence.source.SourceHealth;
+import io.whence.source.kafka.index.IndexLimits;
+import io.whence.source.kafka.replica.StartPoint;
+import io.whence.testkit.BrokerComparison;
+import io.whence.testkit.BrokerWaits;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
+import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** On-demand indexing, backfill, retention and download accounting against a real broker. */
+@Tag(Tags.SLOW)
+class IndexCoverageIT {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final long HOUR_MS = 3_600_000;
+  private static final int RECORDS = 300;
+  private static final int VALUE_BYTES = 1_000;
+  private static KafkaBroker broker;
+  private static Admin admin;
+  private static KafkaProducer<byte[], byte[]> producer;
+
+  @TempDir private Path temporary;
+  private final String topic = "t" + UUID.randomUUID();
+  private final TopicPartition partition = new TopicPartition(topic, 0);
+  private final long nowMs = System.currentTimeMillis();
+  private final AtomicLong fetchedBytes = new AtomicLong();
+  private final AtomicLong rereadBytes = new AtomicLong();
+  private final AtomicInteger refreshes = new AtomicInteger();
+  private final AtomicReference<ExpectedDownload> forecast = new AtomicReference<>();
+  private final List<RuntimeException> failures = new CopyOnWriteArrayList<>();
+  private FollowedCluster cluster;
+  private KafkaSource source;
+
+  private final class Events implements KafkaEvents {
+    @Override
+    public void answered(String lane, int node, long records, long bytes, long nanos) {
+      fetchedBytes.addAndGet(bytes);
+    }
+
+    @Override
+    public void reread(String name, long bytes) {
+      rereadBytes.addAndGet(bytes);
+    }
+
+    @Override
+    public void refreshed(String name, boolean whole) {
+      refreshes.incrementAndGet();
+    }
+
+    @Override
+    public void expectsDownload(String name, ExpectedDownload download) {
+      forecast.set(download);
+    }
+
+    @Override
+    public void taskFailed(String name, RuntimeException failure) {
+      failures.add(failure);
+    }
+  }
+
+  @BeforeAll
+  static void startBroker() {
+    broker = KafkaBroker.start(Map.of("log.retention.ms", "-1", "log.roll.hours", "1000"));
+    admin = broker.admin();
+    producer =
+        KafkaProducers.create(
+            Map.of("bootstrap.servers", broker.bootstrapServers(), "linger.ms", 0),
+            new ByteArraySerializer(),
+            new ByteArraySerializer());
+  }
+
+  @AfterAll
+  static void stopBroker() {
+    producer.close();
+    admin.close();
+    broker.close();
+  }
+
+  @AfterEach
+  void closeSource() throws IOException {
+    if (cluster != null) {
+      cluster.close();
+    }
+    assertThat(failures).isEmpty();
+  }
+
+  /** Writes one record per hour to partition 0, and none to partition 1. */
+  private void create(String policy) {
+    KafkaTopics.create(
+        admin, new NewTopic(topic, 2, (short) 1).configs(Map.of("cleanup.policy", policy)));
+    IntStream.range(0, RECORDS).forEach(offset -> send(0, timeOf(offset), VALUE_BYTES));
+    producer.flush();
+  }
+
+  private void send(int number, long timestampMs, int bytes) {
+    producer.send(new ProducerRecord<>(topic, number, timestampMs, new byte[1], new byte[bytes]));
+  }
+
+  private long timeOf(int offset) {
+    return nowMs - (RECORDS - offset) * HOUR_MS + HOUR_MS / 2;
+  }
+
+  private Path directory() {
+    return temporary.resolve("replicas");
+  }
+
+  private void restart(StartPoint start, IndexLimits limits) throws IOException {
+    closeSource();
+    fetchedBytes.set(0);
+    Map<String, Object> client =
+        Map.of("bootstrap.servers", broker.bootstrapServers(), "max.partition.fetch.bytes", 20_000);
+    cluster =
+        FollowedCluster.open(
+            directory(), client, start, topic, Duration.ofMillis(250), limits, new Events());
+    source = cluster.source();
+    await().atMost(LIMIT).ignoreExceptions().until(() -> source.topics().size() == 1);
+  }
+
+  /** So slow that no download gets past its first batch. */
+  private static IndexLimits crawl() {
+    return new IndexLimits(Optional.empty(), Optional.of(1L));
+  }
+
+  private IndexProgress progress() {
+    return source.indexProgress(partition).orElseThrow();
+  }
+
+  private void awaitIndexFrom(long offset) {
+    await()
+        .atMost(LIMIT)
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> {
+              assertThat(source.snapshot(partition).firstOffset()).isEqualTo(offset);
+              assertThat(progress().state()).isEqualTo(IndexProgress.State.FOLLOWING);
+            });
+    assertThat(source.snapshot(partition).logStartOffset()).isZero();
+  }
+
+  private void assertUnindexed() {
+    assertThat(source.isReady()).isTrue();
+    assertThat(source.health().state()).isEqualTo(SourceHealth.State.READY);
+    assertThat(source.logs(topic).count()).isEqualTo(2);
+    assertThatThrownBy(() -> source.snapshot(partition)).hasMessageContaining("is not indexed");
+    assertThat(
+            source
+                .catchUp(List.of(partition), BrokerWaits.inline(Cancellation.NONE))
+                .await()
+                .indefinitely()
+                .get(partition)
+                .reason())
+        .isEqualTo(ErrorReason.NOT_FOLLOWED);
+    LogSnapshot log = source.logsOrBounds(topic, List.of(0), Cancellation.NONE).snapshot(0);
+    assertThat(log.bounds(IsolationLevel.READ_COMMITTED)).isEqualTo(new LogBounds(0, RECORDS));
+    assertThat(
+            source.read(
+                log,
+                new ReadRange(partition, 7, 1, 1, IsolationLevel.READ_COMMITTED),
+                Cancellation.NONE))
+        .extracting(record -> record.stamp().timestampMs())
+        .containsExactly(timeOf(7));
+    assertThat(fetchedBytes).hasValue(0);
+  }
+
+  @Test
+  void never_ignoresRequestsAndCreatesNoFiles() throws IOException {
+    create("delete");
+    restart(new StartPoint.Never(), IndexLimits.DEFAULT);
+    source.requestIndex(topic, 0);
+    await().atMost(LIMIT).until(() -> refreshes.get() > 2);
+    assertUnindexed();
+    assertThat(directory()).doesNotExist();
+  }
+
+  @Test
+  void onDemand_coversQueriedTimesAndResumesAfterARestart() throws IOException {
+    create("delete");
+    restart(new StartPoint.OnDemand(), crawl());
+    assertUnindexed();
+    assertThat(directory()).isDirectoryNotContaining(Files::isDirectory);
+    source.requestIndex(topic, Long.MAX_VALUE);
+    awaitIndexFrom(RECORDS);
+    source.requestIndex(topic, timeOf(200));
+    await().atMost(LIMIT).until(() -> progress().remainingMs().isPresent());
+    assertThat(progress().fetchedOffsets() + progress().remainingOffsets()).isEqualTo(100);
+    send(0, nowMs, 1);
+    await("new records bypass the limit")
+        .atMost(LIMIT)
+        .until(() -> source.snapshot(partition).highWatermark() > RECORDS);
+    assertThat(progress().state()).isEqualTo(IndexProgress.State.BACKFILLING);
+
+    restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
+    awaitIndexFrom(200);
+    assertThat(source.snapshot(partition).head().mayHave(timeOf(200))).isFalse();
+  }
+
+  @Test
+  void watch_startsTheIndexAndIsNotifiedOfTheBackfill() throws IOException {
+    create("delete");
+    restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
+    AtomicLong firstSeen = new AtomicLong(-1);
+    try (LogWatch unused =
+        source.watch(
+            partition,
+            timeOf(250),
+            () -> firstSeen.set(source.preloadedLogs().get(0).snapshot().firstOffset()))) {
+      await().atMost(LIMIT).until(() -> firstSeen.get() == 250);
+    }
+  }
+
+  @Test
+  void earlierStart_fetchesOnlyTheMissingRange() throws IOException {
+    create("delete");
+    restart(new StartPoint.Ago(Duration.ofHours(250)), IndexLimits.DEFAULT);
+    awaitIndexFrom(50);
+    restart(new StartPoint.Earliest(), IndexLimits.DEFAULT);
+    awaitIndexFrom(0);
+    assertThat(fetchedBytes.get()).isBetween(50L * VALUE_BYTES, 150L * VALUE_BYTES);
+    new SnapshotQuestions(nowMs, new Random(nowMs))
+        .ask(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 50);
+  }
+
+  @Test
+  void retention_dropsOldSegmentsAndLimitsBackfill() throws IOException {
+    create("delete");
+    restart(
+        new StartPoint.Earliest(),
+        new IndexLimits(Optional.of(Duration.ofHours(100)), Optional.empty()));
+    awaitIndexFrom(200);
+    restart(
+        new StartPoint.Earliest(),
+        new IndexLimits(Optional.of(Duration.ofMinutes(1)), Optional.empty()));
+    awaitIndexFrom(RECORDS);
+    assertThat(source.snapshot(partition).sizeBytes()).isZero();
+    assertThat(fetchedBytes).hasValue(0);
+  }
+
+  @Test
+  void limitedCatchUp_isAnnouncedAndDoesNotStarveOtherPartitions() throws IOException {
+    create("delete");
+    restart(new StartPoint.Earliest(), crawl());
+    TopicPartition live = new TopicPartition(topic, 1);
+    await()
+        .atMost(LIMIT)
+        .until(() -> forecast.get() != null && source.health().partitions().caughtUp() == 1);
+    assertThat(forecast.get().bytes()).isBetween(280L * VALUE_BYTES, 330L * VALUE_BYTES);
+    send(1, nowMs, VALUE_BYTES);
+    await().atMost(LIMIT).until(() -> source.snapshot(live).highWatermark() == 1);
+    assertThat(progress().state()).isEqualTo(IndexProgress.State.CATCHING_UP);
+    assertThat(progress().remainingOffsets()).isGreaterThan(250);
+  }
+
+  @Test
+  void compactionCheck_countsItsBytes() throws IOException {
+    create("compact");
+    restart(new StartPoint.Earliest(), IndexLimits.DEFAULT);
+    await().atMost(LIMIT).until(() -> rereadBytes.get() > RECORDS * VALUE_BYTES);
+  }
+}
