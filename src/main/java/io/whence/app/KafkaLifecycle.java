@@ -144,7 +144,7 @@ final class KafkaLifecycle implements SourceLifecycle {
         config.requestTimeout(),
         resources.clock(),
         committer,
-        KafkaGroupOptions.usualTransactionPrefix(name),
+        config.transactions() ? KafkaGroupOptions.usualTransactionPrefix(name) : "",
         new KafkaGroupOptions.RequestMemory(
             groupsConfig.requestWindow(), groupsConfig.maxRequests()));
   }

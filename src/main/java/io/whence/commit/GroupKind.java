@@ -7,5 +7,9 @@ public enum GroupKind {
   /** Members of Kafka's classic protocol. */
   CLASSIC,
   /** Members of Kafka's consumer protocol (KIP-848). */
-  CONSUMER
+  CONSUMER,
+  /** Members of the Kafka Streams protocol (KIP-1071). */
+  STREAMS,
+  /** A share group (KIP-932), which has no committed offsets. */
+  SHARE
 }

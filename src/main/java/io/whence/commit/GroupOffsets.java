@@ -40,6 +40,17 @@ public interface GroupOffsets {
     return Uni.createFrom().item(groups());
   }
 
+  /** Reads the state and members of several groups. Each group fails independently. */
+  default Uni<DescribedGroups> describe(Collection<String> groups, BrokerWait wait) {
+    DescribedGroups none = name -> Optional.empty();
+    return Uni.createFrom().item(none);
+  }
+
+  /** Returns the guarantees that commits to this source are currently known to lack. */
+  default List<String> commitWarnings() {
+    return List.of();
+  }
+
   /**
    * Reads the groups with matching names in batches. Each group fails independently.
    *

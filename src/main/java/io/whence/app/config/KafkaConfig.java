@@ -92,4 +92,10 @@ public interface KafkaConfig {
    */
   @WithDefault("5m")
   Duration compactionCheck();
+
+  /**
+   * Use transactions for guarded commits. Disable if the cluster has no transaction coordinator.
+   */
+  @WithDefault("true")
+  boolean transactions();
 }

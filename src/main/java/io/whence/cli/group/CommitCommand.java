@@ -95,6 +95,7 @@ public final class CommitCommand implements Callable<Integer> {
         new CommitTable(output).print(response, request.getGroup(), dryRun);
         tally.printFailures(output);
       }
+      GroupWarnings.print(request.getGroup(), response.getWarningsList(), output);
       return tally.exitCodeOfDoing();
     }
   }

@@ -106,6 +106,7 @@ public final class ResetCommand implements Callable<Integer> {
           show(
               file.map(rows -> plans.stream().map(rows::markFallbacks).toList()).orElse(plans),
               table);
+      plans.forEach(plan -> GroupWarnings.print(plan.getGroup(), plan.getWarningsList(), output));
       if (!ready) {
         return ExitCode.SOME_FAILED;
       }
@@ -119,7 +120,7 @@ public final class ResetCommand implements Callable<Integer> {
       if (isWanted(plans)) {
         apply(client, plans, table);
       }
-      return ExitCode.ANSWERED;
+      return GroupWarnings.exitCode(requests, plans, output);
     }
   }
 
@@ -278,6 +279,7 @@ public final class ResetCommand implements Callable<Integer> {
       fallbacks.decide(plan, request);
       try {
         applied.add(application.apply(plan.getGroup(), request.build()));
+        GroupWarnings.printNew(plan, applied.get(applied.size() - 1), output);
       } catch (CallFailedException | OutcomeUnknownException e) {
         applied.forEach(
             done ->

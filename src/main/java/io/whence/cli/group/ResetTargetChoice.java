@@ -9,6 +9,8 @@ import io.whence.v1.ResetToEarliest;
 import io.whence.v1.ResetToLatest;
 import io.whence.v1.ResetToMaxTimestamp;
 import io.whence.v1.ResetToSourceGroup;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -86,6 +88,18 @@ final class ResetTargetChoice {
         paramLabel = "GROUP",
         description = "Group ID in --from-source. Default: the same ID.")
     private String group = "";
+
+    @Option(
+        names = "--mirror-prefix",
+        paramLabel = "PREFIX",
+        description = "Prefix that mirroring added to the topic names, such as 'east.'.")
+    private String topicPrefix = "";
+
+    @Option(
+        names = "--mirror-topic",
+        paramLabel = "ORIGINAL=MIRROR",
+        description = "A topic in --from-source and the name of its mirror. Repeatable.")
+    private Map<String, String> topicNames = new LinkedHashMap<>();
   }
 
   /** Returns the file to read offsets from; empty for another target. */
@@ -125,6 +139,8 @@ final class ResetTargetChoice {
       target.setSourceGroup(
           ResetToSourceGroup.newBuilder()
               .setSource(sourceGroup.source)
+              .setTopicPrefix(sourceGroup.topicPrefix)
+              .putAllTopicNames(sourceGroup.topicNames)
               .setGroup(sourceGroup.group));
     }
     return target.build();

@@ -44,6 +44,9 @@ final class OffsetsFold {
     } else if (key instanceof OffsetsKey.ConsumerGroup consumer) {
       draft(consumer.group()).state =
           value == null ? GroupState.SIMPLE : new GroupState(GroupKind.CONSUMER, 0, -1);
+    } else if (key instanceof OffsetsKey.StreamsGroup streams) {
+      draft(streams.group()).state =
+          value == null ? GroupState.SIMPLE : new GroupState(GroupKind.STREAMS, 0, -1);
     } else if (key instanceof OffsetsKey.ConsumerMember member) {
       Map<String, String> members = draft(member.group()).members;
       if (value == null) {
@@ -130,8 +133,9 @@ final class OffsetsFold {
   }
 
   private static GroupState stateOf(Draft draft) {
-    return draft.state.kind() == GroupKind.CONSUMER
-        ? new GroupState(GroupKind.CONSUMER, draft.members.size(), -1)
+    GroupKind kind = draft.state.kind();
+    return kind == GroupKind.CONSUMER || kind == GroupKind.STREAMS
+        ? new GroupState(kind, draft.members.size(), -1)
         : draft.state;
   }
 }

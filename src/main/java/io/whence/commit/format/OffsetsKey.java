@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
  *   2       STRING group                                  metadata of a classic group
  *   3       STRING group                                  metadata of a consumer group (KIP-848)
  *   5       STRING group, STRING member                   a member of a consumer group
+ *   17      STRING group                                  metadata of a Streams group (KIP-1071)
+ *   19      STRING group, STRING member                   a member of a Streams group
  *   22344   STRING group, STRING request id               a request that was answered; ours alone
  * </pre>
  *
@@ -26,7 +28,10 @@ public sealed interface OffsetsKey {
   /** Metadata of a consumer group. */
   record ConsumerGroup(String group) implements OffsetsKey {}
 
-  /** A member of a consumer group. */
+  /** Metadata of a Streams group. */
+  record StreamsGroup(String group) implements OffsetsKey {}
+
+  /** A member of a consumer or Streams group. */
   record ConsumerMember(String group, String member) implements OffsetsKey {}
 
   /** A request that was answered. */
@@ -43,7 +48,9 @@ public sealed interface OffsetsKey {
           new Offset(in.readString(), in.readString(), in.readInt());
       case Types.CLASSIC_GROUP -> new ClassicGroup(in.readString());
       case Types.CONSUMER_GROUP -> new ConsumerGroup(in.readString());
-      case Types.CONSUMER_MEMBER -> new ConsumerMember(in.readString(), in.readString());
+      case Types.STREAMS_GROUP -> new StreamsGroup(in.readString());
+      case Types.CONSUMER_MEMBER, Types.STREAMS_MEMBER ->
+          new ConsumerMember(in.readString(), in.readString());
       case Types.REQUEST -> new Request(in.readString(), in.readString());
       default -> new Other(type);
     };
@@ -75,6 +82,8 @@ public sealed interface OffsetsKey {
     static final short CLASSIC_GROUP = 2;
     static final short CONSUMER_GROUP = 3;
     static final short CONSUMER_MEMBER = 5;
+    static final short STREAMS_GROUP = 17;
+    static final short STREAMS_MEMBER = 19;
     static final short REQUEST = 0x5748;
 
     private Types() {}

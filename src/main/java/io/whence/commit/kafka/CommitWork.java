@@ -1,6 +1,7 @@
 package io.whence.commit.kafka;
 
 import io.whence.commit.CommitEntry;
+import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.Expected;
@@ -18,7 +19,6 @@ import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsResult;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
-import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 
 /**
  * Does one commit request: guarded ones as a compare-and-set where the cluster allows transactions,
@@ -29,7 +29,7 @@ final class CommitWork {
   private final RenewedAdmin admin;
   private final TopicChecks checks;
   private final GuardedCommits guarded;
-  private final TransactionRight right;
+  private final TransactionSupport transactions;
 
   /**
    * Makes the work.
@@ -37,11 +37,14 @@ final class CommitWork {
    * @param admin commits
    */
   CommitWork(
-      RenewedAdmin admin, TopicChecks checks, GuardedCommits guarded, TransactionRight right) {
+      RenewedAdmin admin,
+      TopicChecks checks,
+      GuardedCommits guarded,
+      TransactionSupport transactions) {
     this.admin = admin;
     this.checks = checks;
     this.guarded = guarded;
-    this.right = right;
+    this.transactions = transactions;
   }
 
   /**
@@ -56,7 +59,7 @@ final class CommitWork {
       if (request.dryRun()) {
         return dryRun(request, facts, deadline);
       }
-      return isGuarded(request) && right.isThere()
+      return isGuarded(request)
           ? guarded(request, facts, deadline)
           : plain(request, facts, deadline);
     } catch (KafkaException e) {
@@ -81,14 +84,24 @@ final class CommitWork {
 
   private List<CommitResult> guarded(
       CommitRequest request, List<EntryFacts> facts, Deadline deadline) {
-    try {
-      List<CommitResult> results = new GuardedCommit(guarded, request, facts, deadline).run();
-      right.grant();
-      return results;
-    } catch (TransactionalIdAuthorizationException e) {
-      right.deny();
-      return plain(request, facts, deadline);
+    if (transactions.isAvailable()) {
+      try {
+        List<CommitResult> results = new GuardedCommit(guarded, request, facts, deadline).run();
+        // A request that fails its guards starts no transaction.
+        if (results.stream().anyMatch(result -> result.outcome() == CommitOutcome.COMMITTED)) {
+          transactions.succeeded();
+        }
+        return results;
+      } catch (KafkaException e) {
+        if (!TransactionSupport.isRejection(e)) {
+          throw e;
+        }
+        transactions.rejected(e);
+      }
     }
+    List<CommitResult> results = plain(request, facts, deadline);
+    transactions.fellBack();
+    return results;
   }
 
   /** What somebody commits between the reading and the writing is written over. */
@@ -127,6 +140,13 @@ final class CommitWork {
     ErrorReason reason = ClusterFailures.reasonOf(failure);
     if (reason == ErrorReason.GROUP_ACTIVE) {
       throw guarded.members().active(group, deadline);
+    }
+    if (reason == ErrorReason.UNKNOWN_GROUP) {
+      // A commit creates a missing group, so this one exists with another type.
+      throw guarded
+          .members()
+          .explainRejection(group, deadline)
+          .orElseGet(() -> guarded.failures().ofGroup(failure, group));
     }
     if (reason == ErrorReason.LEADER_UNAVAILABLE) {
       throw guarded.failures().untold(failure, group);

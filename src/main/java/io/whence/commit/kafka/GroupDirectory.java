@@ -48,9 +48,12 @@ final class GroupDirectory {
     this.leaders = leaders;
   }
 
-  /** Emits all groups, including those without offsets. Fails if any cannot be read. */
+  /**
+   * Emits all groups, including share groups and others without offsets. Fails if any cannot be
+   * read.
+   */
   Uni<Collection<Group>> groups(Deadline deadline, BrokerWait wait) {
-    return groups(name -> true, deadline, wait)
+    return matching(group -> keepsOffsets(group) || kind(group) == GroupKind.SHARE, deadline, wait)
         .map(
             read -> {
               if (!read.failures().isEmpty()) {
@@ -62,6 +65,11 @@ final class GroupDirectory {
 
   /** Emits the readable groups and the failures of the others. Fails if none is readable. */
   Uni<GroupsRead> groups(Predicate<String> wanted, Deadline deadline, BrokerWait wait) {
+    return matching(group -> keepsOffsets(group) && wanted.test(group.groupId()), deadline, wait);
+  }
+
+  private Uni<GroupsRead> matching(
+      Predicate<GroupListing> wanted, Deadline deadline, BrokerWait wait) {
     // An unresponsive broker uses the whole timeout, so half is reserved for OffsetFetch.
     Deadline half = deadline.within(deadline.remaining().dividedBy(2));
     List<WhenceException> failed = new ArrayList<>();
@@ -99,13 +107,11 @@ final class GroupDirectory {
   }
 
   private List<GroupListing> listed(
-      Listing listing, Predicate<String> wanted, List<WhenceException> failed) {
+      Listing listing, Predicate<GroupListing> wanted, List<WhenceException> failed) {
     leaders.failure(listing.offsetsTopic()).ifPresent(failed::add);
     AdminCalls.result(listing.groups().errors())
         .forEach(error -> failed.add(failures.ofCluster(error)));
-    return AdminCalls.result(listing.groups().valid()).stream()
-        .filter(group -> keepsOffsets(group) && wanted.test(group.groupId()))
-        .toList();
+    return AdminCalls.result(listing.groups().valid()).stream().filter(wanted).toList();
   }
 
   /** One OffsetFetch batch and its pending result. */
@@ -136,7 +142,8 @@ final class GroupDirectory {
     GroupType type = group.type().orElse(GroupType.CLASSIC);
     return switch (type) {
       case CONSUMER, STREAMS -> true;
-      case CLASSIC -> group.isSimpleConsumerGroup() || group.protocol().equals(CONSUMERS);
+      // isSimpleConsumerGroup() is false if the broker reports no group type, as before Kafka 3.8.
+      case CLASSIC -> group.protocol().isEmpty() || group.protocol().equals(CONSUMERS);
       default -> false;
     };
   }
@@ -182,12 +189,7 @@ final class GroupDirectory {
   }
 
   private static GroupKind kind(GroupListing group) {
-    if (group.isSimpleConsumerGroup()) {
-      return GroupKind.SIMPLE;
-    }
-    // The Kafka Streams protocol extends the consumer protocol.
-    return group.type().orElse(GroupType.CLASSIC) == GroupType.CLASSIC
-        ? GroupKind.CLASSIC
-        : GroupKind.CONSUMER;
+    return KafkaMemberships.kind(
+        group.type().orElse(GroupType.CLASSIC), group.protocol().isEmpty());
   }
 }

@@ -1,109 +1,80 @@
 package io.whence.commit.kafka;
 
+import io.whence.commit.Membership;
+import io.whence.commit.Membership.Member;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
-import java.util.Collection;
+import io.whence.source.BrokerWait;
 import java.util.List;
-import java.util.Objects;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
-import org.apache.kafka.clients.admin.MemberDescription;
+import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Says who the members of a group are: the cluster refuses to change the offsets of a group that
- * has some, and doesn't say whom to stop. Waits for answers. Thread safety: thread-safe.
+ * Explains why a coordinator rejects changes to a group: its error names no members, and a share
+ * group causes the same error. Blocks on the cluster. Thread safety: thread-safe.
  */
 final class GroupMembers {
-  private static final int SHOWN_MEMBERS = 10;
-  private static final int SHOWN_TOPICS = 5;
-
   private final RenewedAdmin admin;
 
   GroupMembers(RenewedAdmin admin) {
     this.admin = admin;
   }
 
-  /** Returns the members; throws what Kafka's client throws. */
-  Collection<MemberDescription> of(String group, Deadline deadline) {
-    try {
-      var answers =
-          admin
-              .client()
-              .describeConsumerGroups(
-                  List.of(group),
-                  new DescribeConsumerGroupsOptions().timeoutMs(deadline.remainingMs()));
-      var answer = Objects.requireNonNull(answers.describedGroups().get(group));
-      return AdminCalls.await(answer, deadline).members();
-    } catch (GroupIdNotFoundException e) {
-      return List.of();
-    }
+  private Membership describe(String group, Deadline deadline) {
+    Membership membership =
+        BrokerWait.block(
+                Cancellation.NONE,
+                wait -> new GroupDescriber(admin, deadline, wait).run(List.of(group)))
+            .membership(group);
+    membership.rejectShareGroup(group);
+    return membership;
   }
 
-  /** Fails with {@code GROUP_ACTIVE} if there are members. */
+  /**
+   * Fails with {@code GROUP_ACTIVE} if there are members, or {@code UNSUPPORTED} for a share group.
+   */
   void requireNone(String group, Deadline deadline) {
-    Collection<MemberDescription> members = of(group, deadline);
+    List<Member> members = describe(group, deadline).members();
     if (!members.isEmpty()) {
       throw active(group, members);
     }
   }
 
-  /** Returns the failure of a group that the cluster says has members. */
-  WhenceException active(String group, Deadline deadline) {
+  /**
+   * Explains a membership error from the coordinator. Returns empty if the group has no members.
+   */
+  Optional<WhenceException> explainRejection(String group, Deadline deadline) {
     try {
-      return active(group, of(group, deadline));
+      Membership membership = describe(group, deadline);
+      return membership.isInactive()
+          ? Optional.empty()
+          : Optional.of(active(group, membership.members()));
+    } catch (WhenceException e) {
+      return Optional.of(e);
     } catch (KafkaException e) {
-      return active(group, List.of()); // That it has some is known all the same.
+      return Optional.of(active(group, List.of()));
     }
   }
 
-  static WhenceException active(String group, Collection<MemberDescription> members) {
-    String shown =
-        members.isEmpty()
-            ? "member list unavailable"
-            : members.stream()
-                .limit(SHOWN_MEMBERS)
-                .map(GroupMembers::shown)
-                .collect(Collectors.joining("; "));
-    int more = members.size() - SHOWN_MEMBERS;
-    String all = more > 0 ? shown + "; and " + more + " more" : shown;
+  /** Returns the failure for a membership error, even if the members have left since. */
+  WhenceException active(String group, Deadline deadline) {
+    return explainRejection(group, deadline).orElseGet(() -> active(group, List.of()));
+  }
+
+  static WhenceException active(String group, List<Member> members) {
+    String summary = members.isEmpty() ? "member list unavailable" : Membership.summary(members);
     return WhenceException.of(
         ErrorReason.GROUP_ACTIVE,
         "group '"
             + group
             + "' has active members that would overwrite the new offsets; stop them first: "
-            + all,
+            + summary,
         "group",
         group,
         "members",
-        all);
-  }
-
-  private static String shown(MemberDescription member) {
-    TreeSet<String> topics = new TreeSet<>();
-    for (TopicPartition partition : member.assignment().topicPartitions()) {
-      topics.add(partition.topic());
-    }
-    int more = topics.size() - SHOWN_TOPICS;
-    String named = topics.stream().limit(SHOWN_TOPICS).collect(Collectors.joining(", "));
-    return member.consumerId()
-        + " (client "
-        + member.clientId()
-        + " at "
-        + host(member.host())
-        + ", topics: "
-        + (topics.isEmpty() ? "none" : named)
-        + (more > 0 ? " and " + more + " more" : "")
-        + ")";
-  }
-
-  /** Brokers give addresses with a slash before them. */
-  private static String host(String told) {
-    return told.startsWith("/") ? told.substring(1) : told;
+        summary);
   }
 }

@@ -21,7 +21,7 @@ import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +59,7 @@ final class GuardedCommit {
 
   private int fenced;
   private int faults;
+  private boolean rejectedWhileEmpty;
 
   GuardedCommit(
       GuardedCommits with, CommitRequest request, List<EntryFacts> facts, Deadline deadline) {
@@ -72,7 +73,8 @@ final class GuardedCommit {
   /**
    * Commits, or refuses to.
    *
-   * @throws TransactionalIdAuthorizationException if the cluster allows no transactions
+   * @throws KafkaException if nothing was committed because the cluster denies or lacks
+   *     transactions
    */
   List<CommitResult> run() {
     producer = with.producers().take(request.group()).orElse(null);
@@ -168,7 +170,7 @@ final class GuardedCommit {
       current.kafka().abortTransaction();
     } catch (CommitFailedException e) {
       abort(current);
-      throw with.members().active(request.group(), deadline);
+      membershipRejected();
     } catch (AuthorizationException e) {
       abort(current);
       throw e;
@@ -177,6 +179,23 @@ final class GuardedCommit {
       passOver(e);
     }
     return false;
+  }
+
+  /**
+   * Fails unless the last member may just have left. Before Kafka 3.3, the coordinator rejects
+   * {@link ForeignMember} even for an empty group. No API version indicates this, so a second
+   * rejection is the evidence.
+   */
+  private void membershipRejected() {
+    Optional<WhenceException> explained =
+        with.members().explainRejection(request.group(), deadline);
+    if (explained.isPresent()) {
+      throw explained.get();
+    }
+    if (rejectedWhileEmpty) {
+      throw new UnsupportedVersionException("requires Kafka 3.3 or later");
+    }
+    rejectedWhileEmpty = true;
   }
 
   /** Makes it final. */
@@ -256,7 +275,7 @@ final class GuardedCommit {
     if (undecided != null) {
       return untold(failure);
     }
-    return failure instanceof TransactionalIdAuthorizationException
+    return TransactionSupport.isRejection(failure)
         ? failure
         : with.failures().ofGroup(failure, request.group());
   }

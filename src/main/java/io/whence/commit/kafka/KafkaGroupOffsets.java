@@ -6,6 +6,7 @@ import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
+import io.whence.commit.DescribedGroups;
 import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
@@ -57,7 +58,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   private final GroupDirectory directory;
   private final GroupProducers producers;
-  private final TransactionRight right;
+  private final TransactionSupport transactions;
   private final CommitWork commits;
   private final GroupDeletion deletion;
   private final OffsetsHistory history;
@@ -75,7 +76,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
         new GroupDirectory(
             readAdmin, failures, new OffsetsLeaders(readAdmin, failures, options.source()));
     producers = new GroupProducers(options);
-    right = new TransactionRight(options.source(), options.transactionPrefix());
+    transactions = new TransactionSupport(options.source(), options.transactionPrefix());
     GuardedCommits guarded =
         new GuardedCommits(
             options.source(),
@@ -84,7 +85,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
             new GroupMembers(readAdmin),
             failures,
             options.clock());
-    commits = new CommitWork(commitAdmin, new TopicChecks(commitAdmin, failures), guarded, right);
+    commits =
+        new CommitWork(commitAdmin, new TopicChecks(commitAdmin, failures), guarded, transactions);
     deletion = new GroupDeletion(commitAdmin, guarded);
     history = new OffsetsHistory(readAdmin, options, failures);
   }
@@ -115,7 +117,12 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   @Override
   public List<String> warnings() {
-    return right.warning().map(List::of).orElse(List.of());
+    return commitWarnings();
+  }
+
+  @Override
+  public List<String> commitWarnings() {
+    return transactions.warnings();
   }
 
   /**
@@ -149,6 +156,21 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   @Override
   public Uni<Collection<Group>> fetchAll(BrokerWait wait) {
     return directory.groups(deadline(), wait);
+  }
+
+  @Override
+  public Uni<DescribedGroups> describe(Collection<String> groups, BrokerWait wait) {
+    return new GroupDescriber(readAdmin, deadline(), wait)
+        .run(List.copyOf(groups))
+        .map(
+            described ->
+                name -> {
+                  try {
+                    return Optional.of(described.membership(name));
+                  } catch (RuntimeException e) {
+                    throw failures.ofGroup(e, name);
+                  }
+                });
   }
 
   /**

@@ -85,7 +85,7 @@ final class PartitionPlanner {
   private Optional<WhenceException> excludedAtOrigin(TopicPartition partition) {
     return request.target() instanceof ResetTarget.OfSourceGroup other
             && other.group().offset(partition).isPresent()
-        ? ExcludedTopic.find(other.source(), partition.topic())
+        ? ExcludedTopic.find(other.source(), other.original(partition).topic())
         : Optional.empty();
   }
 

@@ -52,9 +52,27 @@ public sealed interface ResetTarget {
    * the group has not read there.
    *
    * @param source the other source
-   * @param group the group there, as it was when the plan was asked for
+   * @param group a snapshot of the group there, with its topics renamed to their mirrors
+   * @param originalTopics maps a mirror topic to its name in the other source
    */
-  record OfSourceGroup(LogSource source, Group group) implements ResetTarget {}
+  record OfSourceGroup(LogSource source, Group group, Map<String, String> originalTopics)
+      implements ResetTarget {
+    /** Copies the names. */
+    public OfSourceGroup {
+      originalTopics = Map.copyOf(originalTopics);
+    }
+
+    /** Creates a target whose topics have the same names in both sources. */
+    public OfSourceGroup(LogSource source, Group group) {
+      this(source, group, Map.of());
+    }
+
+    /** Returns the partition of the other source that {@code mirror} is a copy of. */
+    TopicPartition original(TopicPartition mirror) {
+      return new TopicPartition(
+          originalTopics.getOrDefault(mirror.topic(), mirror.topic()), mirror.partition());
+    }
+  }
 
   /**
    * An offset for each partition.

@@ -26,6 +26,7 @@ import io.whence.source.SourceKind;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Finds where a group goes on in a log that has the records of another source's log, in any order
@@ -39,6 +40,7 @@ final class SourceGroupFinder {
   private final LogSource here;
   private final LogSource there;
   private final Group group;
+  private final UnaryOperator<TopicPartition> originals;
   private final IsolationLevel isolation;
   private final PartitionReads reads;
   private final Cancellation cancellation;
@@ -54,6 +56,7 @@ final class SourceGroupFinder {
     this.here = here;
     this.there = other.source();
     this.group = other.group();
+    this.originals = other::original;
     this.isolation = request.isolation();
     this.reads = reads;
     this.cancellation = cancellation;
@@ -69,6 +72,7 @@ final class SourceGroupFinder {
     List<TopicPartition> committed =
         request.partitions().stream()
             .filter(partition -> other.group().offset(partition).isPresent())
+            .map(other::original)
             .toList();
     PartitionReads reads = new PartitionReads(other.source());
     return reads
@@ -85,8 +89,9 @@ final class SourceGroupFinder {
    * @throws WhenceException {@code PARTITION_COUNT_CHANGED} if the topics differ, or why the other
    *     log can't be read
    */
-  Aim find(TopicPartition partition, LogSnapshot log) {
-    Optional<CommittedOffset> committed = group.offset(partition);
+  Aim find(TopicPartition mirror, LogSnapshot log) {
+    TopicPartition partition = originals.apply(mirror);
+    Optional<CommittedOffset> committed = group.offset(mirror);
     if (committed.isEmpty()) {
       return Aim.nowhere(name() + " has no committed offset for this partition");
     }
@@ -94,7 +99,7 @@ final class SourceGroupFinder {
     LogSnapshot other;
     try {
       other = reads.snapshot(partition);
-      requireSamePartitions(partition.topic());
+      requireSamePartitions(mirror.topic(), partition.topic());
     } catch (WhenceException e) {
       if (isNotArchived(e, partition.topic(), committed.get())) {
         return start(log, "archive '" + there.name() + "' lacks this partition");
@@ -129,9 +134,9 @@ final class SourceGroupFinder {
     return "group '" + group.name() + "' of source '" + there.name() + "'";
   }
 
-  private void requireSamePartitions(String topic) {
+  private void requireSamePartitions(String topic, String original) {
     int ours = here.topic(topic).partitionCount();
-    int theirs = there.topic(topic).partitionCount();
+    int theirs = there.topic(original).partitionCount();
     if (ours != theirs) {
       throw WhenceException.of(
           ErrorReason.PARTITION_COUNT_CHANGED,

@@ -49,7 +49,7 @@ public final class ApplyResetHandler {
     scope.listener().onPartitions(scope.rpc(), plan.partitions().size());
     return Uni.createFrom()
         .completionStage(applier.apply(plan.id(), decision, writer, offsets, scope.cancellation()))
-        .map(applied -> response(plan, applied));
+        .map(applied -> response(plan, applied, offsets.commitWarnings()));
   }
 
   private static void check(ApplyResetRequest request, CallLimits limits) {
@@ -130,10 +130,11 @@ public final class ApplyResetHandler {
         FieldPath.of("accepted_fallbacks", index), what, "the plan has no " + what);
   }
 
-  private static ApplyResetResponse response(ResetPlan plan, List<AppliedReset> applied) {
+  private static ApplyResetResponse response(
+      ResetPlan plan, List<AppliedReset> applied, List<String> warnings) {
     ApplyResetResponse.Builder response =
         ApplyResetResponse.newBuilder().setSource(plan.source()).setGroup(plan.group());
     applied.forEach(reset -> response.addPartitions(PlanAnswers.applied(reset)));
-    return response.build();
+    return response.addAllWarnings(warnings).build();
   }
 }

@@ -33,6 +33,7 @@ final class CommitAnswers {
     CommitOffsetResponse.Builder response =
         CommitOffsetResponse.newBuilder()
             .setSource(source)
+            .addAllWarnings(scope.groupOffsets(scope.source(source)).commitWarnings())
             .setServerTimeMs(scope.serverTimeMs())
             .setReplayed(groups.stream().anyMatch(GroupAnswer::replayed));
     int[] next = new int[groups.size()];

@@ -3,7 +3,6 @@ package io.whence.service.group;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
-import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
@@ -49,7 +48,7 @@ public final class FetchHandler {
   }
 
   public static Uni<FetchOffsetResponse> fetch(FetchOffsetRequest request, CallScope scope) {
-    check(request, scope.limits());
+    check(request, scope);
     LogSource source = scope.source(request.getSource());
     return scope
         .groupOffsets(source)
@@ -72,8 +71,8 @@ public final class FetchHandler {
     return response.build();
   }
 
-  private static void check(FetchOffsetRequest request, CallLimits limits) {
-    GroupChecks.requireQueries(request.getQueriesList(), limits);
+  private static void check(FetchOffsetRequest request, CallScope scope) {
+    GroupChecks.requireQueries(request.getQueriesList(), request.getSource(), scope);
     if (request.getHistory() < 0 || request.getHistory() > MAX_HISTORY) {
       throw BadRequests.invalid(
           FieldPath.of("history"),

@@ -1,11 +1,12 @@
 package io.whence.service.group;
 
 import io.whence.commit.Group;
-import io.whence.service.call.CallLimits;
+import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.QueryChecks;
+import io.whence.source.SourceKind;
 import io.whence.v1.GroupQuery;
 import io.whence.v1.TopicPartitions;
 import java.nio.charset.StandardCharsets;
@@ -21,19 +22,26 @@ final class GroupChecks {
   private GroupChecks() {}
 
   /** Rejects an empty list, malformed queries and too many partitions. */
-  static void requireQueries(List<GroupQuery> queries, CallLimits limits) {
+  static void requireQueries(List<GroupQuery> queries, String source, CallScope scope) {
     QueryChecks.requireSome(queries, "queries");
-    PartitionBudget budget = new PartitionBudget(limits.partitions(), "partitions");
+    PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     for (int i = 0; i < queries.size(); i++) {
       GroupQuery query = queries.get(i);
       FieldPath field = FieldPath.of("queries", i);
-      requireGroup(query.getGroup(), field.child("group"));
+      requireStoredGroup(query.getGroup(), field.child("group"), source, scope);
       if (query.getTopicsCount() == 0) {
         budget.take(1, field);
       }
       for (int j = 0; j < query.getTopicsCount(); j++) {
         requireTopic(query.getTopics(j), field.child("topics", j), budget);
       }
+    }
+  }
+
+  /** Validates a group to read or delete. Brokers store offsets for the empty group ID too. */
+  static void requireStoredGroup(String group, FieldPath field, String source, CallScope scope) {
+    if (!group.isEmpty() || scope.source(source).kind() == SourceKind.EMBEDDED) {
+      requireGroup(group, field);
     }
   }
 

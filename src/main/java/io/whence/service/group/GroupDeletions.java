@@ -5,7 +5,6 @@ import io.whence.commit.DeletedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
 import io.whence.model.TopicPartition;
-import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
@@ -27,7 +26,8 @@ public final class GroupDeletions {
   private GroupDeletions() {}
 
   public static Uni<DeleteGroupResponse> deleteGroup(DeleteGroupRequest request, CallScope scope) {
-    GroupChecks.requireGroup(request.getGroup(), FieldPath.of("group"));
+    GroupChecks.requireStoredGroup(
+        request.getGroup(), FieldPath.of("group"), request.getSource(), scope);
     GroupOffsets groups = scope.groupOffsets(scope.source(request.getSource()));
     return Uni.createFrom()
         .completionStage(groups.deleteGroup(request.getGroup(), scope.cancellation()))
@@ -36,7 +36,7 @@ public final class GroupDeletions {
 
   public static Uni<DeleteOffsetResponse> deleteOffsets(
       DeleteOffsetRequest request, CallScope scope) {
-    check(request, scope.limits());
+    check(request, scope);
     GroupOffsets groups = scope.groupOffsets(scope.source(request.getSource()));
     String group = request.getGroup();
     return groups
@@ -50,10 +50,11 @@ public final class GroupDeletions {
         .map(GroupDeletions::response);
   }
 
-  private static void check(DeleteOffsetRequest request, CallLimits limits) {
-    GroupChecks.requireGroup(request.getGroup(), FieldPath.of("group"));
+  private static void check(DeleteOffsetRequest request, CallScope scope) {
+    GroupChecks.requireStoredGroup(
+        request.getGroup(), FieldPath.of("group"), request.getSource(), scope);
     QueryChecks.requireSome(request.getTopicsList(), "topics");
-    PartitionBudget budget = new PartitionBudget(limits.partitions(), "partitions");
+    PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     for (int i = 0; i < request.getTopicsCount(); i++) {
       GroupChecks.requireTopic(request.getTopics(i), FieldPath.of("topics", i), budget);
     }

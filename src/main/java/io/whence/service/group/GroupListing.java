@@ -41,7 +41,35 @@ public final class GroupListing {
     return scope
         .groupOffsets(source)
         .fetchAll(scope.brokerWait())
-        .map(all -> response(page(all, request.getPrefix(), after, size + 1), size, source, scope));
+        .map(all -> request.getIncludeMembers() ? all : withoutShareGroups(all))
+        .map(all -> page(all, request.getPrefix(), after, size + 1))
+        .chain(
+            page -> {
+              ListGroupsResponse response = response(page, size, source, scope);
+              return request.getIncludeMembers()
+                  ? withMembers(response, page, source, scope)
+                  : Uni.createFrom().item(response);
+            });
+  }
+
+  private static Collection<Group> withoutShareGroups(Collection<Group> groups) {
+    return groups.stream().filter(group -> kind(group) != GroupKind.GROUP_KIND_SHARE).toList();
+  }
+
+  private static Uni<ListGroupsResponse> withMembers(
+      ListGroupsResponse response, List<Group> page, LogSource source, CallScope scope) {
+    List<String> names = response.getGroupsList().stream().map(GroupSummary::getGroup).toList();
+    return scope
+        .groupOffsets(source)
+        .describe(names, scope.brokerWait())
+        .map(
+            described -> {
+              ListGroupsResponse.Builder result = response.toBuilder();
+              for (int i = 0; i < names.size(); i++) {
+                MembershipProtos.addTo(result.getGroupsBuilder(i), page.get(i), described);
+              }
+              return result.build();
+            });
   }
 
   private static ListGroupsResponse response(
@@ -112,6 +140,8 @@ public final class GroupListing {
       case SIMPLE -> GroupKind.GROUP_KIND_SIMPLE;
       case CLASSIC -> GroupKind.GROUP_KIND_CLASSIC;
       case CONSUMER -> GroupKind.GROUP_KIND_CONSUMER;
+      case STREAMS -> GroupKind.GROUP_KIND_STREAMS;
+      case SHARE -> GroupKind.GROUP_KIND_SHARE;
     };
   }
 }

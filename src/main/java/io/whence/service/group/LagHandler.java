@@ -43,7 +43,7 @@ public final class LagHandler {
   }
 
   public Uni<GetGroupLagResponse> handle(GetGroupLagRequest request, CallScope scope) {
-    GroupChecks.requireQueries(request.getQueriesList(), scope.limits());
+    GroupChecks.requireQueries(request.getQueriesList(), request.getSource(), scope);
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     Call call = new Call(scope, new PartitionReads(scope.source(request.getSource())), isolation);

@@ -57,8 +57,16 @@ public final class PlanResetHandler {
                               ResetPartitions.areNamed(request, target),
                               target,
                               isolation))
-                  .chain(reset -> plan(reset, source, scope));
+                  .chain(reset -> checkAndPlan(reset, source, scope));
             });
+  }
+
+  private Uni<PlanResetResponse> checkAndPlan(
+      ResetRequest reset, LogSource source, CallScope scope) {
+    return ResetRisks.check(reset.group(), source, scope)
+        .chain(
+            risks ->
+                plan(reset, source, scope).map(plan -> plan.toBuilder().mergeFrom(risks).build()));
   }
 
   private Uni<PlanResetResponse> plan(ResetRequest reset, LogSource source, CallScope scope) {

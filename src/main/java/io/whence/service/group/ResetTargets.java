@@ -99,8 +99,8 @@ final class ResetTargets {
     return fetchGroup(other, name, scope)
         .map(
             group ->
-                new ResetTarget.OfSourceGroup(
-                    other, requireOffsets(group, "target.source_group.group")));
+                MirrorTopics.target(
+                    target, other, requireOffsets(group, "target.source_group.group")));
   }
 
   private static ResetTarget offset(long offset) {

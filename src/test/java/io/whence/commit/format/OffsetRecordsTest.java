@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whence.commit.ChangeCause;
 import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitResult;
+import io.whence.commit.GroupKind;
+import io.whence.commit.GroupState;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
@@ -159,5 +161,15 @@ class OffsetRecordsTest {
 
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void streamsRecords_makeAStreamsGroupWithMembers() {
+    OffsetsFold fold = new OffsetsFold();
+    fold.add(0, key("0011 0001 67"), new byte[0], List.of());
+    fold.add(1, key("0013 0001 67 0001 6d"), new byte[0], List.of());
+    fold.add(2, new OffsetsKey.Offset("g", "t", 0), new byte[20], List.of());
+
+    assertThat(fold.groups().get("g").state()).isEqualTo(new GroupState(GroupKind.STREAMS, 1, -1));
   }
 }

@@ -62,8 +62,14 @@ final class GroupCluster implements AutoCloseable {
         admin
             .updateFeatures(
                 Map.of(
-                    "group.version", new FeatureUpdate((short) 1, UpgradeType.UPGRADE),
-                    "transaction.version", new FeatureUpdate((short) 2, UpgradeType.UPGRADE)),
+                    "group.version",
+                    new FeatureUpdate((short) 1, UpgradeType.UPGRADE),
+                    "share.version",
+                    new FeatureUpdate((short) 1, UpgradeType.UPGRADE),
+                    "streams.version",
+                    new FeatureUpdate((short) 1, UpgradeType.UPGRADE),
+                    "transaction.version",
+                    new FeatureUpdate((short) 2, UpgradeType.UPGRADE)),
                 new UpdateFeaturesOptions())
             .all()
             .toCompletionStage());

@@ -2,6 +2,7 @@ package io.whence.commit.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.commit.Membership;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.List;
@@ -15,21 +16,22 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class GroupMembersTest {
-  private static MemberDescription member(String id, String... topics) {
+  private static Membership.Member member(String id, String... topics) {
     Set<TopicPartition> partitions =
         List.of(topics).stream()
             .map(topic -> new TopicPartition(topic, 0))
             .collect(Collectors.toSet());
-    return new MemberDescription(
-        id,
-        Optional.empty(),
-        Optional.empty(),
-        "app",
-        "/10.0.0.7",
-        new MemberAssignment(partitions),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return KafkaMemberships.member(
+        new MemberDescription(
+            id,
+            Optional.empty(),
+            Optional.empty(),
+            "app",
+            "/10.0.0.7",
+            new MemberAssignment(partitions),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
   }
 
   @Test
@@ -46,7 +48,7 @@ class GroupMembersTest {
 
   @Test
   void manyMembersAndTopics_areCutShort() {
-    List<MemberDescription> many =
+    List<Membership.Member> many =
         IntStream.range(0, 13)
             .mapToObj(i -> member("m" + i, "a", "b", "c", "d", "e", "f", "g"))
             .toList();

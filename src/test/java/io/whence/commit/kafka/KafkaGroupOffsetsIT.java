@@ -1,5 +1,17 @@
 package io.whence.commit.kafka;
 
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.whence.commit.Membership;
+
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+import java.io.IOException;
+
+import io.whence.commit.Membership.Member;
+
 import static io.whence.commit.kafka.GroupCluster.await;
 import static io.whence.commit.kafka.GroupCluster.commit;
 import static io.whence.commit.kafka.GroupCluster.committed;
@@ -57,7 +69,8 @@ class KafkaGroupOffsetsIT {
 
   @BeforeAll
   static void start() {
-    cluster = GroupCluster.start(Map.of());
+    cluster = GroupCluster.start(Map.of("group.streams.initial.rebalance.delay.ms", "0",
+ "share.coordinator.state.topic.num.partitions", "1", "share.coordinator.state.topic.replication.factor", "1", "share.coordinator.state.topic.min.isr", "1"));
     offsets = cluster.open();
   }
 
@@ -111,6 +124,7 @@ class KafkaGroupOffsetsIT {
   @Test
   void groupWithoutCommits_isNotThere() {
     assertThat(offsets.group("nobody")).isEmpty();
+assertThat(membership("nobody")).isEqualTo(Membership.ABSENT);
   }
 
   @Test
@@ -266,7 +280,8 @@ class KafkaGroupOffsetsIT {
                 return consumer.assignment().size() == GroupCluster.PARTITIONS;
               });
 
-      for (var refused :
+      assertOneStableMember(group, protocol.equals("classic") ? GroupKind.CLASSIC : GroupKind.CONSUMER);
+for (var refused :
           List.of(
               request(group, write(0, 6)), // In a transaction.
               request(group, anywhere(0, 6)), // With a plain request.
@@ -284,6 +299,67 @@ class KafkaGroupOffsetsIT {
             e -> e instanceof WhenceException w && w.reason() == ErrorReason.GROUP_ACTIVE)
         .until(() -> commit(offsets, request(group, write(0, 6))).get(0).failure().isEmpty());
     assertThat(committed(offsets, group, 0)).isEqualTo(6);
+  }
+
+  @Test
+  void streamsGroup_isActiveEvenInADryRun() throws IOException {
+    commit(offsets, request("streams", write(0, 4)));
+    try (StreamsMember member = new StreamsMember(cluster.broker, "streams")) {
+      member.join(TOPIC);
+
+      assertOneStableMember("streams", GroupKind.STREAMS);
+      assertActive("streams", () -> commit(offsets, dry(request("streams", write(0, 6)))));
+      assertActive("streams", () -> commit(offsets, request("streams", write(0, 6))));
+    }
+  }
+
+  @Test
+  void shareGroup_isListedAndRejectedAsUnsupported() {
+    Map<String, Object> settings = Map.of("bootstrap.servers", cluster.broker.bootstrapServers(), "group.id", "jobs");
+    try (var consumer = new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      consumer.subscribe(List.of(TOPIC));
+      Awaitility.await().pollInSameThread().atMost(Duration.ofSeconds(60)).until(() -> {
+        consumer.poll(Duration.ofMillis(100));
+        return membership("jobs").members().size() == 1;
+      });
+    }
+
+    assertListedAs("jobs", GroupKind.SHARE);
+    assertThat(offsets.groups("jobs"::equals).groups()).isEmpty();
+    var guarded = request("jobs", write(0, 6));
+    for (var rejected : List.of(guarded, dry(guarded), request("jobs", anywhere(0, 6)))) {
+      assertThatThrownBy(() -> commit(offsets, rejected)).hasMessageContaining("is a share group")
+          .isInstanceOfSatisfying(WhenceException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.UNSUPPORTED));
+    }
+    assertThat(offsets.commitWarnings()).isEmpty();
+  }
+
+  @Test
+  void transactionsDisabled_keepsGuardsAndWarns() {
+    KafkaGroupOffsets plain = cluster.open(GroupCluster.TIME_OUT, "");
+
+    commit(plain, request("disabled", write(0, 5)));
+    commit(plain, request("disabled", write(0, 4)));
+
+    assertThat(committed(plain, "disabled", 0)).isEqualTo(5);
+    assertThat(plain.commitWarnings()).singleElement().asString().contains("are disabled");
+  }
+
+  private static Membership membership(String group) {
+    return BrokerWait.block(Cancellation.NONE, wait -> offsets.describe(List.of(group), wait)).membership(group).orElseThrow();
+  }
+
+  private static void assertListedAs(String name, GroupKind kind) {
+    assertThat(membership(name).kind()).isEqualTo(kind);
+    assertThat(offsets.groups()).extracting(Group::name, group -> group.state().kind()).contains(tuple(name, kind));
+  }
+
+  private static void assertOneStableMember(String group, GroupKind kind) {
+    assertListedAs(group, kind);
+    Membership membership = membership(group);
+    assertThat(membership.members()).extracting(Member::clientId, Member::host, Member::assignment)
+        .containsExactly(tuple("reader-of-" + group, "127.0.0.1", List.of(P0, P1, new TopicPartition(TOPIC, 2))));
+    assertThat(membership.unsubscribed(List.of("retired", TOPIC))).containsExactly("retired");
   }
 
   private static void assertActive(String group, Runnable work) {

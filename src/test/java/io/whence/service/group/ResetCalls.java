@@ -115,12 +115,16 @@ final class ResetCalls implements AutoCloseable {
   }
 
   private void append(int partition, long... timestampsMs) {
+    append(orders(partition), timestampsMs);
+  }
+
+  void append(TopicPartition partition, long... timestampsMs) {
     List<SourceRecord> records =
         Arrays.stream(timestampsMs)
             .mapToObj(ms -> new SourceRecord(ms, null, new byte[20], List.of()))
             .toList();
     source
-        .append(orders(partition), new AppendBatch(records, CompressionCodec.NONE))
+        .append(partition, new AppendBatch(records, CompressionCodec.NONE))
         .toCompletableFuture()
         .join();
   }

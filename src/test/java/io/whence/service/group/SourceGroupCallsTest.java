@@ -1,11 +1,14 @@
 package io.whence.service.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.whence.commit.Group;
 import io.whence.grpc.GrpcCalls;
 import io.whence.model.ErrorReason;
+import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
@@ -23,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +51,10 @@ class SourceGroupCallsTest {
   }
 
   private PlanResetResponse plan(String source, String group) {
+    return plan(ResetToSourceGroup.newBuilder().setSource(source).setGroup(group));
+  }
+
+  private PlanResetResponse plan(ResetToSourceGroup.Builder target) {
     CallScope scope =
         GrpcCalls.scope(
             "PlanReset",
@@ -61,10 +69,7 @@ class SourceGroupCallsTest {
             PlanResetRequest.newBuilder()
                 .setSource("now")
                 .setGroup("g")
-                .setTarget(
-                    ResetTarget.newBuilder()
-                        .setSourceGroup(
-                            ResetToSourceGroup.newBuilder().setSource(source).setGroup(group)))
+                .setTarget(ResetTarget.newBuilder().setSourceGroup(target))
                 .build(),
             scope)
         .await()
@@ -108,5 +113,51 @@ class SourceGroupCallsTest {
     assertThat(refusal("now", "").reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
     assertThat(refusal("now", "")).hasMessageContaining("target.source_group.source");
     assertThat(refusal("never", "").reason()).isEqualTo(ErrorReason.UNKNOWN_SOURCE);
+  }
+
+  private static ResetToSourceGroup.Builder fromOld() {
+    return ResetToSourceGroup.newBuilder().setSource("old");
+  }
+
+  @Test
+  void renamedMirror_isFoundByPrefixOrName() {
+    old.commit("g", 0, 2);
+    now.source.createTopic("east.orders", 3, Map.of());
+    now.append(
+        new TopicPartition("east.orders", 0),
+        ResetCalls.FIRST_MS + 1_000,
+        ResetCalls.FIRST_MS + 2_000);
+
+    for (var target :
+        List.of(
+            fromOld().setTopicPrefix("east."),
+            fromOld().setTopicPrefix("west.").putTopicNames("orders", "east.orders"))) {
+      PlanResetResponse plan = plan(target);
+      assertThat(plan.getCreatesGroup()).isTrue();
+      assertThat(plan.getPartitionsList())
+          .extracting(
+              PlannedReset::getTopic, PlannedReset::getOutcome, PlannedReset::getPlannedOffset)
+          .containsExactly(tuple("east.orders", PlanOutcome.PLAN_OUTCOME_MOVE, 1L));
+    }
+  }
+
+  @Test
+  void invalidTopicMapping_isRejected() {
+    old.commit("g", 0, 2);
+    Group group = old.offsets.group("g").orElseThrow();
+    Group twoTopics =
+        group.with(Map.of("clicks", new TreeMap<>(Map.of(0, group.offset("orders", 0)))));
+
+    assertThatThrownBy(() -> plan(fromOld().putTopicNames("east.orders", "orders")))
+        .hasMessageContaining("no offsets for topic 'east.orders'");
+    assertThatThrownBy(() -> plan(fromOld().putTopicNames("orders", "")))
+        .hasMessageContaining("specify the mirror");
+    assertThatThrownBy(() -> plan(fromOld().setTopicPrefix("x".repeat(40_000))))
+        .hasMessageContaining("topic_prefix");
+    assertThatThrownBy(
+            () ->
+                MirrorTopics.target(
+                    fromOld().putTopicNames("clicks", "orders").build(), old.source, twoTopics))
+        .hasMessageContaining("both map to 'orders'");
   }
 }

@@ -1,0 +1,55 @@
+package io.whence.cli.group;
+
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.OutputOptions;
+import io.whence.v1.ApplyResetResponse;
+import io.whence.v1.PlanOutcome;
+import io.whence.v1.PlanResetRequest;
+import io.whence.v1.PlanResetResponse;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Prints warnings that concern a whole commit or reset. */
+final class GroupWarnings {
+  private GroupWarnings() {}
+
+  /** Prints to standard error, so that the warnings are visible with every output format. */
+  static void print(String group, List<String> warnings, OutputOptions output) {
+    output.out().flush();
+    for (String warning : warnings) {
+      output
+          .err()
+          .println(DisplayText.printable("whence: warning: group " + group + ": " + warning));
+    }
+    output.err().flush();
+  }
+
+  /** Prints the warnings of an applied reset that its plan did not have. */
+  static void printNew(PlanResetResponse plan, ApplyResetResponse applied, OutputOptions output) {
+    List<String> added = new ArrayList<>(applied.getWarningsList());
+    added.removeAll(plan.getWarningsList());
+    print(plan.getGroup(), added, output);
+  }
+
+  /**
+   * Returns the exit code of a completed reset. A move that skips every partition found nothing.
+   */
+  static int exitCode(
+      List<PlanResetRequest> requests, List<PlanResetResponse> plans, OutputOptions output) {
+    boolean move = requests.stream().anyMatch(request -> request.getTarget().hasSourceGroup());
+    boolean skipped =
+        plans.stream()
+            .flatMap(plan -> plan.getPartitionsList().stream())
+            .allMatch(reset -> reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_SKIP);
+    if (!move || !skipped) {
+      return ExitCode.ANSWERED;
+    }
+    output
+        .err()
+        .println(
+            "whence: every partition was skipped; if mirroring renamed the topics, add"
+                + " --mirror-prefix or --mirror-topic");
+    return ExitCode.NOTHING_FOUND;
+  }
+}

@@ -1,0 +1,107 @@
+package io.whence.commit;
+
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** A group's state and members according to its coordinator. Thread safety: immutable. */
+public record Membership(GroupKind kind, State state, List<Member> members) {
+  /** A group that the coordinator does not know. */
+  public static final Membership ABSENT = new Membership(GroupKind.SIMPLE, State.DEAD, List.of());
+
+  private static final int SHOWN_MEMBERS = 10;
+  private static final int SHOWN_TOPICS = 5;
+
+  /** Kafka's group states, with Kafka's names. */
+  public enum State {
+    UNKNOWN,
+    EMPTY,
+    STABLE,
+    PREPARING_REBALANCE,
+    COMPLETING_REBALANCE,
+    ASSIGNING,
+    RECONCILING,
+    NOT_READY,
+    DEAD
+  }
+
+  /** An active member and its assigned partitions. */
+  public record Member(String id, String clientId, String host, List<TopicPartition> assignment) {
+    /** Sorts the partitions and removes the slash that brokers put before an address. */
+    public Member {
+      host = host.startsWith("/") ? host.substring(1) : host;
+      assignment =
+          assignment.stream()
+              .sorted(
+                  Comparator.comparing(TopicPartition::topic)
+                      .thenComparingInt(TopicPartition::partition))
+              .toList();
+    }
+
+    private List<String> topics() {
+      return assignment.stream().map(TopicPartition::topic).distinct().toList();
+    }
+
+    private String summary() {
+      List<String> topics = topics();
+      int more = topics.size() - SHOWN_TOPICS;
+      String named = topics.stream().limit(SHOWN_TOPICS).collect(Collectors.joining(", "));
+      return "%s (client %s at %s, topics: %s%s)"
+          .formatted(
+              id,
+              clientId,
+              host,
+              topics.isEmpty() ? "none" : named,
+              more > 0 ? " and " + more + " more" : "");
+    }
+  }
+
+  /** Copies the members. */
+  public Membership {
+    members = List.copyOf(members);
+  }
+
+  /** Returns whether the group is known to have no members, including joining ones. */
+  public boolean isInactive() {
+    return state == State.EMPTY || state == State.DEAD;
+  }
+
+  /** Returns the topics that no member reads. Only a stable group's assignment shows this. */
+  public List<String> unsubscribed(List<String> topics) {
+    if (state != State.STABLE) {
+      return List.of();
+    }
+    Set<String> assigned = new HashSet<>();
+    members.forEach(member -> assigned.addAll(member.topics()));
+    return topics.stream().filter(topic -> !assigned.contains(topic)).toList();
+  }
+
+  /** Fails with {@code UNSUPPORTED} for a share group. */
+  public void rejectShareGroup(String group) {
+    if (kind == GroupKind.SHARE) {
+      throw WhenceException.of(
+          ErrorReason.UNSUPPORTED,
+          "group '"
+              + group
+              + "' is a share group, which Whence cannot change; use kafka-share-groups.sh",
+          "group",
+          group);
+    }
+  }
+
+  /** Describes the first few members for a message. */
+  public static String summary(List<Member> members) {
+    String shown =
+        members.stream()
+            .limit(SHOWN_MEMBERS)
+            .map(Member::summary)
+            .collect(Collectors.joining("; "));
+    int more = members.size() - SHOWN_MEMBERS;
+    return more > 0 ? shown + "; and " + more + " more" : shown;
+  }
+}

@@ -1,0 +1,99 @@
+package io.whence.commit.kafka;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.commit.Membership;
+import io.whence.kafka.Deadline;
+import io.whence.kafka.RenewedAdmin;
+import io.whence.source.BrokerWait;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
+import org.apache.kafka.clients.admin.DescribeShareGroupsOptions;
+import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
+import org.apache.kafka.clients.admin.ShareGroupDescription;
+import org.apache.kafka.clients.admin.StreamsGroupDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/**
+ * Describes a batch of groups of any type. Kafka has one API per type, and each reports groups of
+ * other types as not found. Thread safety: one thread at a time.
+ */
+final class GroupDescriber {
+  private final RenewedAdmin admin;
+  private final Deadline deadline;
+  private final BrokerWait wait;
+  private final Map<String, Membership> found = new HashMap<>();
+  private final Map<String, RuntimeException> failures = new HashMap<>();
+
+  GroupDescriber(RenewedAdmin admin, Deadline deadline, BrokerWait wait) {
+    this.admin = admin;
+    this.deadline = deadline;
+    this.wait = wait;
+  }
+
+  /** Emits this object once every group has a result. */
+  Uni<GroupDescriber> run(List<String> names) {
+    return describe(names, this::consumerGroups, KafkaMemberships::ofConsumers)
+        .chain(rest -> describe(rest, this::streamsGroups, KafkaMemberships::ofStreams))
+        .chain(rest -> describe(rest, this::shareGroups, KafkaMemberships::ofShare))
+        .replaceWith(this);
+  }
+
+  /** Returns a group's membership, or throws its failure. */
+  Membership membership(String name) {
+    RuntimeException failure = failures.get(name);
+    if (failure != null) {
+      throw failure;
+    }
+    return found.getOrDefault(name, Membership.ABSENT);
+  }
+
+  /** Emits the names that this API did not find. */
+  private <D> Uni<List<String>> describe(
+      List<String> names,
+      Function<List<String>, Map<String, KafkaFuture<D>>> api,
+      Function<D, Membership> convert) {
+    if (names.isEmpty()) {
+      return Uni.createFrom().item(names);
+    }
+    return AdminCalls.send(wait, deadline, () -> api.apply(names), sent -> sent.values().stream())
+        .map(responses -> read(responses, convert));
+  }
+
+  private <D> List<String> read(
+      Map<String, KafkaFuture<D>> responses, Function<D, Membership> convert) {
+    List<String> notFound = new ArrayList<>();
+    responses.forEach(
+        (name, response) -> {
+          try {
+            found.put(name, convert.apply(AdminCalls.result(response)));
+          } catch (GroupIdNotFoundException | UnsupportedVersionException e) {
+            notFound.add(name);
+          } catch (RuntimeException e) {
+            failures.put(name, e);
+          }
+        });
+    return notFound;
+  }
+
+  private Map<String, KafkaFuture<ConsumerGroupDescription>> consumerGroups(List<String> names) {
+    var options = new DescribeConsumerGroupsOptions().timeoutMs(deadline.remainingMs());
+    return admin.client().describeConsumerGroups(names, options).describedGroups();
+  }
+
+  private Map<String, KafkaFuture<StreamsGroupDescription>> streamsGroups(List<String> names) {
+    var options = new DescribeStreamsGroupsOptions().timeoutMs(deadline.remainingMs());
+    return admin.client().describeStreamsGroups(names, options).describedGroups();
+  }
+
+  private Map<String, KafkaFuture<ShareGroupDescription>> shareGroups(List<String> names) {
+    var options = new DescribeShareGroupsOptions().timeoutMs(deadline.remainingMs());
+    return admin.client().describeShareGroups(names, options).describedGroups();
+  }
+}

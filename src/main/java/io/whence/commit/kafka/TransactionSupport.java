@@ -1,0 +1,89 @@
+package io.whence.commit.kafka;
+
+import io.whence.kafka.Deadline;
+import java.time.Duration;
+import java.util.List;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedForMessageFormatException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks whether guarded commits can use transactions. After a rejection they are retried once a
+ * minute, which detects new ACLs and broker upgrades. Thread safety: thread-safe.
+ */
+final class TransactionSupport {
+  private static final Logger LOG = Logger.getLogger("io.whence");
+  private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
+  private static final String EFFECT =
+      ", so a guarded commit can overwrite a concurrent commit and an atomic commit can apply"
+          + " partially";
+
+  private final String source;
+  private final String prefix;
+
+  /** Null unless the latest transaction was rejected. */
+  private volatile @Nullable Deadline retryAt;
+
+  private volatile Deadline warnUntil = Deadline.in(Duration.ZERO);
+  private volatile String warning;
+
+  /** {@code prefix} starts every transactional ID; an empty prefix disables transactions. */
+  TransactionSupport(String source, String prefix) {
+    this.source = source;
+    this.prefix = prefix;
+    warning = "source '" + source + "': transactions are disabled" + EFFECT;
+  }
+
+  /** Returns whether a failure means that the cluster denies or lacks transactional commits. */
+  static boolean isRejection(KafkaException failure) {
+    Throwable cause = ClusterFailures.causeOf(failure);
+    return cause instanceof TransactionalIdAuthorizationException
+        || cause instanceof UnsupportedVersionException
+        || cause instanceof UnsupportedForMessageFormatException;
+  }
+
+  boolean isAvailable() {
+    Deadline retry = retryAt;
+    return !prefix.isEmpty() && (retry == null || retry.isOver());
+  }
+
+  void rejected(KafkaException failure) {
+    Throwable cause = ClusterFailures.causeOf(failure);
+    String problem =
+        cause instanceof TransactionalIdAuthorizationException
+            ? "not authorized to use transactional IDs with prefix '"
+                + prefix
+                + "'"
+                + EFFECT
+                + "; grant WRITE on these transactional IDs"
+            : "the brokers do not support transactional commit guards"
+                + EFFECT
+                + " ("
+                + cause.getMessage()
+                + ")";
+    String previous = warning;
+    warning = "source '" + source + "': " + problem;
+    retryAt = Deadline.in(RETRY_INTERVAL);
+    if (!warning.equals(previous)) {
+      LOG.warn(warning);
+    }
+  }
+
+  void succeeded() {
+    retryAt = null;
+  }
+
+  /** Keeps the warning for this commit's response, even if another group's transaction succeeds. */
+  void fellBack() {
+    warnUntil = Deadline.in(RETRY_INTERVAL);
+  }
+
+  List<String> warnings() {
+    return prefix.isEmpty() || retryAt != null || !warnUntil.isOver()
+        ? List.of(warning)
+        : List.of();
+  }
+}

@@ -1,0 +1,74 @@
+package io.whence.service.group;
+
+import io.whence.commit.CommittedOffset;
+import io.whence.commit.Group;
+import io.whence.commit.reset.ResetTarget;
+import io.whence.model.TopicName;
+import io.whence.service.request.BadRequests;
+import io.whence.service.request.FieldPath;
+import io.whence.source.LogSource;
+import io.whence.v1.ResetToSourceGroup;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Maps a group's topics to the names that their mirrors have in the source being reset. */
+final class MirrorTopics {
+  private static final FieldPath TARGET = FieldPath.of("target").child("source_group");
+  private static final FieldPath NAMES = TARGET.child("topic_names");
+
+  private MirrorTopics() {}
+
+  static ResetTarget target(ResetToSourceGroup request, LogSource origin, Group group) {
+    validate(request, group);
+    Map<String, String> originals = new HashMap<>();
+    for (String topic : group.topics()) {
+      String mirror = mirror(request, topic);
+      String other = originals.put(mirror, topic);
+      if (other != null) {
+        throw BadRequests.invalid(
+            NAMES,
+            mirror,
+            "topics '%s' and '%s' both map to '%s'; map one of them to another name"
+                .formatted(other, topic, mirror));
+      }
+    }
+    SortedMap<String, SortedMap<Integer, CommittedOffset>> renamed = new TreeMap<>();
+    group.forEach(
+        (topic, partition, offset) ->
+            renamed
+                .computeIfAbsent(mirror(request, topic), name -> new TreeMap<>())
+                .put(partition, offset));
+    return new ResetTarget.OfSourceGroup(
+        origin, Group.of(group.name(), group.state(), renamed), originals);
+  }
+
+  private static String mirror(ResetToSourceGroup request, String topic) {
+    return request.getTopicNamesOrDefault(topic, request.getTopicPrefix() + topic);
+  }
+
+  private static void validate(ResetToSourceGroup request, Group group) {
+    GroupChecks.requireShort(
+        request.getTopicPrefix(), TopicName.MAX_LENGTH, TARGET.child("topic_prefix"));
+    Set<String> committed = Set.copyOf(group.topics());
+    request
+        .getTopicNamesMap()
+        .forEach(
+            (topic, mirror) -> {
+              if (!committed.contains(topic)) {
+                throw BadRequests.invalid(
+                    NAMES,
+                    topic,
+                    "the group has no offsets for topic '"
+                        + BadRequests.shown(topic)
+                        + "' in the other source; map the original name to the mirror's name");
+              }
+              if (mirror.isEmpty()) {
+                throw BadRequests.missing(NAMES, "specify the mirror of topic '" + topic + "'");
+              }
+              GroupChecks.requireShort(mirror, TopicName.MAX_LENGTH, NAMES);
+            });
+  }
+}

@@ -1,0 +1,103 @@
+package io.whence.service.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whence.commit.DescribedGroups;
+import io.whence.commit.Group;
+import io.whence.commit.GroupKind;
+import io.whence.commit.Membership;
+import io.whence.commit.Membership.Member;
+import io.whence.commit.Membership.State;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import io.whence.v1.GroupMember;
+import io.whence.v1.GroupSummary;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** How group listings and reset plans report a coordinator's description. */
+class MembershipReportsTest {
+  private static final Group GROUP = Group.empty("g");
+  private static final Member MEMBER =
+      new Member("m1", "app", "/10.0.0.7", List.of(ResetCalls.orders(2), ResetCalls.orders(0)));
+
+  private static DescribedGroups described(GroupKind kind, State state, Member... members) {
+    return name -> Optional.of(new Membership(kind, state, List.of(members)));
+  }
+
+  private static GroupSummary summary(DescribedGroups described) {
+    GroupSummary.Builder summary = GroupSummary.newBuilder();
+    MembershipProtos.addTo(summary, GROUP, described);
+    return summary.build();
+  }
+
+  @Test
+  void activeMembers_areListedAndWarnedAbout() {
+    DescribedGroups active = described(GroupKind.CLASSIC, State.STABLE, MEMBER);
+    var plan = ResetRisks.findings(GROUP, active);
+
+    assertThat(plan.getMembersList())
+        .isEqualTo(summary(active).getMembersList())
+        .containsExactly(
+            GroupMember.newBuilder()
+                .setMemberId("m1")
+                .setClientId("app")
+                .setHost("10.0.0.7")
+                .addAssignment(ResetCalls.topic("orders", 0, 2))
+                .build());
+    assertThat(plan.getWarningsList()).singleElement().asString().contains("m1 (client app");
+    assertThat(plan.getCreatesGroup()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SIMPLE, DEAD, true, false",
+    "CLASSIC, EMPTY, false, true",
+    "SIMPLE, EMPTY, false, false",
+    "CONSUMER, EMPTY, false, false"
+  })
+  void inactiveGroup_reportsCreationOrExpiry(
+      GroupKind kind, State state, boolean creates, boolean expires) {
+    var plan = ResetRisks.findings(GROUP, described(kind, state));
+
+    assertThat(plan.getCreatesGroup()).isEqualTo(creates);
+    assertThat(plan.getMayExpireEarly()).isEqualTo(expires);
+    assertThat(plan.getWarningsCount()).isEqualTo(creates || expires ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNKNOWN")
+  void everyKafkaState_isReported_andOnlyStableShowsUnsubscribedTopics(
+      org.apache.kafka.common.GroupState kafka) {
+    Membership membership =
+        new Membership(GroupKind.CLASSIC, State.valueOf(kafka.name()), List.of(MEMBER));
+
+    assertThat(summary(name -> Optional.of(membership)).getState().name()).endsWith(kafka.name());
+    assertThat(membership.unsubscribed(List.of("old", "orders")))
+        .isEqualTo(membership.state() == State.STABLE ? List.of("old") : List.of());
+  }
+
+  @Test
+  void failedDescription_isReportedWithoutFailingTheCall() {
+    DescribedGroups failing =
+        name -> {
+          throw WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "timed out");
+        };
+    var plan = ResetRisks.findings(GROUP, failing);
+
+    assertThat(summary(failing).getMembersError().getMessage()).isEqualTo("timed out");
+    assertThat(plan.getWarningsList()).singleElement().asString().contains("timed out");
+    assertThat(plan.getCreatesGroup()).isFalse();
+  }
+
+  @Test
+  void shareGroup_getsNoPlan() {
+    assertThatThrownBy(() -> ResetRisks.findings(GROUP, described(GroupKind.SHARE, State.EMPTY)))
+        .hasMessageContaining("is a share group");
+  }
+}
