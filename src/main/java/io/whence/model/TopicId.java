@@ -1,6 +1,7 @@
 package io.whence.model;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.UUID;
 
@@ -11,6 +12,23 @@ import java.util.UUID;
  * @param uuid the id
  */
 public record TopicId(UUID uuid) {
+  /**
+   * The high bits of a placeholder. They have UUID version 0, whereas Kafka's IDs have version 4.
+   */
+  private static final long PLACEHOLDER = 0x6e6f546f70630000L;
+
+  /** Derives a stable ID from the name, for a topic whose cluster reports no ID. */
+  public static TopicId placeholder(String topic) {
+    UUID hash = UUID.nameUUIDFromBytes(topic.getBytes(StandardCharsets.UTF_8));
+    return new TopicId(
+        new UUID(PLACEHOLDER, hash.getMostSignificantBits() ^ hash.getLeastSignificantBits()));
+  }
+
+  /** Returns whether brokers do not know this ID. It stays the same if the topic is recreated. */
+  public boolean isPlaceholder() {
+    return uuid.getMostSignificantBits() == PLACEHOLDER;
+  }
+
   /** Reads Kafka's text form: 22 characters of URL-safe base64. */
   public static TopicId parse(String text) {
     byte[] bytes;

@@ -2,13 +2,9 @@ package io.whence.commit.kafka;
 
 import io.whence.commit.CommitEntry;
 import io.whence.commit.CommittedOffset;
-import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import java.util.Optional;
-import java.util.UUID;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /** Our values as Kafka's client has them, and the other way round. */
 final class KafkaTypes {
@@ -42,11 +38,5 @@ final class KafkaTypes {
         null,
         UNKNOWN,
         UNKNOWN);
-  }
-
-  static @Nullable TopicId topicId(Uuid id) {
-    return id.equals(Uuid.ZERO_UUID)
-        ? null
-        : new TopicId(new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()));
   }
 }

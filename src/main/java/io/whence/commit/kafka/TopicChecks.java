@@ -5,6 +5,7 @@ import io.whence.commit.rules.CommitRules;
 import io.whence.commit.rules.EntryFacts;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.TopicIds;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
 import io.whence.model.TopicPartition;
@@ -123,8 +124,8 @@ final class TopicChecks {
     }
     try {
       requirePartition(entry, topic);
-      CommitRules.check(entry, KafkaTypes.topicId(topic.topicId()), METADATA_MAX_CHARS);
-      return new EntryFacts(partition, KafkaTypes.topicId(topic.topicId()), EVERYWHERE, null);
+      CommitRules.check(entry, TopicIds.of(topic), METADATA_MAX_CHARS);
+      return new EntryFacts(partition, TopicIds.of(topic), EVERYWHERE, null);
     } catch (WhenceException e) {
       return EntryFacts.refused(partition, e);
     }

@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import io.whence.kafka.KafkaText;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.TopicIds;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import java.io.IOException;
@@ -195,7 +196,7 @@ final class CleaningQuestions {
     KafkaFuture<TopicDescription> answer =
         Objects.requireNonNull(describe(Set.of(topic)).get(topic), "a topic that was asked for");
     try {
-      return ClusterAdmin.id(get(answer)).equals(id);
+      return TopicIds.of(get(answer)).equals(id);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof UnknownTopicOrPartitionException) {
         return false;

@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import io.whence.kafka.QuestionLimits;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.TopicIds;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicId;
@@ -14,7 +15,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -90,7 +90,7 @@ final class ClusterAdmin implements Leaders, AutoCloseable {
     for (Map.Entry<String, KafkaFuture<TopicDescription>> description : descriptions.entrySet()) {
       try {
         TopicDescription topic = get(description.getValue());
-        topics.put(description.getKey(), new Topic(id(topic), topic.partitions().size()));
+        topics.put(description.getKey(), new Topic(TopicIds.of(topic), topic.partitions().size()));
       } catch (ExecutionException e) {
         if (!isGone(e.getCause())) {
           throw e;
@@ -155,7 +155,7 @@ final class ClusterAdmin implements Leaders, AutoCloseable {
 
   @Override
   public Map<String, CompletableFuture<TopicId>> ids(Collection<String> topics) {
-    return describe(topics, ClusterAdmin::id);
+    return describe(topics, TopicIds::of);
   }
 
   private <T> Map<String, CompletableFuture<T>> describe(
@@ -204,12 +204,6 @@ final class ClusterAdmin implements Leaders, AutoCloseable {
   /** Returns the questions about the log cleaner. */
   CleaningQuestions cleaning() {
     return new CleaningQuestions(admin, Duration.ofMillis(limitMs));
-  }
-
-  static TopicId id(TopicDescription topic) {
-    return new TopicId(
-        new UUID(
-            topic.topicId().getMostSignificantBits(), topic.topicId().getLeastSignificantBits()));
   }
 
   @Override

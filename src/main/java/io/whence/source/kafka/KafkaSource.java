@@ -89,6 +89,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final Starts starts;
   private final ClusterTopics topics;
   private final TopicFilter filter;
+  private final TopicIdSupport topicIds;
   private final TopicRefresh refresh;
   private final HeadProofs proofs;
   private final Compactions compactions;
@@ -128,6 +129,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         new ClusterTopics(
             name, options.directory(), environment(), this::partition, starts, demand::includes);
     this.filter = new TopicFilter(name, options.topics());
+    this.topicIds = new TopicIdSupport(name, topics, lanes::fetchesByName);
     this.refresh =
         new TopicRefresh(
             name,
@@ -222,6 +224,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     tasks.every(PROVE_INTERVAL, PROVE_INTERVAL, proofs::look);
     tasks.every(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::look);
     tasks.every(TELL_INTERVAL, TELL_INTERVAL, this::tellOfLastingFaults);
+    tasks.every(TELL_INTERVAL, TELL_INTERVAL, topicIds::log);
     compactions.start();
     indexer.start();
     new DownloadForecast(name, admin.cleaning(), demand, options)
@@ -269,6 +272,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public List<String> warnings() {
     List<String> all = new ArrayList<>(refresh.warnings());
+    topicIds.warning().ifPresent(all::add);
     for (FollowedPartition partition : topics.partitions()) {
       FollowingProgress.failing(partition).ifPresent(all::add);
     }

@@ -1,17 +1,5 @@
 package io.whence.commit.kafka;
 
-import static org.assertj.core.api.Assertions.tuple;
-
-import io.whence.commit.Membership;
-
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-
-import java.io.IOException;
-
-import io.whence.commit.Membership.Member;
-
 import static io.whence.commit.kafka.GroupCluster.await;
 import static io.whence.commit.kafka.GroupCluster.commit;
 import static io.whence.commit.kafka.GroupCluster.committed;
@@ -28,6 +16,7 @@ import static io.whence.commit.kafka.Writes.withWriterEpoch;
 import static io.whence.commit.kafka.Writes.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitReply;
@@ -37,12 +26,16 @@ import io.whence.commit.Expected;
 import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
+import io.whence.commit.Membership;
+import io.whence.commit.Membership.Member;
+import io.whence.kafka.TopicIds;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +46,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,8 +64,17 @@ class KafkaGroupOffsetsIT {
 
   @BeforeAll
   static void start() {
-    cluster = GroupCluster.start(Map.of("group.streams.initial.rebalance.delay.ms", "0",
- "share.coordinator.state.topic.num.partitions", "1", "share.coordinator.state.topic.replication.factor", "1", "share.coordinator.state.topic.min.isr", "1"));
+    cluster =
+        GroupCluster.start(
+            Map.of(
+                "group.streams.initial.rebalance.delay.ms",
+                "0",
+                "share.coordinator.state.topic.num.partitions",
+                "1",
+                "share.coordinator.state.topic.replication.factor",
+                "1",
+                "share.coordinator.state.topic.min.isr",
+                "1"));
     offsets = cluster.open();
   }
 
@@ -124,7 +128,7 @@ class KafkaGroupOffsetsIT {
   @Test
   void groupWithoutCommits_isNotThere() {
     assertThat(offsets.group("nobody")).isEmpty();
-assertThat(membership("nobody")).isEqualTo(Membership.ABSENT);
+    assertThat(membership("nobody")).isEqualTo(Membership.ABSENT);
   }
 
   @Test
@@ -280,8 +284,9 @@ assertThat(membership("nobody")).isEqualTo(Membership.ABSENT);
                 return consumer.assignment().size() == GroupCluster.PARTITIONS;
               });
 
-      assertOneStableMember(group, protocol.equals("classic") ? GroupKind.CLASSIC : GroupKind.CONSUMER);
-for (var refused :
+      assertOneStableMember(
+          group, protocol.equals("classic") ? GroupKind.CLASSIC : GroupKind.CONSUMER);
+      for (var refused :
           List.of(
               request(group, write(0, 6)), // In a transaction.
               request(group, anywhere(0, 6)), // With a plain request.
@@ -315,21 +320,31 @@ for (var refused :
 
   @Test
   void shareGroup_isListedAndRejectedAsUnsupported() {
-    Map<String, Object> settings = Map.of("bootstrap.servers", cluster.broker.bootstrapServers(), "group.id", "jobs");
-    try (var consumer = new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", cluster.broker.bootstrapServers(), "group.id", "jobs");
+    try (var consumer =
+        new KafkaShareConsumer<>(
+            settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       consumer.subscribe(List.of(TOPIC));
-      Awaitility.await().pollInSameThread().atMost(Duration.ofSeconds(60)).until(() -> {
-        consumer.poll(Duration.ofMillis(100));
-        return membership("jobs").members().size() == 1;
-      });
+      Awaitility.await()
+          .pollInSameThread()
+          .atMost(Duration.ofSeconds(60))
+          .until(
+              () -> {
+                consumer.poll(Duration.ofMillis(100));
+                return membership("jobs").members().size() == 1;
+              });
     }
 
     assertListedAs("jobs", GroupKind.SHARE);
     assertThat(offsets.groups("jobs"::equals).groups()).isEmpty();
     var guarded = request("jobs", write(0, 6));
     for (var rejected : List.of(guarded, dry(guarded), request("jobs", anywhere(0, 6)))) {
-      assertThatThrownBy(() -> commit(offsets, rejected)).hasMessageContaining("is a share group")
-          .isInstanceOfSatisfying(WhenceException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.UNSUPPORTED));
+      assertThatThrownBy(() -> commit(offsets, rejected))
+          .hasMessageContaining("is a share group")
+          .isInstanceOfSatisfying(
+              WhenceException.class,
+              e -> assertThat(e.reason()).isEqualTo(ErrorReason.UNSUPPORTED));
     }
     assertThat(offsets.commitWarnings()).isEmpty();
   }
@@ -346,19 +361,26 @@ for (var refused :
   }
 
   private static Membership membership(String group) {
-    return BrokerWait.block(Cancellation.NONE, wait -> offsets.describe(List.of(group), wait)).membership(group).orElseThrow();
+    return BrokerWait.block(Cancellation.NONE, wait -> offsets.describe(List.of(group), wait))
+        .membership(group)
+        .orElseThrow();
   }
 
   private static void assertListedAs(String name, GroupKind kind) {
     assertThat(membership(name).kind()).isEqualTo(kind);
-    assertThat(offsets.groups()).extracting(Group::name, group -> group.state().kind()).contains(tuple(name, kind));
+    assertThat(offsets.groups())
+        .extracting(Group::name, group -> group.state().kind())
+        .contains(tuple(name, kind));
   }
 
   private static void assertOneStableMember(String group, GroupKind kind) {
     assertListedAs(group, kind);
     Membership membership = membership(group);
-    assertThat(membership.members()).extracting(Member::clientId, Member::host, Member::assignment)
-        .containsExactly(tuple("reader-of-" + group, "127.0.0.1", List.of(P0, P1, new TopicPartition(TOPIC, 2))));
+    assertThat(membership.members())
+        .extracting(Member::clientId, Member::host, Member::assignment)
+        .containsExactly(
+            tuple(
+                "reader-of-" + group, "127.0.0.1", List.of(P0, P1, new TopicPartition(TOPIC, 2))));
     assertThat(membership.unsubscribed(List.of("retired", TOPIC))).containsExactly("retired");
   }
 
@@ -403,17 +425,9 @@ for (var refused :
   }
 
   private static TopicId topicId(String topic) {
-    return Optional.ofNullable(
-            KafkaTypes.topicId(
-                await(
-                        cluster
-                            .admin
-                            .describeTopics(List.of(topic))
-                            .topicNameValues()
-                            .get(topic)
-                            .toCompletionStage())
-                    .topicId()))
-        .orElseThrow();
+    return TopicIds.of(
+        await(cluster.admin.describeTopics(List.of(topic)).allTopicNames().toCompletionStage())
+            .get(topic));
   }
 
   @Test

@@ -20,6 +20,7 @@ import static org.apache.kafka.clients.CommonClientConfigs.SOCKET_CONNECTION_SET
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.ApiVersions;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -53,6 +55,7 @@ final class BrokerClient implements AutoCloseable {
   private static final Time TIME = Time.SYSTEM;
 
   private final Metrics metrics = new Metrics();
+  private final ApiVersions versions = new ApiVersions();
   private final List<Runnable> arrived = new ArrayList<>();
   private final LaneMetadata metadata;
   private final NetworkClient client;
@@ -84,7 +87,7 @@ final class BrokerClient implements AutoCloseable {
             config.getLong(SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG),
             TIME,
             true,
-            new ApiVersions(),
+            versions,
             log,
             config.getLong(METADATA_RECOVERY_REBOOTSTRAP_TRIGGER_MS_CONFIG),
             MetadataRecoveryStrategy.forName(config.getString(METADATA_RECOVERY_STRATEGY_CONFIG)),
@@ -117,6 +120,15 @@ final class BrokerClient implements AutoCloseable {
 
   LaneMetadata metadata() {
     return metadata;
+  }
+
+  /** Returns whether a connected broker cannot fetch by topic ID. Safe to call from any thread. */
+  boolean fetchesByName() {
+    return metadata.fetch().nodes().stream()
+        .map(node -> versions.get(node.idString()))
+        .filter(Objects::nonNull)
+        .map(broker -> broker.apiVersion(ApiKeys.FETCH))
+        .anyMatch(fetch -> fetch != null && fetch.maxVersion() == FetchQuestion.MIN_VERSION);
   }
 
   /** Returns the time that all the waits here are counted in, in ms. */

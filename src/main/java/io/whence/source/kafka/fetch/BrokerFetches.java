@@ -184,7 +184,7 @@ final class BrokerFetches {
       notBeforeMs = nowMs + parts.limits().backoff().access().toMillis();
       fail(
           ErrorReason.UNSUPPORTED,
-          name() + " is too old: fetching by topic ID requires Kafka 3.1 or later");
+          name() + " is too old: Whence requires Fetch v12; upgrade to Kafka 2.8 or later");
     } else if (response.wasDisconnected()) {
       disconnected(response, nowMs);
     } else {

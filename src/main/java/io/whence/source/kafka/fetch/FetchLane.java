@@ -103,6 +103,11 @@ public final class FetchLane implements AutoCloseable {
     }
   }
 
+  /** Returns whether a connected broker cannot fetch by topic ID. */
+  public boolean fetchesByName() {
+    return loop.fetchesByName();
+  }
+
   /** Begins to end everything, and returns at once: several lanes end side by side. */
   public void stop() {
     if (closed.compareAndSet(false, true)) {

@@ -7,8 +7,8 @@ import org.apache.kafka.common.requests.FetchRequest;
 
 /** Makes the questions to brokers. Thread safety: thread-safe. */
 final class FetchQuestion {
-  /** The first version with topic ids, without which a re-created topic would be read on. */
-  private static final short MIN_VERSION = 13;
+  /** The first version that reports log divergence, and the last that identifies topics by name. */
+  static final short MIN_VERSION = 12;
 
   private static final int NO_REPLICA = -1;
   private static final int MIN_BYTES = 1;
@@ -21,9 +21,10 @@ final class FetchQuestion {
    * @param waitMs how long the broker may wait for new records, in milliseconds
    */
   static FetchRequest.Builder of(FetchRequestData data, int maxBytes, int waitMs) {
+    boolean byName = !data.canUseTopicIds();
     return new FetchRequest.Builder(
             MIN_VERSION,
-            ApiKeys.FETCH.latestVersion(),
+            byName ? MIN_VERSION : ApiKeys.FETCH.latestVersion(),
             NO_REPLICA,
             NO_REPLICA,
             waitMs,

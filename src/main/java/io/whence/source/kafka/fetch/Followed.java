@@ -1,5 +1,6 @@
 package io.whence.source.kafka.fetch;
 
+import io.whence.kafka.TopicIds;
 import io.whence.model.WhenceException;
 import io.whence.source.kafka.fetch.PartitionErrors.Pace;
 import java.util.Optional;
@@ -46,9 +47,8 @@ final class Followed {
   Followed(FeedHandle feed, LaneParts parts) {
     this.feed = feed;
     this.parts = parts;
-    var uuid = feed.topicId().uuid();
     partition = new TopicPartition(feed.partition().topic(), feed.partition().partition());
-    topicId = new Uuid(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
+    topicId = TopicIds.toKafka(feed.topicId());
   }
 
   FeedHandle feed() {

@@ -38,6 +38,11 @@ final class LaneLoop implements Runnable {
     return roster;
   }
 
+  boolean fetchesByName() {
+    BrokerClient current = client;
+    return current != null && current.fetchesByName();
+  }
+
   void stop() {
     stopped = true;
     wakeup();

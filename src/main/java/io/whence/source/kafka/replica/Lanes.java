@@ -29,6 +29,11 @@ public final class Lanes implements Follower, AutoCloseable {
     of(partition).unfollow(partition).toCompletableFuture().join();
   }
 
+  /** Returns whether a connected broker cannot fetch by topic ID. */
+  public boolean fetchesByName() {
+    return lanes.stream().anyMatch(FetchLane::fetchesByName);
+  }
+
   /** Always the same one, so that a partition is never fetched by two. */
   private FetchLane of(FollowedPartition partition) {
     int hash = Objects.hash(partition.topicId(), partition.partition().partition());

@@ -1,0 +1,24 @@
+package io.whence.kafka;
+
+import io.whence.model.TopicId;
+import java.util.UUID;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Uuid;
+
+/** Converts topic IDs. Kafka uses the zero UUID where Whence uses a placeholder. */
+public final class TopicIds {
+  private TopicIds() {}
+
+  public static TopicId of(TopicDescription topic) {
+    Uuid id = topic.topicId();
+    return id.equals(Uuid.ZERO_UUID)
+        ? TopicId.placeholder(topic.name())
+        : new TopicId(new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()));
+  }
+
+  public static Uuid toKafka(TopicId id) {
+    return id.isPlaceholder()
+        ? Uuid.ZERO_UUID
+        : new Uuid(id.uuid().getMostSignificantBits(), id.uuid().getLeastSignificantBits());
+  }
+}
