@@ -47,7 +47,7 @@ public final class TestLogs {
   public static Loaded loadArchive(Path directory, long logStartOffset) {
     ArchiveRules rules =
         new ArchiveRules(
-            true, logStartOffset, null, null, false, null, LogMemory.usual(), LogEvents.NOOP);
+            true, logStartOffset, null, null, 0, false, null, LogMemory.usual(), LogEvents.NOOP);
     try {
       ArchivedLog.Loaded loaded = ArchivedLog.load(directory, rules);
       if (!loaded.warnings().isEmpty() || !loaded.log().damages().isEmpty()) {

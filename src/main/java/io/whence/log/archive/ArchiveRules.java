@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointedRecoveryPoint what the recovery-point-offset-checkpoint says; null without a
  *     line
  * @param checkpointedHighWatermark the entry in replication-offset-checkpoint; null if absent
+ * @param cleanedOffset compaction may have removed records below this offset
  * @param salvage keeps what lies behind damage instead of ending the log there
  * @param cacheDirectory where indexes outlive the process; null for nowhere
  * @param memory what all logs share
@@ -27,6 +28,7 @@ public record ArchiveRules(
     @Nullable Long checkpointedLogStartOffset,
     @Nullable Long checkpointedRecoveryPoint,
     @Nullable Long checkpointedHighWatermark,
+    long cleanedOffset,
     boolean salvage,
     @Nullable Path cacheDirectory,
     LogMemory memory,

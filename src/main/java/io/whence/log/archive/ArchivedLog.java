@@ -103,7 +103,7 @@ public final class ArchivedLog {
       throws IOException {
     requireBehindLast(baseOffset, path);
     if (!segments.isEmpty()) {
-      missing.between(knownEnd(), baseOffset).ifPresent(damages::add);
+      checkGapBefore(baseOffset);
     }
     SegmentFile file = new SegmentFile(path, false, Disk.REAL, rules.events());
     long fingerprint = ArchivedIndexCache.fingerprint(path);
@@ -130,6 +130,11 @@ public final class ArchivedLog {
     segments.set(
         segments.size() - 1,
         isWhole ? cache.write(view, fingerprint, warnings) : cache.withinBudget(view));
+  }
+
+  private void checkGapBefore(long baseOffset) {
+    missing.between(knownEnd(), baseOffset).ifPresent(damages::add);
+    missing.unexplainedGap(knownEnd(), baseOffset).ifPresent(warnings::add);
   }
 
   private static Optional<SegmentTimeline> packed(SegmentScanner.Result result) {
@@ -209,7 +214,10 @@ public final class ArchivedLog {
     long logStartOffset =
         head.map(absent -> absent.range().startOffset())
             .orElse(Math.max(rules.logStartOffset().orElse(0), firstOffset));
-    damages.forEach(damage -> warnings.add("corrupt data: " + damage));
+    damages.forEach(
+        damage ->
+            warnings.add(
+                (damage.olderFormat() ? "unsupported format: " : "corrupt data: ") + damage));
     reportMissingEnd();
     long logEndOffset = knownEnd();
     if (logEndOffset < logStartOffset) {

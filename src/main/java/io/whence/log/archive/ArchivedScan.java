@@ -31,7 +31,8 @@ final class ArchivedScan {
         throw new IOException(file.path() + ": expected at most 2^31-1 bytes, found " + size);
       }
       SegmentIndexBuilder builder = new SegmentIndexBuilder(baseOffset, INDEX_INTERVAL_BYTES);
-      return new SegmentScanner(file, size, builder, onFault, nextSegment).scan();
+      return new SegmentScanner(file, size, builder, onFault, nextSegment)
+          .scan(/* skipOlderFormats= */ true);
     } finally {
       // Archives have more segments than a process may have open files.
       file.close();

@@ -95,6 +95,24 @@ final class MissingSegments {
   }
 
   /**
+   * Returns a warning about a gap between segments that this broker's cleaner did not cause. It is
+   * no proof, because a replica also inherits gaps from its leader.
+   */
+  Optional<String> unexplainedGap(long endOffset, long nextBase) {
+    long explainedBelow = Math.max(rules.cleanedOffset(), rules.logStartOffset().orElse(0));
+    if (nextBase <= Math.max(endOffset, explainedBelow)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        directory
+            + ": no segment contains offsets ["
+            + endOffset
+            + ", "
+            + nextBase
+            + "); unless the topic was compacted, the copy is incomplete and results omit them");
+  }
+
+  /**
    * Returns the log end according to the checkpoints and indexes. It is exact only after a clean
    * shutdown.
    *

@@ -1,5 +1,6 @@
 package io.whence.log.file;
 
+import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.WhenceException;
 
@@ -11,15 +12,39 @@ import io.whence.model.WhenceException;
  * @param position the byte position in the file
  * @param expected what should be there
  * @param found what is there
+ * @param olderFormat whether the data is intact but predates message format v2
  */
-public record Damage(OffsetRange range, String path, long position, String expected, String found) {
+public record Damage(
+    OffsetRange range,
+    String path,
+    long position,
+    String expected,
+    String found,
+    boolean olderFormat) {
+  /** Describes corrupt or missing data. */
+  public Damage(OffsetRange range, String path, long position, String expected, String found) {
+    this(range, path, position, expected, found, false);
+  }
 
   /** Returns the same damage, with the offsets that are lost with it. */
   public Damage over(OffsetRange lost) {
-    return new Damage(lost, path, position, expected, found);
+    return new Damage(lost, path, position, expected, found, olderFormat);
   }
 
   public WhenceException asFailure() {
+    if (olderFormat) {
+      return WhenceException.of(
+          ErrorReason.UNSUPPORTED_FORMAT,
+          this + "; message formats before Kafka 0.11 are not supported",
+          "path",
+          path,
+          "position",
+          position,
+          "expected",
+          expected,
+          "found",
+          found);
+    }
     String offsets = "[" + range.startOffset() + ", " + range.endOffset() + ")";
     String summary = "the result may depend on offsets " + offsets + ", which are unreadable";
     return StorageFailures.corruption(summary, path, position, expected, found);

@@ -24,6 +24,9 @@ public final class OffsetCheckpoint {
   /** The file of high watermarks. */
   public static final String HIGH_WATERMARK = "replication-offset-checkpoint";
 
+  /** The file of offsets up to which the log cleaner has compacted. */
+  public static final String CLEANER = "cleaner-offset-checkpoint";
+
   private static final int FIELDS = 3;
 
   private final AtomicFile file;

@@ -120,6 +120,18 @@ public final class BatchWindow {
         : OptionalInt.empty();
   }
 
+  /** A message of format 0 or 1. A compressed one carries the offset of its last inner message. */
+  record OlderMessage(long lastOffset, long endPosition) {}
+
+  /** Reads the header of a message that {@link #olderMagic} has validated. */
+  OlderMessage olderMessage(long position) {
+    show(position, OLDER_HEADER_BYTES);
+    int at = (int) (position - start);
+    return new OlderMessage(
+        buffer.getLong(at),
+        position + BatchFormat.UNCOUNTED_BYTES + buffer.getInt(at + BatchFormat.LENGTH));
+  }
+
   /**
    * Returns the base offset of the whole batch at a position, if there is one. Leaves the window
    * there.

@@ -2,9 +2,7 @@ package io.whence.log.index;
 
 import io.whence.log.file.Damage;
 import io.whence.log.file.SegmentFile;
-import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
-import io.whence.model.WhenceException;
 import io.whence.record.BatchFault;
 import io.whence.record.InvalidBatchException;
 import io.whence.record.RecordBatch;
@@ -70,14 +68,32 @@ public final class SegmentScanner {
     this.window = new BatchWindow(file, size, builder.baseOffset());
   }
 
+  /** Scans a segment that must be entirely in message format v2. */
   public Result scan() {
+    return scan(false);
+  }
+
+  /**
+   * Scans a segment.
+   *
+   * @param skipOlderFormats reports messages from before a format upgrade as unreadable offsets. A
+   *     log that ends with such messages still fails with {@code UNSUPPORTED_FORMAT}.
+   */
+  public Result scan(boolean skipOlderFormats) {
     while (builder.sizeBytes() < window.size()) {
       Optional<BatchFault> fault = moveToNextBatch();
       if (fault.isEmpty()) {
         addBatch(window.batch());
         continue;
       }
-      rejectOlderFormat();
+      OptionalInt magic = window.olderMagic(builder.sizeBytes());
+      if (magic.isPresent()) {
+        if (!skipOlderFormats) {
+          throw olderFormat(magic.getAsInt(), builder.nextOffset()).asFailure();
+        }
+        skipOlderMessages(magic.getAsInt());
+        continue;
+      }
       if (onFault == OnFault.STOP || !skipTo(fault.get(), nextBatchPosition())) {
         return result(Optional.of(damage(fault.get(), builder.nextOffset())));
       }
@@ -111,27 +127,32 @@ public final class SegmentScanner {
     return window.moveTo(position, previousLastOffset);
   }
 
-  private void rejectOlderFormat() {
-    int position = builder.sizeBytes();
-    OptionalInt magic = window.olderMagic(position);
-    if (magic.isPresent()) {
-      throw WhenceException.of(
-          ErrorReason.UNSUPPORTED_FORMAT,
-          file.path()
-              + " at byte "
-              + position
-              + ": expected magic 2, found magic "
-              + magic.getAsInt()
-              + "; message formats before Kafka 0.11 are not supported",
-          "path",
-          file.path(),
-          "position",
-          position,
-          "expected",
-          "magic 2",
-          "found",
-          "magic " + magic.getAsInt());
+  private void skipOlderMessages(int magic) {
+    long position = builder.sizeBytes();
+    long nextOffset = builder.nextOffset();
+    long limit =
+        Math.min(nextSegment.orElse(Long.MAX_VALUE), builder.baseOffset() + Integer.MAX_VALUE);
+    while (window.olderMagic(position).isPresent()) {
+      BatchWindow.OlderMessage message = window.olderMessage(position);
+      boolean endsLog = message.endPosition() == window.size() && nextSegment.isEmpty();
+      if (endsLog || message.lastOffset() < nextOffset || message.lastOffset() >= limit) {
+        throw olderFormat(magic, nextOffset).asFailure();
+      }
+      nextOffset = message.lastOffset() + 1;
+      position = message.endPosition();
     }
+    damages.add(olderFormat(magic, nextOffset));
+    builder.skip((int) (position - builder.sizeBytes()), nextOffset);
+  }
+
+  private Damage olderFormat(int magic, long endOffset) {
+    return new Damage(
+        new OffsetRange(builder.nextOffset(), endOffset),
+        file.path().toString(),
+        builder.sizeBytes(),
+        "magic 2",
+        "magic " + magic,
+        true);
   }
 
   private Result result(Optional<Damage> tail) {

@@ -59,6 +59,8 @@ final class LogDirectory {
   private final Map<TopicPartition, Long> recoveryPoints;
   private final Map<TopicPartition, Long> logStartOffsets;
   private final Map<TopicPartition, Long> highWatermarks;
+  private final Map<TopicPartition, Long> cleanedOffsets;
+  private final boolean embedded;
 
   private LogDirectory(Path path, Pattern topics) {
     this.path = path;
@@ -67,9 +69,12 @@ final class LogDirectory {
     recoveryPoints = read(OffsetCheckpoint.RECOVERY_POINT, "validating all segments");
     logStartOffsets =
         read(OffsetCheckpoint.LOG_START_OFFSET, "each log starts at its first segment");
+    cleanedOffsets =
+        read(OffsetCheckpoint.CLEANER, "compaction may be reported as missing segments");
+    embedded = Files.exists(path.resolve(TopicsFile.FILE_NAME));
     // The embedded source writes this file only at shutdown, so it can describe a deleted topic.
     highWatermarks =
-        Files.exists(path.resolve(TopicsFile.FILE_NAME))
+        embedded
             ? Map.of()
             : read(OffsetCheckpoint.HIGH_WATERMARK, "missing segments may go undetected");
   }
@@ -202,10 +207,18 @@ final class LogDirectory {
         logStartOffsets.get(partition),
         recoveryPoints.get(partition),
         highWatermarks.get(partition),
+        cleanedOffset(partition),
         options.salvage(),
         cacheDirectory,
         options.memory(),
         options.events());
+  }
+
+  /** The embedded source compacts its offsets topic without a cleaner checkpoint. */
+  private long cleanedOffset(TopicPartition partition) {
+    return embedded && partition.topic().equals("__consumer_offsets")
+        ? Long.MAX_VALUE
+        : cleanedOffsets.getOrDefault(partition, 0L);
   }
 
   /** Parses {@code topic-partition}; empty for any other name. */

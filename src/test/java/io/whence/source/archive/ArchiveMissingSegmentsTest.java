@@ -128,6 +128,18 @@ class ArchiveMissingSegmentsTest {
     assertCompleteFrom(238);
   }
 
+  @Test
+  void middleSegmentMissingWithItsIndexes_isReportedUnlessCompacted() throws IOException {
+    delete(73, 156, SegmentNames.OF_SEGMENT);
+    assertThat(Archives.load(archive).warnings())
+        .singleElement()
+        .asString()
+        .contains(ORDERS.toString(), "offsets [73, 156)");
+
+    checkpoint(OffsetCheckpoint.CLEANER, 156);
+    assertCompleteFrom(0);
+  }
+
   private void simulateCrash() throws IOException {
     Files.delete(archive.resolve(CleanShutdownMarker.FILE_NAME));
     checkpoint(OffsetCheckpoint.RECOVERY_POINT, 0);

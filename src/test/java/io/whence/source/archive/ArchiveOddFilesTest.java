@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.whence.log.file.SegmentNames;
+import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.resolve.LogResolver;
 import io.whence.testkit.Fixtures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,10 +19,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.function.LongUnaryOperator;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files that are not what their names say: other kinds of files, other formats. */
@@ -70,6 +77,40 @@ class ArchiveOddFilesTest {
         .containsEntry("expected", "magic 2")
         .containsEntry("found", "magic " + magic);
     assertThat(source.snapshot(KILLED).highWatermark()).isEqualTo(625);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "1, false", "1, true"})
+  void olderFormatBeforeAnUpgrade_failsOnlyDependentResults(int magic, boolean sameSegment)
+      throws IOException {
+    Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
+    Path partition = archive.resolve(ORDERS.toString());
+    try (var out = Files.newOutputStream(SegmentNames.path(partition, 0, SegmentNames.LOG))) {
+      for (int offset = 0; offset < 73; offset++) {
+        out.write(olderMessage(offset, magic));
+      }
+      if (sameSegment) {
+        Path second = SegmentNames.path(partition, 73, SegmentNames.LOG);
+        Files.copy(second, out);
+        Files.delete(second);
+      }
+    }
+
+    ArchiveSource source = Archives.load(archive);
+    LongUnaryOperator unread =
+        from ->
+            new LogResolver()
+                .times(
+                    source.snapshot(ORDERS),
+                    new OffsetRange(from, 598),
+                    IsolationLevel.READ_UNCOMMITTED,
+                    Cancellation.NONE)
+                .recordCount();
+
+    assertThat(source.warnings()).singleElement().asString().contains("found magic " + magic);
+    assertThat(unread.applyAsLong(73)).isEqualTo(525);
+    assertThat(catchThrowableOfType(WhenceException.class, () -> unread.applyAsLong(72)).reason())
+        .isEqualTo(ErrorReason.UNSUPPORTED_FORMAT);
   }
 
   private static byte[] olderMessage(long offset, int magic) {
