@@ -1,6 +1,9 @@
 package io.whence.server;
 
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
@@ -18,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Receives spans over OTLP, on a free loopback port. Thread safety: thread-safe. */
 final class OtlpReceiver extends TraceServiceGrpc.TraceServiceImplBase implements AutoCloseable {
   private final List<ResourceSpans> received = new CopyOnWriteArrayList<>();
+  private final List<Metadata> headers = new CopyOnWriteArrayList<>();
   private final Server server;
   private final int port;
 
@@ -25,6 +29,7 @@ final class OtlpReceiver extends TraceServiceGrpc.TraceServiceImplBase implement
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(this)
+            .intercept(this::recordHeaders)
             .build()
             .start();
     port = server.getPort();
@@ -32,7 +37,27 @@ final class OtlpReceiver extends TraceServiceGrpc.TraceServiceImplBase implement
 
   /** Returns the setting that sends spans here. */
   String setting() {
-    return "whence.traces.endpoint=http://127.0.0.1:" + port;
+    return "whence.traces.endpoint=" + endpoint();
+  }
+
+  String endpoint() {
+    return "http://127.0.0.1:" + port;
+  }
+
+  private <Q, R> ServerCall.Listener<Q> recordHeaders(
+      ServerCall<Q, R> call, Metadata sent, ServerCallHandler<Q, R> next) {
+    headers.add(sent);
+    return next.startCall(call, sent);
+  }
+
+  /** Returns a header of the first export. */
+  String header(String name) {
+    return headers.get(0).get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
+  }
+
+  /** Returns a resource attribute of the first export. */
+  String resource(String key) {
+    return value(received.get(0).getResource().getAttributesList(), key);
   }
 
   @Override

@@ -93,7 +93,10 @@ public final class ServerProcess implements AutoCloseable {
             .directory(home.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
-    builder.environment().keySet().removeIf(name -> name.startsWith("WHENCE_"));
+    builder
+        .environment()
+        .keySet()
+        .removeIf(name -> name.startsWith("WHENCE_") || name.startsWith("OTEL_"));
     builder.environment().putAll(environment);
     try {
       return new ServerProcess(builder.start(), log);

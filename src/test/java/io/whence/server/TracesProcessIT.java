@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -56,6 +57,7 @@ class TracesProcessIT {
       Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> ofTrace(receiver).size() == 2);
 
       assertThat(receiver.services()).containsExactly("whence");
+      assertThat(server.log()).doesNotContain("use the whence.grpc.* settings", "does not protect");
       Span lookup = named(receiver, "whence.v1.ResolverService/ResolveTimestamp");
       assertThat(lookup.getKind()).isEqualTo(Span.SpanKind.SPAN_KIND_SERVER);
       assertThat(hex(lookup.getParentSpanId().toByteArray())).isEqualTo(PARENT);
@@ -91,6 +93,41 @@ class TracesProcessIT {
       server.terminate();
       assertThat(server.exitCode()).isIn(0, 143);
       assertThat(receiver.spans()).isEmpty();
+    }
+  }
+
+  @Test
+  void standardVariables_configureTracing_andQuarkusGrpcSettingsWarn() throws Exception {
+    try (OtlpReceiver receiver = new OtlpReceiver();
+        ServerProcess server =
+            ServerProcess.start(
+                Map.of(
+                    "OTEL_EXPORTER_OTLP_ENDPOINT",
+                    receiver.endpoint(),
+                    "OTEL_EXPORTER_OTLP_HEADERS",
+                    "tenant=blue",
+                    "OTEL_SERVICE_NAME",
+                    "offsets",
+                    "OTEL_BSP_SCHEDULE_DELAY",
+                    "50",
+                    "HOSTNAME",
+                    "whence-2",
+                    "QUARKUS_GRPC_SERVER_PORT",
+                    "0"),
+                home.resolve("data"),
+                "quarkus.grpc.server.max-inbound-message-size=1000");
+        Client client = server.client()) {
+      client.topic("orders", 1);
+      Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !receiver.spans().isEmpty());
+
+      assertThat(receiver.services()).containsExactly("offsets");
+      assertThat(receiver.resource("service.instance.id")).isEqualTo("whence-2");
+      assertThat(receiver.header("tenant")).isEqualTo("blue");
+      assertThat(server.log())
+          .containsOnlyOnce("is ignored; use")
+          .contains("max-inbound-message-size overrides");
+      assertThat(Client.failure(() -> client.topic("x".repeat(2_000), 1)))
+          .hasMessageContaining("exceeds maximum size 1000");
     }
   }
 

@@ -5,6 +5,7 @@ import jakarta.inject.Singleton;
 import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.microprofile.config.Config;
+import org.jboss.logging.Logger;
 
 /**
  * The settings, once it is sure that they can be used. Whatever is made from them takes this, so
@@ -21,6 +22,7 @@ public class CheckedConfig {
     if (!problems.isEmpty()) {
       throw StartRefusal.of(String.join("; ", problems));
     }
+    QuarkusSettings.warnings(given).forEach(Logger.getLogger("io.whence")::warn);
     this.values = values;
   }
 

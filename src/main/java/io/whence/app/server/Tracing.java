@@ -2,20 +2,23 @@ package io.whence.app.server;
 
 import io.grpc.ServerInterceptor;
 import io.opentelemetry.api.common.AttributeKey;
-import io.opentelemetry.api.common.Attributes;
-import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
+import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
+import io.opentelemetry.sdk.autoconfigure.spi.ConfigurationException;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
-import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
-import io.opentelemetry.sdk.trace.samplers.Sampler;
 import io.quarkus.arc.Unremovable;
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.TracesConfig;
 import jakarta.annotation.PreDestroy;
 import jakarta.inject.Singleton;
 import java.net.URI;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
@@ -27,6 +30,8 @@ import org.jboss.logging.Logger;
 class Tracing {
   private static final Logger LOG = Logger.getLogger("io.whence");
   private static final AttributeKey<String> SERVICE_NAME = AttributeKey.stringKey("service.name");
+  private static final AttributeKey<String> INSTANCE =
+      AttributeKey.stringKey("service.instance.id");
   private static final String NAME = "whence";
   private static final long CLOSE_SECONDS = 2;
 
@@ -34,19 +39,70 @@ class Tracing {
 
   Tracing(CheckedConfig config) {
     TracesConfig traces = config.values().traces();
-    tracers = traces.endpoint().map(endpoint -> tracers(endpoint, traces.ratio()));
+    boolean enabled =
+        traces.endpoint().isPresent()
+            || Stream.of("OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT")
+                .anyMatch(name -> !System.getenv().getOrDefault(name, "").isBlank());
+    tracers = enabled ? tracers(traces) : Optional.empty();
   }
 
-  private static SdkTracerProvider tracers(URI endpoint, double ratio) {
-    LOG.infof("exporting traces: endpoint=%s ratio=%s", endpoint, ratio);
-    OtlpGrpcSpanExporter exporter =
-        OtlpGrpcSpanExporter.builder().setEndpoint(endpoint.toString()).build();
-    return SdkTracerProvider.builder()
-        .setResource(
-            Resource.getDefault().merge(Resource.create(Attributes.of(SERVICE_NAME, NAME))))
-        .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(ratio)))
-        .addSpanProcessor(BatchSpanProcessor.builder(exporter).build())
-        .build();
+  private static Optional<SdkTracerProvider> tracers(TracesConfig traces) {
+    try {
+      SdkTracerProvider provider =
+          AutoConfiguredOpenTelemetrySdk.builder()
+              .disableShutdownHook()
+              .addPropertiesSupplier(
+                  () ->
+                      Map.of(
+                          "otel.traces.sampler",
+                          "parentbased_traceidratio",
+                          "otel.traces.sampler.arg",
+                          String.valueOf(traces.ratio())))
+              .addPropertiesCustomizer(given -> overrides(traces))
+              .addResourceCustomizer((resource, given) -> withDefaults(resource))
+              .build()
+              .getOpenTelemetrySdk()
+              .getSdkTracerProvider();
+      LOG.infof(
+          "exporting traces: endpoint=%s",
+          traces.endpoint().map(URI::toString).orElse("(from OTEL_* variables)"));
+      return Optional.of(provider);
+    } catch (ConfigurationException e) {
+      // Platforms inject these variables, so they must not prevent startup. Values can be secret.
+      LOG.warnf(
+          "tracing is disabled; check the OTEL_* variables: %s",
+          String.valueOf(e.getMessage()).split("=", 2)[0]);
+      return Optional.empty();
+    }
+  }
+
+  private static Map<String, String> overrides(TracesConfig traces) {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("otel.metrics.exporter", "none");
+    settings.put("otel.logs.exporter", "none");
+    settings.put("otel.propagators", "tracecontext");
+    traces
+        .endpoint()
+        .ifPresent(
+            endpoint -> {
+              settings.put("otel.traces.exporter", "otlp");
+              settings.put("otel.exporter.otlp.traces.protocol", "grpc");
+              // gRPC ignores the path, but autoconfiguration rejects one.
+              settings.put("otel.exporter.otlp.traces.endpoint", endpoint.resolve("/").toString());
+            });
+    return settings;
+  }
+
+  private static Resource withDefaults(Resource resource) {
+    var result = resource.toBuilder();
+    if (Objects.equals(
+        resource.getAttribute(SERVICE_NAME), Resource.getDefault().getAttribute(SERVICE_NAME))) {
+      result.put(SERVICE_NAME, NAME);
+    }
+    if (resource.getAttribute(INSTANCE) == null) {
+      result.put(INSTANCE, System.getenv().getOrDefault("HOSTNAME", UUID.randomUUID().toString()));
+    }
+    return result.build();
   }
 
   /** Returns what makes a span of each call; none where traces are off. */

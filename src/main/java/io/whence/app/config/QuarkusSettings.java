@@ -1,0 +1,51 @@
+package io.whence.app.config;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.eclipse.microprofile.config.Config;
+
+/** Finds Quarkus settings that do not work as usual, because Whence builds its own gRPC server. */
+final class QuarkusSettings {
+  /** The ordinal of the packaged application.properties. An operator's sources rank higher. */
+  private static final int PACKAGED_ORDINAL = 250;
+
+  // Each dot also matches a dash, or the underscore of an environment variable.
+  private static final Pattern IGNORED =
+      Pattern.compile("(?i)quarkus.grpc.server.(host|port|ssl..+|netty..+)");
+  private static final Pattern OVERRIDING =
+      Pattern.compile(
+          "(?i)quarkus.grpc.server.(max.inbound..+|handshake.timeout|transport.security..+)");
+  private static final Pattern HTTP_ONLY =
+      Pattern.compile("(?i)quarkus.http.auth.(permission|policy)..+");
+
+  private QuarkusSettings() {}
+
+  static List<String> warnings(Config config) {
+    Map<String, String> warnings = new TreeMap<>();
+    for (String name : config.getPropertyNames()) {
+      // An environment variable is listed under several spellings.
+      String key = name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".");
+      effect(name)
+          .filter(effect -> config.getConfigValue(name).getSourceOrdinal() > PACKAGED_ORDINAL)
+          .ifPresent(effect -> warnings.put(key, name + " " + effect));
+    }
+    return List.copyOf(warnings.values());
+  }
+
+  private static Optional<String> effect(String name) {
+    if (IGNORED.matcher(name).matches()) {
+      return Optional.of("is ignored; use the whence.grpc.* settings");
+    }
+    if (OVERRIDING.matcher(name).matches()) {
+      return Optional.of(
+          "overrides Whence's own value without validation; use the whence.grpc.* settings");
+    }
+    return HTTP_ONLY.matcher(name).matches()
+        ? Optional.of("does not protect the gRPC port")
+        : Optional.empty();
+  }
+}
