@@ -41,6 +41,7 @@ test("each scenario wants answers, and no failure", () => {
   for (const name of Object.keys(SHAPES)) {
     const { thresholds } = options(name, false);
     assert.deepEqual(thresholds.whence_failed, ["count==0"], name);
+    assert.equal("grpc_req_duration{scenario:noop}" in thresholds, name !== "cold-start", name);
     const [least] = thresholds.whence_answered;
     assert.match(least, /^count>=[1-9]/, name);
   }

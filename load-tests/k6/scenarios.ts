@@ -74,6 +74,8 @@ export function options(name: Name, quick: boolean): Options {
       // No call fails; where some may be refused, they don't count as failed.
       whence_failed: ["count==0"],
       [`grpc_req_duration{scenario:${name}}`]: [`p(99)<${shape.p99}`],
+      // k6 reports a sub-metric only if it has a threshold. The baseline must meet the same limit.
+      ...("noop" in scenarios ? { "grpc_req_duration{scenario:noop}": [`p(99)<${shape.p99}`] } : {}),
       // A run without load, or without the load that was asked for, has shown nothing.
       whence_answered: [`count>=${leastAnswers(shape, quick)}`],
       ...(shape.mayRefuse === true ? { whence_refused: ["count>0"] } : {}),

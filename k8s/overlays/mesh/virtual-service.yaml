@@ -34,7 +34,8 @@ spec:
             exact: /whence.v1.ResolverService/ResolveOffset
       retries:
         attempts: 3
-        retryOn: connect-failure,refused-stream,reset-before-request,unavailable
+        perTryTimeout: 20s
+        retryOn: connect-failure,refused-stream,reset,unavailable
         retryRemoteLocalities: true
       route:
         - destination:
@@ -59,7 +60,8 @@ spec:
             exact: /whence.v1.GroupOffsetsService/GetGroupLag
       retries:
         attempts: 3
-        retryOn: connect-failure,refused-stream,reset-before-request,unavailable
+        perTryTimeout: 20s
+        retryOn: connect-failure,refused-stream,reset,unavailable
         retryRemoteLocalities: true
       route:
         - destination:

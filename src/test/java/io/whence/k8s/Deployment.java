@@ -16,7 +16,7 @@ enum Deployment {
   EMBEDDED("embedded"),
   EMBEDDED_ALL("embedded", "tls", "monitoring", "tracing"),
   KAFKA("kafka"),
-  KAFKA_TLS("kafka", "tls"),
+  KAFKA_TLS("kafka", "tls", "oauth"),
   KAFKA_MONITORING("kafka", "monitoring"),
   KAFKA_STACK("kafka", "monitoring", "prometheus-stack"),
   MESH("mesh"),

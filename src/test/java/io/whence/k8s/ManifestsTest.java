@@ -125,6 +125,7 @@ class ManifestsTest {
         "MESH | /ResolveOffset | /CommitOffset | retried are",
         "MESH | /ListGroups | /DeleteGroup | retried are",
         "MESH | attempts: 0 | attempts: 2 | retried are",
+        "MESH | perTryTimeout: 20s\\n      retryOn | retryOn | a hanging pod",
         "MESH | /ApplyReset | /DeleteGroup | of one node are",
         "MESH | /ResolveWindow | /DeleteGroup | judged are",
         "MESH | else\\n    retries:\\n      attempts: 0\\n    route:\\n    - destination:\\n"

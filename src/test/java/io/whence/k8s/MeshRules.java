@@ -55,7 +55,7 @@ final class MeshRules {
           "whence.v1.ResolverService/ResolveOffset");
 
   private static final Set<String> RETRIED =
-      Set.of("connect-failure", "refused-stream", "reset-before-request", "unavailable");
+      Set.of("connect-failure", "refused-stream", "reset", "unavailable");
 
   private MeshRules() {}
 
@@ -113,6 +113,10 @@ final class MeshRules {
     if (route.getRetries() == null || route.getRetries().getAttempts() == null) {
       problems.unless(false, "route %s: Istio would send again twice", route.getName());
     } else if (isRetried(route)) {
+      problems.unless(
+          route.getRetries().getPerTryTimeout() != null,
+          "route %s: a hanging pod is never retried",
+          route.getName());
       String conditions = Objects.requireNonNullElse(route.getRetries().getRetryOn(), "");
       problems.unless(
           RETRIED.equals(new TreeSet<>(List.of(conditions.split(",", -1)))),
