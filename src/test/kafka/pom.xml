@@ -20,6 +20,12 @@
   </properties>
 
   <dependencies>
+    <!-- First, because older releases bring another SLF4J binding. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>${slf4j.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
@@ -29,11 +35,6 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
       <version>${kafka.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
-      <version>${slf4j.version}</version>
     </dependency>
   </dependencies>
 
@@ -45,4 +46,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- LocalTieredStorage, for the broker matrix. -->
+    <profile>
+      <id>tiered</id>
+      <activation>
+        <property>
+          <name>kafka.version</name>
+          <value>3.9.1</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-storage</artifactId>
+          <version>${kafka.version}</version>
+          <classifier>test</classifier>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -27,8 +27,12 @@ final class KafkaLibraries {
   private KafkaLibraries() {}
 
   /** Returns the class path in the form of {@code java -cp}. */
-  static synchronized String classPath() {
-    String version = AppInfoParser.getVersion();
+  static String classPath() {
+    return classPath(AppInfoParser.getVersion());
+  }
+
+  /** Returns the class path of another release. */
+  static synchronized String classPath(String version) {
     Path file = Build.directory().resolve("target/kafka").resolve(version + ".classpath");
     try {
       Files.createDirectories(file.getParent());
