@@ -586,6 +586,23 @@
         </plugins>
       </build>
     </profile>
+    <!-- Builds a runnable server without tests or static analysis. The ./whence wrapper uses it. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.self="override"/>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Builds the benchmarks in load-tests/src and a server with a no-op RPC into target/bench. -->
     <profile>
       <id>bench</id>

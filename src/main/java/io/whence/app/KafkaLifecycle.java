@@ -13,7 +13,6 @@ import io.whence.commit.lag.LagReader;
 import io.whence.commit.lag.LagSurvey;
 import io.whence.kafka.ClientProperties;
 import io.whence.ops.KafkaMetrics;
-import io.whence.resolve.LogResolver;
 import io.whence.source.LogSource;
 import io.whence.source.kafka.KafkaOptions;
 import io.whence.source.kafka.KafkaSource;
@@ -114,7 +113,9 @@ final class KafkaLifecycle implements SourceLifecycle {
             config.lanes(),
             resources,
             new IndexLimits(
-                config.indexRetention(), config.bandwidth().map(MemorySize::asLongValue)));
+                config.indexRetention(),
+                config.bandwidth().map(MemorySize::asLongValue),
+                config.scanBudget().asLongValue()));
     KafkaSource opened = KafkaSource.open(name, options);
     source = opened;
     unwatch = metrics.watch(name, opened::hasToldTopics, opened::health);
@@ -131,7 +132,7 @@ final class KafkaLifecycle implements SourceLifecycle {
         new LagSurvey(
             opened,
             () -> offsets.groups(group -> wanted.matcher(group).matches()),
-            new LagReader(new LogResolver()),
+            new LagReader(),
             resources.clock());
     return LagLooks.start(
         name, survey, metrics.lags(name, config.lagMaxSeries()), config.lagInterval());

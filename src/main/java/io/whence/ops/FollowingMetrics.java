@@ -209,6 +209,11 @@ final class FollowingMetrics implements KafkaEvents {
   }
 
   @Override
+  public void fetchedForLookups(long bytes) {
+    KafkaMetric.BYTES.counter(registry, source, source + "-lookups").increment((double) bytes);
+  }
+
+  @Override
   public void reread(String name, long bytes) {
     KafkaMetric.BYTES.counter(registry, source, source + "-compaction").increment((double) bytes);
   }

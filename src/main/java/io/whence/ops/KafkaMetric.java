@@ -64,7 +64,7 @@ enum KafkaMetric implements Metric {
   BYTES(
       "whence.kafka.bytes",
       Kind.COUNTER,
-      "Bytes fetched for the index, including the lanes `NAME-backfill` and `NAME-compaction`.",
+      "Bytes fetched, including the lanes `NAME-lookups`, `NAME-backfill` and `NAME-compaction`.",
       "source",
       "lane"),
   THROTTLED_MS(

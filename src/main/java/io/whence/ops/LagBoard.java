@@ -8,11 +8,13 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.whence.commit.lag.LagFindings;
 import io.whence.commit.lag.TopicLag;
+import io.whence.model.UnreadRecords;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Shows the lags of the groups of one source as metrics: at most so many series, whatever there is.
@@ -26,6 +28,7 @@ public final class LagBoard implements AutoCloseable {
 
   private final int maxSeries;
   private final MeterRegistry registry;
+  private final MultiGauge offsets;
   private final MultiGauge messages;
   private final MultiGauge seconds;
   private final Timer looks;
@@ -49,16 +52,9 @@ public final class LagBoard implements AutoCloseable {
 
   /** The values of a series; they stay the same object, or a scrape could miss them. */
   private static final class Shown {
+    private volatile double offsets;
     private volatile double messages;
     private volatile double seconds = Double.NaN;
-
-    double messages() {
-      return messages;
-    }
-
-    double seconds() {
-      return seconds;
-    }
   }
 
   LagBoard(String source, int maxSeries, MeterRegistry registry) {
@@ -67,6 +63,7 @@ public final class LagBoard implements AutoCloseable {
     }
     this.maxSeries = maxSeries;
     this.registry = registry;
+    offsets = board(LagMetric.OFFSETS, source);
     messages = board(LagMetric.MESSAGES, source);
     seconds = board(LagMetric.SECONDS, source);
     looks = LagMetric.LOOK.timer(registry, source);
@@ -127,7 +124,9 @@ public final class LagBoard implements AutoCloseable {
       set(next, REST, sum(now.values()));
     }
     shown = next;
-    publish();
+    publish(offsets, values -> values.offsets);
+    publish(messages, values -> values.messages);
+    publish(seconds, values -> values.seconds);
   }
 
   /**
@@ -152,36 +151,42 @@ public final class LagBoard implements AutoCloseable {
 
   private void set(Map<Series, Shown> next, Series series, TopicLag lag) {
     Shown values = shown.getOrDefault(series, new Shown());
-    values.messages = (double) lag.messages();
+    values.offsets = (double) lag.offsets();
+    values.messages = lag.messages() < 0 ? Double.NaN : (double) lag.messages();
     values.seconds =
         lag.stalenessMs().isPresent() ? lag.stalenessMs().getAsLong() / MS_PER_SECOND : Double.NaN;
     next.put(series, values);
   }
 
   private static TopicLag sum(Iterable<TopicLag> lags) {
+    long offsetCount = 0;
     long messageCount = 0;
     long waitingMs = -1;
     for (TopicLag lag : lags) {
-      long sum = messageCount + lag.messages();
-      messageCount = sum < 0 ? Long.MAX_VALUE : sum;
+      offsetCount = saturatedSum(offsetCount, lag.offsets());
+      messageCount =
+          messageCount < 0 || lag.messages() < 0
+              ? UnreadRecords.UNCOUNTED
+              : saturatedSum(messageCount, lag.messages());
       waitingMs = Math.max(waitingMs, lag.waitingMs());
     }
-    return new TopicLag(OTHER, OTHER, messageCount, waitingMs);
+    return new TopicLag(OTHER, OTHER, offsetCount, messageCount, waitingMs);
   }
 
-  private void publish() {
-    List<MultiGauge.Row<?>> messageRows = new ArrayList<>();
-    List<MultiGauge.Row<?>> secondRows = new ArrayList<>();
+  private static long saturatedSum(long a, long b) {
+    return a + b < 0 ? Long.MAX_VALUE : a + b;
+  }
+
+  /** Keeps existing rows registered and removes those without a value. */
+  private void publish(MultiGauge gauge, ToDoubleFunction<Shown> value) {
+    List<MultiGauge.Row<?>> rows = new ArrayList<>();
     shown.forEach(
         (series, values) -> {
-          messageRows.add(MultiGauge.Row.of(series.tags(), values, Shown::messages));
-          if (!Double.isNaN(values.seconds())) {
-            secondRows.add(MultiGauge.Row.of(series.tags(), values, Shown::seconds));
+          if (!Double.isNaN(value.applyAsDouble(values))) {
+            rows.add(MultiGauge.Row.of(series.tags(), values, value));
           }
         });
-    // Rows that are there already stay registered as they are, and those that are not given go.
-    messages.register(messageRows, false);
-    seconds.register(secondRows, false);
+    gauge.register(rows, false);
   }
 
   /** Shows nothing any more. */

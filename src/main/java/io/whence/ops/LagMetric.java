@@ -7,7 +7,14 @@ enum LagMetric implements Metric {
   MESSAGES(
       "whence.group.lag.messages",
       Kind.GAUGE,
-      "Unread records, summed over partitions with a committed offset and known lag.",
+      "Unread records, summed over partitions with a committed offset and known lag. Absent if unindexed records would have to be scanned.",
+      "source",
+      "group",
+      "topic"),
+  OFFSETS(
+      "whence.group.lag.offsets",
+      Kind.GAUGE,
+      "Offset lag, including gaps and transaction markers. Needs no index.",
       "source",
       "group",
       "topic"),

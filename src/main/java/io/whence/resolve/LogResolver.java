@@ -32,7 +32,7 @@ public final class LogResolver implements PartitionResolver {
   @Override
   public Resolution resolveFromLog(
       LogSnapshot log, Position position, IsolationLevel isolation, Cancellation cancellation) {
-    return new PositionResolver(new RecordSearch(log, isolation, cancellation)).resolve(position);
+    return new PositionResolver(new IndexSearch(log, isolation, cancellation)).resolve(position);
   }
 
   @Override
@@ -44,19 +44,19 @@ public final class LogResolver implements PartitionResolver {
   @Override
   public WindowResolution resolveWindow(
       LogSnapshot log, TimeWindow window, IsolationLevel isolation, Cancellation cancellation) {
-    return new WindowResolver(new RecordSearch(log, isolation, cancellation), window).resolve();
+    return new WindowResolver(new IndexSearch(log, isolation, cancellation), window).resolve();
   }
 
   @Override
   public OffsetResolution resolveOffset(
       LogSnapshot log, long offset, IsolationLevel isolation, Cancellation cancellation) {
-    return new OffsetResolver(new RecordSearch(log, isolation, cancellation)).resolve(offset);
+    return new OffsetResolver(new IndexSearch(log, isolation, cancellation)).resolve(offset);
   }
 
   /** Counts records in the visible part of a range, from block statistics where possible. */
   public long countRecords(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
-    RecordSearch search = new RecordSearch(log, isolation, cancellation);
+    IndexSearch search = new IndexSearch(log, isolation, cancellation);
     RecordCounter counter = new RecordCounter();
     visit(search, range.startOffset(), range.endOffset(), counter);
     return counter.recordCount();
@@ -68,7 +68,7 @@ public final class LogResolver implements PartitionResolver {
    */
   public UnreadRecords unread(
       LogSnapshot log, long fromOffset, IsolationLevel isolation, Cancellation cancellation) {
-    RecordSearch search = new RecordSearch(log, isolation, cancellation);
+    IndexSearch search = new IndexSearch(log, isolation, cancellation);
     UnreadCounter counter = new UnreadCounter();
     visit(search, fromOffset, search.bounds().endOffset(), counter);
     return counter.sum();
@@ -77,7 +77,7 @@ public final class LogResolver implements PartitionResolver {
   /** Summarizes timestamps in the visible part of a range, from block statistics if possible. */
   public RecordTimes times(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
-    RecordSearch search = new RecordSearch(log, isolation, cancellation);
+    IndexSearch search = new IndexSearch(log, isolation, cancellation);
     TimesCounter counter = new TimesCounter();
     visit(search, range.startOffset(), range.endOffset(), counter);
     return counter.sum();
@@ -88,14 +88,14 @@ public final class LogResolver implements PartitionResolver {
    * have some. Timestamps after {@code nowMs} count as future.
    */
   public TimestampSurvey surveyTimestamps(LogSnapshot log, long nowMs, Cancellation cancellation) {
-    RecordSearch search = new RecordSearch(log, IsolationLevel.READ_UNCOMMITTED, cancellation);
+    IndexSearch search = new IndexSearch(log, IsolationLevel.READ_UNCOMMITTED, cancellation);
     TimestampSurveyor surveyor = new TimestampSurveyor(nowMs);
     visit(search, log.firstOffset(), search.bounds().endOffset(), surveyor);
     return surveyor.survey();
   }
 
   private static void visit(
-      RecordSearch search, long startOffset, long endOffset, RangeVisitor visitor) {
+      IndexSearch search, long startOffset, long endOffset, RangeVisitor visitor) {
     long start = Math.max(startOffset, search.bounds().logStartOffset());
     long end = Math.min(endOffset, search.bounds().endOffset());
     // An empty range succeeds even if adjacent records are unreadable.

@@ -1,22 +1,17 @@
 package io.whence.resolve;
 
-import io.whence.log.BlockCursor;
 import io.whence.model.OffsetRange;
 import io.whence.model.Outcome;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
-import io.whence.record.RecordBatch;
-import io.whence.record.RecordCursor;
 import java.util.Optional;
 
 /** Answers windows. Thread safety: single-writer; one a question. */
-final class WindowResolver implements RangeVisitor {
+final class WindowResolver {
   private final RecordSearch search;
   private final TimeWindow window;
   private final long logStartOffset;
-  private long recordCount;
-  private long outsideCount;
 
   WindowResolver(RecordSearch search, TimeWindow window) {
     this.search = search;
@@ -34,40 +29,18 @@ final class WindowResolver implements RangeVisitor {
     }
     RecordStamp last = search.lastIn(window).orElseThrow();
     OffsetRange range = new OffsetRange(first.get().offset(), last.offset() + 1);
-    search.visit(range, this);
+    WindowCounter counts = search.count(range, window);
     boolean startCut = logStartOffset > 0 && search.isFirst(range.startOffset());
     return new WindowResolution(
         Outcome.FOUND,
         range,
-        recordCount,
-        outsideCount,
+        counts.recordCount(),
+        counts.outsideCount(),
         first.get(),
         last,
         search.bounds(),
         startCut,
         search.origin());
-  }
-
-  /** Counts a block from the figures that are in memory, if they suffice. */
-  @Override
-  public boolean visitBlock(BlockCursor block) {
-    boolean outside =
-        block.timedCount() == 0
-            || block.maxMs() < window.fromMs()
-            || block.minMs() >= window.toMs();
-    boolean inside = !outside && block.minMs() >= window.fromMs() && block.maxMs() < window.toMs();
-    if (!outside && !inside) {
-      return false;
-    }
-    recordCount += block.recordCount();
-    outsideCount += block.recordCount() - (inside ? block.timedCount() : 0);
-    return true;
-  }
-
-  @Override
-  public void visitRecord(RecordBatch batch, RecordCursor record) {
-    recordCount++;
-    outsideCount += window.contains(record.timestampMs()) ? 0 : 1;
   }
 
   private WindowResolution nothing() {
@@ -86,7 +59,7 @@ final class WindowResolver implements RangeVisitor {
     if (search.firstAtOrAfter(logStartOffset, window.fromMs()).isEmpty()) {
       return Outcome.AFTER_END;
     }
-    boolean noneBefore = window.toMs() == 0 || search.lastAtOrBefore(window.toMs() - 1).isEmpty();
+    boolean noneBefore = !search.hasRecordBefore(window);
     if (noneBefore) {
       search.requireAllReadable();
     }

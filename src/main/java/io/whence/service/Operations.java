@@ -4,7 +4,6 @@ import io.smallrye.mutiny.Uni;
 import io.whence.commit.lag.LagReader;
 import io.whence.commit.reset.ResetPlanner;
 import io.whence.commit.reset.ResetPlans;
-import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.Operation;
@@ -98,7 +97,7 @@ public final class Operations {
   public Operations(
       PartitionResolver resolver, Watches watches, ResetPlans plans, InstantSource clock) {
     Workspaces workspaces = new Workspaces();
-    LogResolver logs = new LogResolver();
+
     resolveTimestamp =
         new Operation.Sliced<>(
             "ResolveTimestamp",
@@ -112,9 +111,8 @@ public final class Operations {
     resolveOffset = lookup("ResolveOffset", new OffsetHandler(resolver)::handle);
     fetchOffset = lookup("FetchOffset", FetchHandler::fetch);
     listGroups = lookup("ListGroups", GroupListing::list);
-    getGroupLag = lookup("GetGroupLag", new LagHandler(new LagReader(logs))::handle);
-    planReset =
-        lookup("PlanReset", new PlanResetHandler(new ResetPlanner(logs, clock), plans)::handle);
+    getGroupLag = lookup("GetGroupLag", new LagHandler(new LagReader())::handle);
+    planReset = lookup("PlanReset", new PlanResetHandler(new ResetPlanner(clock), plans)::handle);
     listTopics = lookup("ListTopics", sync(TopicHandlers::list));
     describeTopic = lookup("DescribeTopic", sync(TopicDescriptions::describe));
     read = lookup("Read", sync(ReadHandler::read));

@@ -6,9 +6,9 @@ import io.whence.log.LogWatch;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
-import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -105,13 +105,9 @@ public interface LogSource {
     return Uni.createFrom().item(Map.of());
   }
 
-  /**
-   * Sends lookups to the brokers when a replica has not caught up or lacks the start of the log.
-   * Emits one result per lookup, in order; duplicates are allowed. Call it on a worker.
-   */
-  default Uni<List<ClusterAnswer>> askCluster(
-      List<ClusterQuestion> questions, IsolationLevel isolation, BrokerWait wait) {
-    throw new UnsupportedOperationException("source '" + name() + "' is not a Kafka source");
+  /** Returns the client that reads unindexed offsets. Use it through {@link LogViews}. */
+  default Optional<Brokers> brokers() {
+    return Optional.empty();
   }
 
   /**

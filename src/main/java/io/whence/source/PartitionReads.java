@@ -97,10 +97,28 @@ public final class PartitionReads {
     return topic(partition.topic()).snapshot(partition.partition());
   }
 
-  /** Returns the log of a partition passed to {@link #confirm}, or throws why that failed. */
-  public LogSnapshot confirmedSnapshot(TopicPartition partition) {
-    requireConfirmed(partition);
-    return snapshot(partition);
+  /** Returns whether unindexed offsets can be read from the brokers. */
+  boolean canFallBack() {
+    return usesBrokers && source.brokers().isPresent();
+  }
+
+  /** Returns whether {@link LogViews} can serve a read that failed on the replica. */
+  public boolean canFallBack(RuntimeException localFailure) {
+    return localFailure instanceof WhenceException known
+        && (known.reason() == ErrorReason.NOT_FOLLOWED || known.reason() == ErrorReason.NOT_READY)
+        && canFallBack();
+  }
+
+  /** Throws if {@link #confirm} found no usable replica, even if one has caught up since. */
+  void requireReplica(TopicPartition partition) {
+    WhenceException failure = unconfirmed == null ? null : unconfirmed.get(partition);
+    if (failure != null && canFallBack(failure)) {
+      throw failure;
+    }
+  }
+
+  public boolean hasConfirmed() {
+    return unconfirmed != null;
   }
 
   /**
@@ -120,7 +138,8 @@ public final class PartitionReads {
         .replaceWithVoid();
   }
 
-  private void discard(TopicPartition partition) {
+  /** Makes the next read of a partition take a new snapshot. */
+  public void discard(TopicPartition partition) {
     Topic topic = topics.get(partition.topic());
     if (topic != null && snapshots != null) {
       int slot = snapshots.slot(topic.number, partition.partition());
@@ -128,12 +147,14 @@ public final class PartitionReads {
     }
   }
 
-  /** Throws why {@link #confirm} failed for a partition, if it did. */
+  /**
+   * Throws why {@link #confirm} failed for a partition, unless its view will not use the replica.
+   */
   public void requireConfirmed(TopicPartition partition) {
     if (usesBrokers) {
       WhenceException failure =
           Objects.requireNonNull(unconfirmed, "confirm() has not completed").get(partition);
-      if (failure != null) {
+      if (failure != null && !canFallBack(failure)) {
         throw failure;
       }
     }
@@ -175,7 +196,9 @@ public final class PartitionReads {
       return true;
     }
     if (unconfirmed != null && !unconfirmed.isEmpty()) {
-      requireConfirmed(new TopicPartition(topic.name, partition));
+      TopicPartition name = new TopicPartition(topic.name, partition);
+      requireReplica(name);
+      requireConfirmed(name);
     }
     return unconfirmed != null;
   }

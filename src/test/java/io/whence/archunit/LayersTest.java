@@ -41,15 +41,17 @@ class LayersTest {
       log.leader: log.segment
       log.follower: log.segment
       log.archive: log
-      resolve: log
-      source: log.leader log.preload
+      remote: record
+      resolve: log remote
+      source: log.leader log.preload resolve
       source.embedded: source
       source.archive: source log.archive
       kafka: model text
       source.kafka.fetch: kafka record
+      source.kafka.fetch.direct: source.kafka.fetch remote
       source.kafka.replica: source source.kafka.fetch log.follower
       source.kafka.index: source.kafka.replica
-      source.kafka: source.kafka.index
+      source.kafka: source.kafka.index source.kafka.fetch.direct
       commit: source
       commit.format: commit
       commit.rules: commit.format

@@ -21,7 +21,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.resolve.LogResolver;
+import io.whence.remote.ScanLimits;
 import io.whence.testkit.BrokerWaits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,10 +83,11 @@ class ResetOverStoreTest {
     return plans.keep(
         "local",
         GROUP,
-        new ResetPlanner(new LogResolver(), dir.clock)
+        new ResetPlanner(dir.clock)
             .plan(
                 request,
                 dir.source,
+                ScanLimits.DEFAULT,
                 BrokerWaits.inline(Cancellation.NONE),
                 (partition, failure) -> {
                   throw failure;

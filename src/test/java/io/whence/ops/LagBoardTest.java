@@ -18,7 +18,7 @@ class LagBoardTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
   private static TopicLag lag(String group, String topic, long messages, long waitingMs) {
-    return new TopicLag(group, topic, messages, waitingMs);
+    return new TopicLag(group, topic, messages, messages, waitingMs);
   }
 
   private static void show(LagBoard board, TopicLag... lags) {

@@ -19,6 +19,9 @@ import io.whence.model.TimeWindow;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.model.WindowResolution;
+import io.whence.remote.FakeBrokers;
+import io.whence.remote.UnindexedSource;
+import io.whence.remote.ViewOracle;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.Directories;
 import io.whence.testkit.LeaderHistory;
@@ -27,7 +30,6 @@ import io.whence.testkit.OracleRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +53,7 @@ class FollowedHeadOracleTest {
   private long refused;
   private long backfilled;
   private long expired;
+  private long bounded;
 
   @Test
   void followedFromTheMiddle_answersEqualBruteForceOfAll() throws IOException {
@@ -64,6 +67,7 @@ class FollowedHeadOracleTest {
       }
     }
     assertThat(answered).isGreaterThan(20L * LOGS);
+    assertThat(bounded).isPositive();
     assertThat(refused).isGreaterThan(20L * LOGS);
     assertThat(backfilled).isGreaterThan(LOGS / 5);
     assertThat(expired).isGreaterThan(LOGS / 20);
@@ -71,11 +75,12 @@ class FollowedHeadOracleTest {
 
   private void check(long seed) throws IOException {
     Random random = new Random(seed ^ 0x2545F4914F6CDD1DL);
-    List<byte[]> batches = new ArrayList<>();
-    new RandomLogGenerator(seed)
-        .generate()
-        .segments()
-        .forEach(segment -> segment.batches().forEach(batch -> batches.add(batch.bytes())));
+    List<List<byte[]>> segments =
+        new RandomLogGenerator(seed)
+            .generate().segments().stream()
+                .map(segment -> segment.batches().stream().map(RandomLog.Batch::bytes).toList())
+                .toList();
+    List<byte[]> batches = segments.stream().flatMap(List::stream).toList();
     if (batches.isEmpty()) {
       return;
     }
@@ -103,6 +108,8 @@ class FollowedHeadOracleTest {
         }
       }
       expire(log, leader, start, random);
+      checkWithBroker(
+          new FakeBrokers(segments, start), random.nextBoolean() ? log.snapshot() : null, random);
       log.abandon();
     } finally {
       Directories.delete(directory);
@@ -138,6 +145,23 @@ class FollowedHeadOracleTest {
               random)
           .ask();
       expired++;
+    }
+  }
+
+  /** With a broker, every lookup has a result, whether or not there is a replica. */
+  private void checkWithBroker(FakeBrokers broker, LogSnapshot replica, Random random) {
+    broker.hasMaxTimestamp = random.nextBoolean();
+    broker.fetchLimit = 1 << random.nextInt(13);
+    for (IsolationLevel isolation : IsolationLevel.values()) {
+      ViewOracle views =
+          new ViewOracle(
+              new UnindexedSource(broker, 1, replica),
+              new TopicPartition("t", 0),
+              broker.oracle(),
+              isolation,
+              random);
+      views.check(4);
+      bounded += views.bounded;
     }
   }
 

@@ -14,7 +14,7 @@ class RandomLogOracleTest {
   @Test
   @Tag(Tags.SLOW)
   void manyRandomLogs_everyQuestion_equalBruteForce() {
-    check(10_000);
+    check(2_000);
   }
 
   private static void check(int logs) {

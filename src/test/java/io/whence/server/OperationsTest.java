@@ -218,7 +218,7 @@ class OperationsTest {
         kafkaMetrics.watch("prod", () -> true, () -> SourceHealth.of(State.READY, ""));
     kafkaMetrics
         .lags("prod", 10)
-        .show(new LagFindings(List.of(new TopicLag("g", "orders", 1, 1)), 0, 0, ""), 1);
+        .show(new LagFindings(List.of(new TopicLag("g", "orders", 1, 1, 1)), 0, 0, ""), 1);
   }
 
   private static Set<String> names(String text, String pattern) {

@@ -15,7 +15,9 @@ import io.whence.model.WindowResolution;
 import io.whence.testkit.OracleRecord.Kind;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
  */
 public final class BruteForce {
   private final List<OracleRecord> records;
+  private final Map<IsolationLevel, List<OracleRecord>> visible = new ConcurrentHashMap<>();
   private final long logStart;
   private final long highWatermark;
   private final long lastStableOffset;
@@ -99,7 +102,7 @@ public final class BruteForce {
 
   /** Returns the records that a reader of this isolation level may see, by offset. */
   public List<OracleRecord> visible(IsolationLevel isolation) {
-    return all(isolation).toList();
+    return visible.computeIfAbsent(isolation, level -> selectVisible(level).toList());
   }
 
   /** Returns the bounds of what a reader of this isolation level may see. */
@@ -251,6 +254,10 @@ public final class BruteForce {
   }
 
   private Stream<OracleRecord> all(IsolationLevel isolation) {
+    return visible(isolation).stream();
+  }
+
+  private Stream<OracleRecord> selectVisible(IsolationLevel isolation) {
     LogBounds bounds = bounds(isolation);
     return records.stream()
         .filter(r -> bounds.logStartOffset() <= r.offset() && r.offset() < bounds.endOffset())
@@ -266,7 +273,12 @@ public final class BruteForce {
   }
 
   private Optional<OracleRecord> first(IsolationLevel isolation, Predicate<OracleRecord> wanted) {
-    return all(isolation).filter(wanted).findFirst();
+    for (OracleRecord record : visible(isolation)) {
+      if (wanted.test(record)) {
+        return Optional.of(record);
+      }
+    }
+    return Optional.empty();
   }
 
   private static Optional<OracleRecord> last(Stream<OracleRecord> matches) {

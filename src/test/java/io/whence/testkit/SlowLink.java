@@ -8,12 +8,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** A loopback relay that limits the download rate of each connection. Thread-safe. */
+/** A loopback relay that counts downloads and limits the rate of each connection. Thread-safe. */
 public final class SlowLink implements AutoCloseable {
   private final ServerSocket listener;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final CountDownLatch closed = new CountDownLatch(1);
+  private final AtomicLong downloaded = new AtomicLong();
   private volatile long bytesPerSecond = Long.MAX_VALUE;
 
   public SlowLink() throws IOException {
@@ -22,6 +24,10 @@ public final class SlowLink implements AutoCloseable {
 
   public int port() {
     return listener.getLocalPort();
+  }
+
+  public long downloadedBytes() {
+    return downloaded.get();
   }
 
   public void limit(long rate) {
@@ -54,6 +60,7 @@ public final class SlowLink implements AutoCloseable {
         if (closed.await(transferMs, TimeUnit.MILLISECONDS)) {
           break;
         }
+        downloaded.addAndGet(limited ? count : 0);
         to.getOutputStream().write(buffer, 0, count);
       }
       return null;

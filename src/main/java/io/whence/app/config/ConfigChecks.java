@@ -2,6 +2,8 @@ package io.whence.app.config;
 
 import io.quarkus.runtime.configuration.MemorySize;
 import io.whence.model.Durations;
+import io.whence.remote.ScanLimits;
+import java.math.BigInteger;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -160,6 +162,9 @@ final class ConfigChecks {
         .filter(age -> age.toSeconds() < 1 || age.compareTo(StartSetting.LONGEST) > 0)
         .isPresent()) {
       problems.add(key + ".index-retention: must be between 1s and 36500d");
+    }
+    if (kafka.scanBudget().asBigInteger().compareTo(BigInteger.valueOf(ScanLimits.MAX_BYTES)) > 0) {
+      problems.add(key + ".scan-budget: must be at most 1G");
     }
     if (kafka
         .bandwidth()

@@ -46,6 +46,12 @@ public interface KafkaConfig {
   Optional<MemorySize> bandwidth();
 
   /**
+   * Bytes that one request may scan outside the index, unless it sets its own budget; at most 1G.
+   */
+  @WithDefault("64M")
+  MemorySize scanBudget();
+
+  /**
    * Local replica directory; safe to delete while stopped. Default: {@code
    * <whence.data>-kafka/NAME}.
    */

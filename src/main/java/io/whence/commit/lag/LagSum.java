@@ -17,11 +17,13 @@ public final class LagSum {
   private int belowStart;
   private int aheadOfEnd;
   private int failed;
+  private int uncounted;
 
   /** Counts one partition. */
   public void add(PartitionLag lag) {
     partitionCount++;
     countStatus(lag);
+    uncounted += lag.status().isKnown() && lag.recordLag().isEmpty() ? 1 : 0;
     offsetLag = saturated(offsetLag, lag.offsetLag().orElse(0));
     recordLag = saturated(recordLag, lag.recordLag().orElse(0));
     maxStalenessMs = Math.max(maxStalenessMs, lag.stalenessMs().orElse(-1));
@@ -97,6 +99,11 @@ public final class LagSum {
   /** Returns how many could not be told. */
   public int partitionsFailed() {
     return failed;
+  }
+
+  /** Returns how many partitions are missing from {@link #recordLag} because of the scan budget. */
+  public int partitionsUncounted() {
+    return uncounted;
   }
 
   private static long saturated(long sum, long more) {

@@ -1,27 +1,30 @@
 package io.whence.commit.lag;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.GroupsRead;
-import io.whence.log.LogSnapshot;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
+import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
+import io.whence.remote.ScanLimits;
+import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
+import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -58,11 +61,15 @@ public final class LagSurvey {
    */
   public LagFindings look(Cancellation cancellation) {
     GroupsRead read = groups.get();
-    Set<TopicPartition> partitions = new LinkedHashSet<>();
-    read.groups().forEach(group -> partitions.addAll(group.partitions()));
-    PartitionReads reads = new PartitionReads(source);
-    BrokerWait.block(cancellation, wait -> reads.confirm(() -> partitions, wait));
-    Look look = new Look(reads, cancellation);
+    List<Lookup> lookups = new ArrayList<>();
+    read.groups()
+        .forEach(
+            group ->
+                group.forEach(
+                    (topic, partition, offset) ->
+                        lookups.add(new Lookup(new TopicPartition(topic, partition), offset))));
+    Look look =
+        new Look(BrokerWait.block(cancellation, wait -> readAll(lookups, wait)), cancellation);
     read.groups().stream().sorted(Comparator.comparing(Group::name)).forEach(look::add);
     String problem =
         read.failures().isEmpty()
@@ -71,16 +78,36 @@ public final class LagSurvey {
     return new LagFindings(look.lags, look.unknown, read.failures().size(), problem);
   }
 
-  /** One look. */
-  private final class Look {
-    private final PartitionReads reads;
+  /** Polling never scans unindexed records, so a large lag there has no record count. */
+  private Uni<Function<Lookup, PartitionLag>> readAll(List<Lookup> lookups, BrokerWait wait) {
+    LogViews views = new LogViews(new PartitionReads(source), ScanLimits.PROBES_ONLY, wait);
+    return views
+        .reads()
+        .confirm(() -> lookups.stream().map(Lookup::partition).distinct().toList(), wait)
+        .chain(() -> views.resolveAll(lookups, lookup -> read(views, lookup)));
+  }
+
+  private PartitionLag read(LogViews views, Lookup lookup) {
+    // A long poll can outlive the segment files of an older snapshot.
+    views.reads().discard(lookup.partition());
+    LogView log = views.confirmed(lookup.partition(), IsolationLevel.READ_UNCOMMITTED);
+    // Read the id after the log, because the topic may have been recreated.
+    Optional<TopicId> id = source.topic(lookup.partition().topic()).topicId();
+    return reader.lag(Optional.of(lookup.offset()), id, log, clock.millis());
+  }
+
+  private record Lookup(TopicPartition partition, CommittedOffset offset) {}
+
+  /** Sums the results of one poll. */
+  private static final class Look {
+    private final Function<Lookup, PartitionLag> results;
     private final Cancellation cancellation;
     private final List<TopicLag> lags = new ArrayList<>();
     private int unknown;
     private String problem = "";
 
-    Look(PartitionReads reads, Cancellation cancellation) {
-      this.reads = reads;
+    Look(Function<Lookup, PartitionLag> results, Cancellation cancellation) {
+      this.results = results;
       this.cancellation = cancellation;
     }
 
@@ -97,25 +124,17 @@ public final class LagSurvey {
           (topic, sum) ->
               lags.add(
                   new TopicLag(
-                      group.name(), topic, sum.recordLag(), sum.maxStalenessMs().orElse(-1))));
+                      group.name(),
+                      topic,
+                      sum.offsetLag(),
+                      sum.partitionsUncounted() == 0 ? sum.recordLag() : UnreadRecords.UNCOUNTED,
+                      sum.maxStalenessMs().orElse(-1))));
     }
 
     /** Returns nothing of a partition that isn't there, or that fails: which is counted. */
     private Optional<PartitionLag> lag(TopicPartition partition, CommittedOffset offset) {
       try {
-        reads.requireConfirmed(partition);
-        // A new snapshot, because a long survey can outlive the segment files of an older one.
-        LogSnapshot log = source.snapshot(partition);
-        // As it is after the log was read: the topic could have been made anew.
-        Optional<TopicId> id = source.topic(partition.topic()).topicId();
-        return Optional.of(
-            reader.lag(
-                Optional.of(offset),
-                id,
-                log,
-                IsolationLevel.READ_UNCOMMITTED,
-                clock.millis(),
-                cancellation));
+        return Optional.of(results.apply(new Lookup(partition, offset)));
       } catch (WhenceException e) {
         cancellation.check();
         if (e.reason() != ErrorReason.UNKNOWN_TOPIC

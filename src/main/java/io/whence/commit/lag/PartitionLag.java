@@ -69,7 +69,7 @@ public record PartitionLag(
 
   /** Returns how many records are left to read; nothing where the lag is not known. */
   public OptionalLong recordLag() {
-    return known(unread.recordCount());
+    return unread.recordCount() == UnreadRecords.UNCOUNTED ? none() : known(unread.recordCount());
   }
 
   /** Returns the next record to read; nothing when none is left, or the lag is not known. */
@@ -99,7 +99,9 @@ public record PartitionLag(
     if (next == null) {
       return known(0);
     }
-    return next.hasTimestamp() ? known(unread.maxTimestampMs() - next.timestampMs()) : none();
+    return next.hasTimestamp() && unread.maxTimestampMs() >= 0
+        ? known(unread.maxTimestampMs() - next.timestampMs())
+        : none();
   }
 
   /** Returns whether the timestamp of the next unread record is after the clock. */

@@ -1,5 +1,6 @@
 package io.whence.commit.lag;
 
+import io.whence.model.UnreadRecords;
 import java.util.OptionalLong;
 
 /**
@@ -7,14 +8,15 @@ import java.util.OptionalLong;
  *
  * @param group the name of the group
  * @param topic the name of the topic
- * @param messages how many records are left to read, in all partitions whose lag is known
+ * @param offsets the offset lag of all partitions whose lag is known
+ * @param messages their unread records, or {@link UnreadRecords#UNCOUNTED}
  * @param waitingMs for how many milliseconds the next record has been waiting where it has waited
  *     longest; negative where no such record has a timestamp
  */
-public record TopicLag(String group, String topic, long messages, long waitingMs) {
-  /** Rejects a negative number of records. */
+public record TopicLag(String group, String topic, long offsets, long messages, long waitingMs) {
+
   public TopicLag {
-    if (messages < 0) {
+    if (messages < UnreadRecords.UNCOUNTED) {
       throw new IllegalArgumentException("messages: " + messages);
     }
   }

@@ -1,12 +1,13 @@
 package io.whence.commit.reset;
 
 import io.whence.commit.CommittedOffset;
-import io.whence.log.LogSnapshot;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.ResponsePending;
+import io.whence.resolve.LogView;
 import io.whence.source.ExcludedTopic;
 import io.whence.source.PartitionReads;
 import io.whence.source.TopicInfo;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,25 +26,24 @@ import org.jspecify.annotations.Nullable;
 final class PartitionPlanner {
   private final ResetRequest request;
   private final PartitionReads reads;
-  private final PartitionSnapshots snapshots;
+  private final Function<TopicPartition, LogView> logs;
 
   private final TargetFinder targets;
-  private final EffectCounter effects;
+
   private final long nowMs;
 
   PartitionPlanner(
       ResetRequest request,
       PartitionReads reads,
-      PartitionSnapshots snapshots,
+      Function<TopicPartition, LogView> logs,
       TargetFinder targets,
-      EffectCounter effects,
       long nowMs) {
     this.request = request;
     this.reads = reads;
-    this.snapshots = snapshots;
+    this.logs = logs;
 
     this.targets = targets;
-    this.effects = effects;
+
     this.nowMs = nowMs;
   }
 
@@ -52,9 +53,11 @@ final class PartitionPlanner {
     try {
       TopicInfo topic = reads.info(partition.topic());
       start = new ResetStart(partition, topic.id(), stored);
-      return planned(start, snapshots.of(partition));
+      return planned(start, logs.apply(partition));
     } catch (WhenceException e) {
       return notPlanned(start, e);
+    } catch (ResponsePending e) {
+      throw e;
     } catch (RuntimeException e) {
       return PlannedReset.failed(start, faults.told(partition, e));
     }
@@ -104,8 +107,8 @@ final class PartitionPlanner {
         : "the partition no longer exists";
   }
 
-  private PlannedReset planned(ResetStart start, LogSnapshot log) {
-    LogBounds bounds = effects.bounds(log);
+  private PlannedReset planned(ResetStart start, LogView log) {
+    LogBounds bounds = log.bounds();
     Aim aim = targets.find(start, log);
     List<String> warnings = new ArrayList<>(aim.warnings());
     startWarning(start, bounds).ifPresent(warnings::add);
@@ -114,7 +117,7 @@ final class PartitionPlanner {
           .map(error -> PlannedReset.failed(start, error))
           .orElseGet(() -> PlannedReset.skip(start, bounds, aim.reason(), warnings));
     }
-    RecordStamp record = effects.recordAt(log, aim.offset());
+    RecordStamp record = log.recordAt(aim.offset()).orElse(null);
     futureWarning(record).ifPresent(warnings::add);
     return new PlannedReset(
         start,
@@ -123,7 +126,7 @@ final class PartitionPlanner {
         new PlannedOffset(aim.offset(), record),
         start
             .committed()
-            .map(committed -> effects.effect(log, committed.nextOffset(), aim.offset()))
+            .map(committed -> ResetEffect.of(log, committed.nextOffset(), aim.offset()))
             .orElse(null),
         aim.reason(),
         warnings,

@@ -1,14 +1,17 @@
 package io.whence.commit.reset;
 
 import io.smallrye.mutiny.Uni;
-import io.whence.model.Cancellation;
-import io.whence.resolve.LogResolver;
+import io.whence.model.IsolationLevel;
+import io.whence.model.TopicPartition;
+import io.whence.remote.ScanLimits;
+import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
+import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,54 +19,67 @@ import org.jspecify.annotations.Nullable;
  * must not run on an event loop. Thread safety: thread-safe.
  */
 public final class ResetPlanner {
-  private final LogResolver resolver;
   private final InstantSource clock;
 
   /** The clock determines which timestamps are in the future. */
-  public ResetPlanner(LogResolver resolver, InstantSource clock) {
-    this.resolver = resolver;
+  public ResetPlanner(InstantSource clock) {
     this.clock = clock;
   }
 
   /** Emits one result per partition, in request order. */
   public Uni<List<PlannedReset>> plan(
-      ResetRequest request, LogSource source, BrokerWait wait, PartitionFaults faults) {
-    Cancellation cancellation = wait.cancellation();
-    PartitionReads reads = new PartitionReads(source);
+      ResetRequest request,
+      LogSource source,
+      ScanLimits limits,
+      BrokerWait wait,
+      PartitionFaults faults) {
+    LogViews views = new LogViews(new PartitionReads(source), limits, wait);
     // A replica that lacks records would place the group before the real log end.
-    Uni<Void> confirmed = reads.confirm(request::partitions, wait);
-    if (!(request.target() instanceof ResetTarget.OfSourceGroup other)) {
-      return confirmed.replaceWith(
-          () -> planAll(request, reads, reads::confirmedSnapshot, null, cancellation, faults));
-    }
-    // Snapshot these logs first, so that every record mirrored into them is also in the other
-    // source's snapshot.
-    return confirmed
-        .replaceWith(() -> PartitionSnapshots.taken(reads, request.partitions()))
+    return views
+        .reads()
+        .confirm(request::partitions, wait)
         .chain(
-            snapshots ->
-                SourceGroupFinder.open(resolver, request, source, other, wait)
-                    .map(
-                        finder ->
-                            planAll(request, reads, snapshots, finder, cancellation, faults)));
+            () ->
+                views.resolveAll(
+                    request.partitions(), partition -> pin(views, partition, request.isolation())))
+        .chain(
+            logs -> {
+              if (!(request.target() instanceof ResetTarget.OfSourceGroup other)) {
+                return planAll(request, views, logs, null, faults);
+              }
+              // These logs were pinned first, so every record mirrored into them is also in the
+              // other source's view.
+              LogViews origin = views.and(new PartitionReads(other.source()));
+              return SourceGroupFinder.open(request, source, other, origin, wait)
+                  .chain(finder -> planAll(request, views, logs, finder, faults))
+                  .invoke(origin::requestIndexes);
+            })
+        .invoke(views::requestIndexes);
   }
 
-  private List<PlannedReset> planAll(
+  /** Fixes the topic ID and then the log bounds. */
+  private static LogView pin(LogViews views, TopicPartition partition, IsolationLevel isolation) {
+    views.reads().info(partition.topic());
+    LogView log = views.confirmed(partition, isolation);
+    log.bounds();
+    return log;
+  }
+
+  private Uni<List<PlannedReset>> planAll(
       ResetRequest request,
-      PartitionReads reads,
-      PartitionSnapshots snapshots,
+      LogViews views,
+      Function<TopicPartition, LogView> logs,
       @Nullable SourceGroupFinder sourceGroup,
-      Cancellation cancellation,
       PartitionFaults faults) {
-    TargetFinder targets = new TargetFinder(resolver, request, sourceGroup, cancellation);
-    EffectCounter effects = new EffectCounter(resolver, request.isolation(), cancellation);
-    PartitionPlanner partitions =
-        new PartitionPlanner(request, reads, snapshots, targets, effects, clock.millis());
-    List<PlannedReset> planned = new ArrayList<>(request.partitions().size());
-    for (var partition : request.partitions()) {
-      cancellation.check();
-      planned.add(partitions.plan(partition, faults));
-    }
-    return planned;
+    PartitionPlanner planner =
+        new PartitionPlanner(
+            request,
+            views.reads(),
+            logs,
+            new TargetFinder(request.target(), sourceGroup),
+            clock.millis());
+    return views
+        .resolveAll(request.partitions(), partition -> planner.plan(partition, faults))
+        .map(plans -> request.partitions().stream().map(plans).toList());
   }
 }

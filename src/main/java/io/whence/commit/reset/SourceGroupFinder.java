@@ -5,7 +5,6 @@ import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.Damage;
-import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -18,10 +17,10 @@ import io.whence.model.TimestampType;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.resolve.LogResolver;
+import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
-import io.whence.source.PartitionReads;
+import io.whence.source.LogViews;
 import io.whence.source.SourceKind;
 import java.time.Instant;
 import java.util.List;
@@ -36,50 +35,40 @@ import java.util.function.UnaryOperator;
  * safety: immutable.
  */
 final class SourceGroupFinder {
-  private final LogResolver resolver;
+
   private final LogSource here;
   private final LogSource there;
   private final Group group;
   private final UnaryOperator<TopicPartition> originals;
   private final IsolationLevel isolation;
-  private final PartitionReads reads;
-  private final Cancellation cancellation;
+  private final LogViews views;
 
   private SourceGroupFinder(
-      LogResolver resolver,
-      ResetRequest request,
-      LogSource here,
-      ResetTarget.OfSourceGroup other,
-      PartitionReads reads,
-      Cancellation cancellation) {
-    this.resolver = resolver;
+      ResetRequest request, LogSource here, ResetTarget.OfSourceGroup other, LogViews views) {
     this.here = here;
     this.there = other.source();
     this.group = other.group();
     this.originals = other::original;
     this.isolation = request.isolation();
-    this.reads = reads;
-    this.cancellation = cancellation;
+    this.views = views;
   }
 
   /** Makes a finder; waits until the other logs have all that was there when this was called. */
   static Uni<SourceGroupFinder> open(
-      LogResolver resolver,
       ResetRequest request,
       LogSource here,
       ResetTarget.OfSourceGroup other,
+      LogViews views,
       BrokerWait wait) {
     List<TopicPartition> committed =
         request.partitions().stream()
             .filter(partition -> other.group().offset(partition).isPresent())
             .map(other::original)
             .toList();
-    PartitionReads reads = new PartitionReads(other.source());
-    return reads
+    return views
+        .reads()
         .confirm(() -> committed, wait)
-        .replaceWith(
-            () ->
-                new SourceGroupFinder(resolver, request, here, other, reads, wait.cancellation()));
+        .replaceWith(() -> new SourceGroupFinder(request, here, other, views));
   }
 
   /**
@@ -89,16 +78,16 @@ final class SourceGroupFinder {
    * @throws WhenceException {@code PARTITION_COUNT_CHANGED} if the topics differ, or why the other
    *     log can't be read
    */
-  Aim find(TopicPartition mirror, LogSnapshot log) {
+  Aim find(TopicPartition mirror, LogView log) {
     TopicPartition partition = originals.apply(mirror);
     Optional<CommittedOffset> committed = group.offset(mirror);
     if (committed.isEmpty()) {
       return Aim.nowhere(name() + " has no committed offset for this partition");
     }
-    reads.requireConfirmed(partition);
-    LogSnapshot other;
+    views.reads().requireConfirmed(partition);
+    LogView other;
     try {
-      other = reads.snapshot(partition);
+      other = views.view(partition, IsolationLevel.READ_UNCOMMITTED);
       requireSamePartitions(mirror.topic(), partition.topic());
     } catch (WhenceException e) {
       if (isNotArchived(e, partition.topic(), committed.get())) {
@@ -115,7 +104,7 @@ final class SourceGroupFinder {
         ? Aim.nowhere(
             name() + " has no committed offset for this topic",
             "offset " + offset + " of " + name() + " predates the recreation of the topic")
-        : place(offset, other, log);
+        : place(offset, other, views.view(partition, isolation), log);
   }
 
   /** Distinguishes a partition that was not copied from one that was deleted. */
@@ -170,8 +159,9 @@ final class SourceGroupFinder {
             range -> other.segments().stream().allMatch(s -> s.baseOffset() >= range.endOffset()));
   }
 
-  private Aim place(long offset, LogSnapshot other, LogSnapshot log) {
-    Optional<OffsetRange> absent = absentHead(offset, other);
+  private Aim place(long offset, LogView other, LogView visible, LogView log) {
+    Optional<OffsetRange> absent =
+        other.snapshot().flatMap(snapshot -> absentHead(offset, snapshot));
     if (absent.isPresent()) {
       return start(
           log,
@@ -180,8 +170,8 @@ final class SourceGroupFinder {
               + absent.get().endOffset()
               + " that are absent from that source and may be in remote (tiered) storage");
     }
-    LogBounds bounds = other.bounds(IsolationLevel.READ_UNCOMMITTED);
-    RecordTimes unread = unread(offset, other);
+    LogBounds bounds = other.bounds();
+    RecordTimes unread = unread(offset, other, visible);
     if (!unread.areAllTimed()) {
       return start(
           log,
@@ -208,44 +198,26 @@ final class SourceGroupFinder {
    * All that a reader has yet to see: also what transactions have not decided, which the isolation
    * level hides for now.
    */
-  private RecordTimes unread(long offset, LogSnapshot other) {
-    long end = other.endOffset(isolation);
-    RecordTimes visible = times(other, offset, end, isolation);
-    return visible.with(
-        times(
-            other,
-            Math.max(offset, end),
-            other.endOffset(IsolationLevel.READ_UNCOMMITTED),
-            IsolationLevel.READ_UNCOMMITTED));
-  }
-
-  private RecordTimes times(LogSnapshot log, long from, long to, IsolationLevel level) {
-    return from < to
-        ? resolver.times(log, new OffsetRange(from, to), level, cancellation)
-        : new RecordTimes(0, 0, -1);
+  private static RecordTimes unread(long offset, LogView all, LogView visible) {
+    long end = visible.bounds().endOffset();
+    return visible
+        .times(offset, end)
+        .with(all.times(Math.max(offset, end), all.bounds().endOffset()));
   }
 
   /**
    * Nothing is unread there, but here may be more: from the last record on, which is seen again.
    */
-  private Aim caughtUp(LogSnapshot other, LogSnapshot log) {
-    RecordStamp last =
-        resolver
-            .resolve(
-                other,
-                new Position.AtOrBefore(Long.MAX_VALUE),
-                IsolationLevel.READ_UNCOMMITTED,
-                cancellation)
-            .record();
+  private Aim caughtUp(LogView other, LogView log) {
+    RecordStamp last = other.resolve(new Position.AtOrBefore(Long.MAX_VALUE)).value().record();
     return last == null
         ? start(log, name() + " has no lag, and no record remains to take a timestamp from")
         : from(last.timestampMs(), "the last record that " + name() + " has read", true, log);
   }
 
-  private Aim from(long timestampMs, String what, boolean endIsSafe, LogSnapshot log) {
+  private Aim from(long timestampMs, String what, boolean endIsSafe, LogView log) {
     Instant time = Instant.ofEpochMilli(timestampMs);
-    Resolution found =
-        resolver.resolve(log, new Position.AtOrAfter(timestampMs), isolation, cancellation);
+    Resolution found = log.resolve(new Position.AtOrAfter(timestampMs)).value();
     String place = "the first record at or after " + time + ", " + what;
     return switch (found.outcome()) {
       case FOUND -> judged(Aim.hit(found.offset(), place), found);
@@ -280,8 +252,8 @@ final class SourceGroupFinder {
         : aim;
   }
 
-  private Aim start(LogSnapshot log, String problem) {
-    long offset = log.bounds(isolation).logStartOffset();
+  private Aim start(LogView log, String problem) {
+    long offset = log.bounds().logStartOffset();
     return Aim.nearest(offset, problem + "; falls back to the log start, " + offset);
   }
 

@@ -2,14 +2,11 @@ package io.whence.commit.reset;
 
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
-import io.whence.log.LogSnapshot;
-import io.whence.model.Cancellation;
-import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.Position;
 import io.whence.model.Resolution;
 import io.whence.model.TopicPartition;
-import io.whence.resolve.LogResolver;
+import io.whence.resolve.LogView;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -20,31 +17,17 @@ import org.jspecify.annotations.Nullable;
  * into a place without saying so. Thread safety: immutable.
  */
 final class TargetFinder {
-  private final LogResolver resolver;
-  private final @Nullable SourceGroupFinder elsewhere;
   private final ResetTarget target;
-  private final IsolationLevel isolation;
-  private final Cancellation cancellation;
+  private final @Nullable SourceGroupFinder elsewhere;
 
-  /**
-   * Makes a finder.
-   *
-   * @param elsewhere tells where a group of another source stands; null where no such target is
-   */
-  TargetFinder(
-      LogResolver resolver,
-      ResetRequest request,
-      @Nullable SourceGroupFinder elsewhere,
-      Cancellation cancellation) {
-    this.resolver = resolver;
+  /** {@code elsewhere} is null unless the target is a group in another source. */
+  TargetFinder(ResetTarget target, @Nullable SourceGroupFinder elsewhere) {
+    this.target = target;
     this.elsewhere = elsewhere;
-    this.target = request.target();
-    this.isolation = request.isolation();
-    this.cancellation = cancellation;
   }
 
-  Aim find(ResetStart start, LogSnapshot log) {
-    LogBounds bounds = log.bounds(isolation);
+  Aim find(ResetStart start, LogView log) {
+    LogBounds bounds = log.bounds();
     if (target instanceof ResetTarget.AtOrAfter time) {
       return atOrAfter(time.targetTimestampMs(), log);
     } else if (target instanceof ResetTarget.Earliest) {
@@ -69,10 +52,9 @@ final class TargetFinder {
     throw new IllegalStateException("unknown target type: " + target);
   }
 
-  private Aim atOrAfter(long timestampMs, LogSnapshot log) {
+  private Aim atOrAfter(long timestampMs, LogView log) {
     Instant time = Instant.ofEpochMilli(timestampMs);
-    Resolution found =
-        resolver.resolve(log, new Position.AtOrAfter(timestampMs), isolation, cancellation);
+    Resolution found = log.resolve(new Position.AtOrAfter(timestampMs)).value();
     return switch (found.outcome()) {
       case FOUND -> {
         Aim aim = Aim.hit(found.offset(), "the first record at or after " + time);
@@ -90,8 +72,8 @@ final class TargetFinder {
         + time;
   }
 
-  private Aim maxTimestamp(LogSnapshot log) {
-    Resolution found = resolver.resolve(log, new Position.MaxTimestamp(), isolation, cancellation);
+  private Aim maxTimestamp(LogView log) {
+    Resolution found = log.resolve(new Position.MaxTimestamp()).value();
     return switch (found.outcome()) {
       case FOUND -> Aim.hit(found.offset(), "the record with the largest timestamp");
       default -> nothingTimed(found);

@@ -31,7 +31,8 @@ final class LagAnswers {
     return answer;
   }
 
-  static LagSum sum(io.whence.commit.lag.LagSum sum) {
+  /** Older clients recognize an incomplete sum only by its failed partitions. */
+  static LagSum sum(io.whence.commit.lag.LagSum sum, boolean allowBounded) {
     LagSum.Builder answer =
         LagSum.newBuilder()
             .setPartitionCount(sum.partitionCount())
@@ -41,7 +42,9 @@ final class LagAnswers {
             .setPartitionsStale(sum.partitionsStale())
             .setPartitionsBelowStart(sum.partitionsBelowStart())
             .setPartitionsAheadOfEnd(sum.partitionsAheadOfEnd())
-            .setPartitionsFailed(sum.partitionsFailed());
+            .setPartitionsUncounted(sum.partitionsUncounted())
+            .setPartitionsFailed(
+                sum.partitionsFailed() + (allowBounded ? 0 : sum.partitionsUncounted()));
     sum.maxStalenessMs().ifPresent(answer::setMaxStalenessMs);
     sum.maxSpanMs().ifPresent(answer::setMaxSpanMs);
     return answer.build();

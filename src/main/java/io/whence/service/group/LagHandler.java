@@ -8,17 +8,19 @@ import io.whence.commit.lag.LagReader;
 import io.whence.commit.lag.LagStatus;
 import io.whence.commit.lag.LagSum;
 import io.whence.commit.lag.PartitionLag;
-import io.whence.log.LogSnapshot;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.resolve.LogView;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
+import io.whence.service.request.ScanProtos;
 import io.whence.source.ExcludedTopic;
+import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Handles GetGroupLag. Groups fail independently. Thread safety: thread-safe. */
@@ -46,7 +49,12 @@ public final class LagHandler {
     GroupChecks.requireQueries(request.getQueriesList(), request.getSource(), scope);
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
-    Call call = new Call(scope, new PartitionReads(scope.source(request.getSource())), isolation);
+    LogViews views =
+        new LogViews(
+            new PartitionReads(scope.source(request.getSource())),
+            ScanProtos.exactLimits(request.getScan()),
+            scope.brokerWait());
+    Call call = new Call(scope, views, isolation, request.getScan().getAllowBounded());
     List<GroupQuery> queries = request.getQueriesList();
     return scope
         .groupOffsets(call.logs.source())
@@ -60,7 +68,15 @@ public final class LagHandler {
       String name,
       Optional<Group> group,
       List<TopicPartition> partitions,
-      @Nullable PartitionError error) {}
+      @Nullable PartitionError error) {
+    List<Lookup> lookups() {
+      return partitions.stream()
+          .map(partition -> new Lookup(partition, group.flatMap(known -> known.offset(partition))))
+          .toList();
+    }
+  }
+
+  private record Lookup(TopicPartition partition, Optional<CommittedOffset> committed) {}
 
   /** A partition's lag and its protobuf form, which includes any error. */
   private record Row(PartitionLag lag, io.whence.v1.PartitionLag answer) {}
@@ -68,13 +84,17 @@ public final class LagHandler {
   private final class Call {
     private final CallScope scope;
     private final PartitionReads logs;
+    private final LogViews views;
+    private final boolean allowBounded;
     private final IsolationLevel isolation;
     private final PartitionBudget budget;
     private final EnumMap<LagStatus, Long> tally = new EnumMap<>(LagStatus.class);
 
-    Call(CallScope scope, PartitionReads logs, IsolationLevel isolation) {
+    Call(CallScope scope, LogViews views, IsolationLevel isolation, boolean allowBounded) {
       this.scope = scope;
-      this.logs = logs;
+      this.views = views;
+      this.logs = views.reads();
+      this.allowBounded = allowBounded;
       this.isolation = isolation;
       budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     }
@@ -102,22 +122,22 @@ public final class LagHandler {
 
     /** Confirms log ends first, because a replica may not have reached the committed offset. */
     Uni<GetGroupLagResponse> respond(List<Selection> selected) {
+      List<Lookup> lookups = selected.stream().flatMap(query -> query.lookups().stream()).toList();
       return logs.confirm(
+              () -> lookups.stream().map(Lookup::partition).distinct().toList(), scope.brokerWait())
+          .chain(
               () ->
-                  selected.stream()
-                      .flatMap(query -> query.partitions().stream())
-                      .distinct()
-                      .toList(),
-              scope.brokerWait())
-          .replaceWith(() -> response(selected));
+                  views.resolveAll(lookups, lookup -> lag(lookup.partition(), lookup.committed())))
+          .map(lags -> response(selected, lags));
     }
 
-    private GetGroupLagResponse response(List<Selection> selected) {
+    private GetGroupLagResponse response(
+        List<Selection> selected, Function<Lookup, PartitionLag> lags) {
       GetGroupLagResponse.Builder response =
           GetGroupLagResponse.newBuilder()
               .setSource(logs.source().name())
               .setServerTimeMs(scope.serverTimeMs());
-      selected.forEach(query -> response.addResults(result(query)));
+      selected.forEach(query -> response.addResults(result(query, lags)));
       report();
       return response.build();
     }
@@ -128,7 +148,7 @@ public final class LagHandler {
       return new Selection(query.getGroup(), group, partitions.of(query, group, field), null);
     }
 
-    GroupLag result(Selection selected) {
+    GroupLag result(Selection selected, Function<Lookup, PartitionLag> lags) {
       PartitionError error = selected.error();
       if (error != null) {
         tally.merge(LagStatus.FAILED, 1L, Long::sum);
@@ -138,30 +158,30 @@ public final class LagHandler {
           GroupLag.newBuilder().setGroup(selected.name()).setExists(selected.group().isPresent());
       LagSum sum = new LagSum();
       Set<TopicPartition> counted = new HashSet<>();
-      for (TopicPartition partition : selected.partitions()) {
-        Row row = row(partition, selected.group().flatMap(group -> group.offset(partition)));
+      for (Lookup lookup : selected.lookups()) {
+        Row row = row(lookup, lags);
         tally.merge(row.lag().status(), 1L, Long::sum);
         result.addPartitions(row.answer());
         // A partition requested twice has two results but counts once in the sum.
-        if (counted.add(partition)) {
+        if (counted.add(lookup.partition())) {
           sum.add(row.lag());
         }
       }
-      return result.setSum(LagAnswers.sum(sum)).build();
+      return result.setSum(LagAnswers.sum(sum, allowBounded)).build();
     }
 
-    private Row row(TopicPartition partition, Optional<CommittedOffset> committed) {
-      scope.cancellation().check();
+    private Row row(Lookup lookup, Function<Lookup, PartitionLag> lags) {
+      TopicPartition partition = lookup.partition();
       return PartitionGuard.answer(
           scope,
           partition.topic(),
           partition.partition(),
           () -> {
-            PartitionLag lag = lag(partition, committed);
+            PartitionLag lag = lags.apply(lookup);
             return new Row(lag, LagAnswers.partition(partition, lag).build());
           },
           (PartitionError error) -> {
-            PartitionLag lag = PartitionLag.none(LagStatus.FAILED, committed);
+            PartitionLag lag = PartitionLag.none(LagStatus.FAILED, lookup.committed());
             return new Row(lag, LagAnswers.partition(partition, lag).setError(error).build());
           });
     }
@@ -169,17 +189,16 @@ public final class LagHandler {
     private PartitionLag lag(TopicPartition partition, Optional<CommittedOffset> committed) {
       // Outside the try block: a failed confirmation does not mean that the topic is missing.
       logs.requireConfirmed(partition);
-      LogSnapshot log;
+      LogView log;
       Optional<TopicId> topicId;
       try {
-        log = logs.snapshot(partition);
+        log = views.view(partition, isolation);
         // Read the id after the log, because the topic may have been recreated.
         topicId = logs.source().topic(partition.topic()).topicId();
       } catch (WhenceException e) {
         return PartitionLag.none(statusWithoutLog(e, partition, committed), committed);
       }
-      return reader.lag(
-          committed, topicId, log, isolation, scope.serverTimeMs(), scope.cancellation());
+      return reader.lag(committed, topicId, log, scope.serverTimeMs());
     }
 
     private LagStatus statusWithoutLog(

@@ -7,6 +7,7 @@ import io.whence.commit.reset.PlannedReset;
 import io.whence.commit.reset.ResetEffect;
 import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
+import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.service.request.Protos;
@@ -26,10 +27,11 @@ final class PlanAnswers {
     reset.offsetBefore().ifPresent(answer::setOffsetBefore);
     addPosition(reset, answer);
     ResetEffect effect = reset.effect();
-    if (effect != null) {
-      answer
-          .setRecordsSkipped(effect.recordsSkipped())
-          .setRecordsReplayed(effect.recordsReplayed());
+    if (effect != null && effect.recordsSkipped() != UnreadRecords.UNCOUNTED) {
+      answer.setRecordsSkipped(effect.recordsSkipped());
+    }
+    if (effect != null && effect.recordsReplayed() != UnreadRecords.UNCOUNTED) {
+      answer.setRecordsReplayed(effect.recordsReplayed());
     }
     reset.timeDistanceMs().ifPresent(answer::setTimeDistanceMs);
     WhenceException error = reset.error();

@@ -11,11 +11,13 @@ import io.whence.commit.reset.ResetTarget;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.ScanLimits;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
+import io.whence.service.request.ScanProtos;
 import io.whence.service.request.TimePoints;
 import io.whence.source.LogSource;
 import io.whence.v1.PlanResetRequest;
@@ -43,6 +45,7 @@ public final class PlanResetHandler {
     ResetPartitions.check(request, scope.limits());
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
+    ScanLimits limits = ScanProtos.exactLimits(request.getScan());
     TimePoints times = new TimePoints(scope.serverTimeMs(), request.getAllowUnusualTime());
     return ResetTargets.of(request, times, scope)
         .chain(
@@ -57,23 +60,26 @@ public final class PlanResetHandler {
                               ResetPartitions.areNamed(request, target),
                               target,
                               isolation))
-                  .chain(reset -> checkAndPlan(reset, source, scope));
+                  .chain(reset -> checkAndPlan(reset, source, limits, scope));
             });
   }
 
   private Uni<PlanResetResponse> checkAndPlan(
-      ResetRequest reset, LogSource source, CallScope scope) {
+      ResetRequest reset, LogSource source, ScanLimits limits, CallScope scope) {
     return ResetRisks.check(reset.group(), source, scope)
         .chain(
             risks ->
-                plan(reset, source, scope).map(plan -> plan.toBuilder().mergeFrom(risks).build()));
+                plan(reset, source, limits, scope)
+                    .map(plan -> plan.toBuilder().mergeFrom(risks).build()));
   }
 
-  private Uni<PlanResetResponse> plan(ResetRequest reset, LogSource source, CallScope scope) {
+  private Uni<PlanResetResponse> plan(
+      ResetRequest reset, LogSource source, ScanLimits limits, CallScope scope) {
     return planner
         .plan(
             reset,
             source,
+            limits,
             scope.brokerWait(),
             (partition, fault) -> internal(scope, partition, fault))
         .invoke(planned -> report(planned, scope))

@@ -1,71 +1,78 @@
 package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
-import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
-import io.whence.model.Position;
-import io.whence.model.WhenceException;
-import io.whence.source.BrokerWait;
-import io.whence.source.ClusterAnswer;
-import io.whence.source.ClusterQuestion;
-import io.whence.source.LogSource;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
+import io.whence.model.Resolution;
+import io.whence.model.TopicPartition;
+import io.whence.remote.Bounded;
+import io.whence.service.request.ScanProtos;
+import io.whence.service.request.Target;
+import io.whence.source.LogViews;
+import io.whence.v1.TimestampAnswer;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the lookups that local replicas cannot serve, and sends them to the brokers as one
- * batch. Thread safety: one thread at a time.
+ * Resolves the timestamp lookups that replicas cannot serve, in one batch. It takes over every
+ * lookup of an affected partition, so that they share one view of the log (I4). Thread safety: one
+ * thread at a time.
  */
 final class BrokerFallback {
-  /** A second round covers replicas that became unavailable during the first. */
-  private static final int MAX_ROUNDS = 2;
+  private final LogViews views;
+  private final IsolationLevel isolation;
+  private final long serverTimeMs;
+  private final Set<TopicPartition> partitions = new HashSet<>();
+  private @Nullable Function<Lookup, TimestampAnswer> results;
 
-  private final Set<ClusterQuestion> pending = new LinkedHashSet<>();
-  private final Map<ClusterQuestion, ClusterAnswer> results = new HashMap<>();
-  private int rounds;
+  /** One position in one partition. */
+  record Lookup(TopicPartition partition, Target target) {}
 
-  /** Returns whether ListOffsets can replace a failed local lookup. */
-  static boolean applies(Position position, RuntimeException localFailure) {
-    return localFailure instanceof WhenceException known
-        && (known.reason() == ErrorReason.NOT_FOLLOWED || known.reason() == ErrorReason.NOT_READY)
-        && position.isKnownToBrokers();
+  BrokerFallback(LogViews views, IsolationLevel isolation, long serverTimeMs) {
+    this.views = views;
+    this.isolation = isolation;
+    this.serverTimeMs = serverTimeMs;
+  }
+
+  void add(TopicPartition partition) {
+    partitions.add(partition);
+  }
+
+  boolean isResolved() {
+    return results != null;
+  }
+
+  /** Resolves those of the request's lookups whose partition was added. */
+  Uni<Void> resolveAll(Stream<Lookup> lookups) {
+    return views
+        .resolveAll(
+            lookups.filter(lookup -> partitions.contains(lookup.partition())).toList(),
+            this::resolve)
+        .invoke(resolved -> results = resolved)
+        .invoke(views::requestIndexes)
+        .replaceWithVoid();
+  }
+
+  private TimestampAnswer resolve(Lookup lookup) {
+    TopicPartition partition = lookup.partition();
+    Bounded<Resolution> result =
+        views.confirmed(partition, isolation).resolve(lookup.target().position());
+    TimestampAnswer answer =
+        new TimestampAnswers(serverTimeMs, views.stalenessMs(partition, isolation))
+            .answer(partition.partition(), lookup.target(), result.value());
+    return ScanProtos.bounded(result)
+        .map(bounded -> answer.toBuilder().setBounded(bounded).build())
+        .orElse(answer);
   }
 
   /**
-   * Returns the broker's result, or queues the lookup and returns null. Throws {@code localFailure}
-   * if no round is left.
+   * Returns a resolved lookup's result or throws its failure. Returns null for any other lookup.
    */
-  @Nullable ClusterAnswer resultOrQueue(ClusterQuestion lookup, RuntimeException localFailure) {
-    ClusterAnswer result = results.get(lookup);
-    if (result == null) {
-      if (rounds == MAX_ROUNDS) {
-        throw localFailure;
-      }
-      pending.add(lookup);
-    }
-    return result;
-  }
-
-  boolean hasPending() {
-    return !pending.isEmpty();
-  }
-
-  Uni<Void> send(LogSource source, IsolationLevel isolation, BrokerWait wait) {
-    rounds++;
-    List<ClusterQuestion> batch = List.copyOf(pending);
-    pending.clear();
-    return source
-        .askCluster(batch, isolation, wait)
-        .invoke(
-            responses -> {
-              for (int i = 0; i < batch.size(); i++) {
-                results.put(batch.get(i), responses.get(i));
-              }
-            })
-        .replaceWithVoid();
+  @Nullable TimestampAnswer result(Lookup lookup) {
+    return results != null && partitions.contains(lookup.partition())
+        ? results.apply(lookup)
+        : null;
   }
 }

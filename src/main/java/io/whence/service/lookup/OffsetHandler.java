@@ -3,6 +3,7 @@ package io.whence.service.lookup;
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
 import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
 import io.whence.model.OffsetResolution;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicPartition;
@@ -16,6 +17,8 @@ import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
+import io.whence.service.request.ScanProtos;
+import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.v1.OffsetAnswer;
 import io.whence.v1.OffsetQuery;
@@ -28,6 +31,7 @@ import io.whence.v1.ResolveOffsetResponse;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Handles ResolveOffset. Thread safety: thread-safe. */
 public final class OffsetHandler {
@@ -46,10 +50,14 @@ public final class OffsetHandler {
             scope.source(request.getSource()),
             request.getLocalOnly(),
             PartitionReads.ANY_STALENESS);
-    Call call = new Call(scope, reads, isolation);
+    Call call =
+        new Call(
+            scope,
+            new LogViews(reads, ScanProtos.exactLimits(request.getScan()), scope.brokerWait()),
+            isolation);
     return reads
         .confirm(() -> call.partitionsToConfirm(request.getQueriesList()), scope.brokerWait())
-        .replaceWith(() -> call.response(request.getQueriesList()));
+        .chain(() -> call.respond(request.getQueriesList()));
   }
 
   private static void check(ResolveOffsetRequest request, CallLimits limits) {
@@ -72,15 +80,22 @@ public final class OffsetHandler {
     }
   }
 
+  private record Lookup(TopicPartition partition, long offset) {}
+
+  private record Results(
+      Function<TopicPartition, LogBounds> bounds, Function<Lookup, OffsetAnswer> answers) {}
+
   private final class Call {
     private final CallScope scope;
     private final PartitionReads logs;
+    private final LogViews views;
     private final IsolationLevel isolation;
     private final AnswerTally tally = new AnswerTally();
 
-    Call(CallScope scope, PartitionReads logs, IsolationLevel isolation) {
+    Call(CallScope scope, LogViews views, IsolationLevel isolation) {
       this.scope = scope;
-      this.logs = logs;
+      this.views = views;
+      this.logs = views.reads();
       this.isolation = isolation;
     }
 
@@ -95,19 +110,41 @@ public final class OffsetHandler {
           }
         } catch (RuntimeException e) {
           scope.cancellation().check();
-          // The query's result reports the error.
+          // Another offset may still depend on the log end. The query's result reports any error.
+          due.add(partition(query));
         }
       }
       return due;
     }
 
-    ResolveOffsetResponse response(List<OffsetQuery> queries) {
+    Uni<ResolveOffsetResponse> respond(List<OffsetQuery> queries) {
+      List<Lookup> lookups =
+          queries.stream()
+              .flatMap(
+                  query ->
+                      query.getOffsetsList().stream()
+                          .map(offset -> new Lookup(partition(query), offset)))
+              .toList();
+      return views
+          .resolveAll(
+              queries.stream().map(Call::partition).toList(),
+              partition -> views.view(partition, isolation).bounds())
+          .chain(
+              bounds ->
+                  views
+                      .resolveAll(lookups, this::resolve)
+                      .map(answers -> new Results(bounds, answers)))
+          .invoke(views::requestIndexes)
+          .map(results -> response(queries, results));
+    }
+
+    private ResolveOffsetResponse response(List<OffsetQuery> queries, Results results) {
       ResolveOffsetResponse.Builder response =
           ResolveOffsetResponse.newBuilder()
               .setSource(logs.source().name())
               .setServerTimeMs(scope.serverTimeMs());
       for (int i = 0; i < queries.size(); i++) {
-        response.addResults(result(i, queries.get(i)));
+        response.addResults(result(i, queries.get(i), results));
       }
       tally.report(scope, queries.size());
       return response.build();
@@ -118,24 +155,23 @@ public final class OffsetHandler {
           resolver.resolveOffset(log, offset, isolation, scope.cancellation()));
     }
 
-    OffsetQueryResult result(int index, OffsetQuery query) {
+    OffsetQueryResult result(int index, OffsetQuery query, Results results) {
       return PartitionGuard.answer(
           scope,
           query.getTopic(),
           query.getPartition(),
-          () -> resolve(index, query),
+          () -> answers(index, query, results),
           error -> {
             tally.failed(PositionKind.POSITION_KIND_UNSPECIFIED);
             return start(index, query).setError(error).build();
           });
     }
 
-    private OffsetQueryResult resolve(int index, OffsetQuery query) {
-      LogSnapshot log = logs.snapshot(partition(query));
+    private OffsetQueryResult answers(int index, OffsetQuery query, Results results) {
       OffsetQueryResult.Builder result =
-          start(index, query).setBounds(Protos.bounds(log.bounds(isolation)));
+          start(index, query).setBounds(Protos.bounds(results.bounds().apply(partition(query))));
       for (long offset : query.getOffsetsList()) {
-        OffsetAnswer answer = answer(log, query, offset);
+        OffsetAnswer answer = answer(results, query, offset);
         tally.count(
             PositionKind.POSITION_KIND_UNSPECIFIED, answer.getOutcome(), answer.getOrigin());
         result.addAnswers(answer);
@@ -143,13 +179,12 @@ public final class OffsetHandler {
       return result.build();
     }
 
-    private OffsetAnswer answer(LogSnapshot log, OffsetQuery query, long offset) {
-      scope.cancellation().check();
+    private OffsetAnswer answer(Results results, OffsetQuery query, long offset) {
       return PartitionGuard.answer(
           scope,
           query.getTopic(),
           query.getPartition(),
-          () -> resolve(log, query, offset),
+          () -> results.answers().apply(new Lookup(partition(query), offset)),
           (PartitionError error) ->
               OffsetAnswer.newBuilder()
                   .setOffset(offset)
@@ -158,12 +193,12 @@ public final class OffsetHandler {
                   .build());
     }
 
-    private OffsetAnswer resolve(LogSnapshot log, OffsetQuery query, long offset) {
+    private OffsetAnswer resolve(Lookup lookup) {
       OffsetResolution resolution =
-          resolver.resolveOffset(log, offset, isolation, scope.cancellation());
-      logs.requireFresh(partition(query), resolution);
-      return found(offset, resolution)
-          .setStalenessMs(logs.source().stalenessMs(partition(query)))
+          views.view(lookup.partition(), isolation).offset(resolver, lookup.offset());
+      logs.requireFresh(lookup.partition(), resolution);
+      return found(lookup.offset(), resolution)
+          .setStalenessMs(views.stalenessMs(lookup.partition(), isolation))
           .build();
     }
 

@@ -87,9 +87,12 @@ public final class TimestampEncoder {
     out.endShort(begun);
   }
 
+  void answer(TimestampAnswer answer) {
+    out.message(TimestampQueryResult.ANSWERS_FIELD_NUMBER, answer);
+  }
+
   void failedAnswer(int partition, PartitionError error) {
-    out.message(
-        TimestampQueryResult.ANSWERS_FIELD_NUMBER, TimestampAnswers.failed(partition, error));
+    answer(TimestampAnswers.failed(partition, error));
   }
 
   /** Writes the error of a whole query. */

@@ -7,6 +7,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.ScanLimits;
 import io.whence.resolve.LookAhead;
 import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.PositionAnswer;
@@ -19,13 +20,14 @@ import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
+import io.whence.service.request.ScanProtos;
 import io.whence.service.request.Target;
-import io.whence.source.ClusterAnswer;
-import io.whence.source.ClusterQuestion;
+import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampRequest;
+import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQuery;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,6 +53,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private final Workspaces workspaces;
   private final IsolationLevel isolation;
   private final long maxStalenessMs;
+  private final ScanLimits scanLimits;
   private @Nullable BrokerFallback fallback;
   private OptionalLong streamTag = OptionalLong.empty();
   private TimestampQueries queries;
@@ -76,6 +79,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         request.hasMaxStalenessMs()
             ? QueryChecks.requireStaleness(request.getMaxStalenessMs())
             : PartitionReads.ANY_STALENESS;
+    scanLimits = ScanProtos.limits(request.getScan());
     isolation = Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
   }
 
@@ -116,8 +120,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     // A worker reads files itself, so it stops only for a log end that needs confirmation.
     if (advance(TimeSlice.unlimited()) == Step.NEEDS_IO) {
       roundTrip = reads().confirm(() -> queries.partitionsToConfirm(reads()), scope.brokerWait());
-    } else if (fallback != null && fallback.hasPending()) {
-      roundTrip = fallback.send(reads().source(), isolation, scope.brokerWait());
+    } else if (fallback != null && !fallback.isResolved()) {
+      roundTrip = fallback.resolveAll(queries.lookups(reads()));
     } else {
       return Uni.createFrom().voidItem();
     }
@@ -174,8 +178,12 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private void beginResponse() {
     cursor = null;
     nextQuery = 0;
-    space().clear();
-    reads().useTable(space().snapshots(), queries.partitionCount());
+    space().tally().clear();
+    // After the fallback, a newer snapshot could lack offsets that the previous pass found locally.
+    if (fallback == null) {
+      space().clear();
+      reads().useTable(space().snapshots(), queries.partitionCount());
+    }
     sourceStalenessMs = reads().source().stalenessMs();
     space().encoder().begin(reads().source().name(), scope.serverTimeMs());
   }
@@ -249,6 +257,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     Position position = at.target.position();
     PositionAnswer answer = space().answer();
     try {
+      if (fallback != null && writeFromBroker(fallback, at, partition)) {
+        return true;
+      }
       LogSnapshot log = at.topic.snapshot(partition);
       if (!resolver.resolveFromMemory(log, position, isolation, answer)) {
         if (!onWorker) {
@@ -263,11 +274,11 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       }
       write(at, partition, answer, stalenessMs);
     } catch (RuntimeException e) {
-      if (!reads().usesBrokers() || !BrokerFallback.applies(position, e)) {
+      if (!reads().canFallBack(e) || (fallback != null && fallback.isResolved())) {
         writeError(at, partition, e);
         slice.checkNext();
-      } else if (onWorker) {
-        resolveFromBroker(at, partition, e);
+      } else if (reads().hasConfirmed()) {
+        deferToBroker(at, partition);
       } else {
         return false;
       }
@@ -275,22 +286,28 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return true;
   }
 
-  /** Writes nothing until the broker has responded; {@link #finish} then repeats the pass. */
-  private void resolveFromBroker(Cursor at, int partition, RuntimeException localFailure) {
+  /** Writes nothing; {@link #finish} repeats the pass once the brokers have responded. */
+  private void deferToBroker(Cursor at, int partition) {
     if (fallback == null) {
-      fallback = new BrokerFallback();
+      fallback =
+          new BrokerFallback(
+              new LogViews(reads(), scanLimits, scope.brokerWait()),
+              isolation,
+              scope.serverTimeMs());
     }
-    try {
-      TopicPartition name = new TopicPartition(at.query.getTopic(), partition);
-      ClusterAnswer result =
-          fallback.resultOrQueue(new ClusterQuestion(name, at.target.position()), localFailure);
-      if (result != null) {
-        space().answer().set(result.resolution());
-        write(at, partition, space().answer(), 0);
-      }
-    } catch (RuntimeException e) {
-      writeError(at, partition, e);
+    fallback.add(new TopicPartition(at.query.getTopic(), partition));
+  }
+
+  private boolean writeFromBroker(BrokerFallback results, Cursor at, int partition) {
+    TimestampAnswer answer =
+        results.result(
+            new BrokerFallback.Lookup(
+                new TopicPartition(at.query.getTopic(), partition), at.target));
+    if (answer != null) {
+      space().encoder().answer(answer);
+      space().tally().count(at.target.kind(), answer.getOutcome(), answer.getOrigin());
     }
+    return answer != null;
   }
 
   private void write(Cursor at, int partition, PositionAnswer answer, long stalenessMs) {

@@ -16,6 +16,8 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Validates the queries of a ResolveTimestamp request and counts their partitions before any
@@ -99,6 +101,19 @@ final class TimestampQueries {
       }
     }
     return partitions;
+  }
+
+  /** Lists every lookup of the request. */
+  Stream<BrokerFallback.Lookup> lookups(PartitionReads reads) {
+    return IntStream.range(0, queries.size())
+        .boxed()
+        .flatMap(
+            i ->
+                reads
+                    .topic(queries.get(i).getTopic())
+                    .select(queries.get(i).getPartitionsList())
+                    .stream()
+                    .map(partition -> new BrokerFallback.Lookup(partition, targets[i])));
   }
 
   /** Reads by index, because the list accessor boxes every number. */

@@ -3,7 +3,9 @@ package io.whence.service.lookup;
 import io.whence.model.OffsetRange;
 import io.whence.model.RecordStamp;
 import io.whence.model.WindowResolution;
+import io.whence.remote.Bounded;
 import io.whence.service.request.Protos;
+import io.whence.service.request.ScanProtos;
 import io.whence.v1.Outcome;
 import io.whence.v1.PartitionError;
 import io.whence.v1.WindowAnswer;
@@ -12,7 +14,8 @@ import io.whence.v1.WindowAnswer;
 final class WindowAnswers {
   private WindowAnswers() {}
 
-  static WindowAnswer answer(int partition, WindowResolution resolution, long stalenessMs) {
+  static WindowAnswer answer(int partition, Bounded<WindowResolution> result, long stalenessMs) {
+    WindowResolution resolution = result.value();
     WindowAnswer.Builder answer =
         WindowAnswer.newBuilder()
             .setPartition(partition)
@@ -35,6 +38,7 @@ final class WindowAnswers {
     if (last != null) {
       answer.setLastRecord(Protos.record(last));
     }
+    ScanProtos.bounded(result).ifPresent(answer::setBounded);
     return answer.build();
   }
 

@@ -1,7 +1,6 @@
 package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
-import io.whence.log.LogSnapshot;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TimeWindow;
 import io.whence.model.TopicPartition;
@@ -16,7 +15,9 @@ import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
 import io.whence.service.request.Rounding;
+import io.whence.service.request.ScanProtos;
 import io.whence.service.request.TimePoints;
+import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.PositionKind;
@@ -27,9 +28,8 @@ import io.whence.v1.WindowQuery;
 import io.whence.v1.WindowQueryResult;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Function;
 
 /** Handles ResolveWindow. Thread safety: thread-safe. */
 public final class WindowHandler {
@@ -49,11 +49,20 @@ public final class WindowHandler {
             scope.source(request.getSource()),
             request.getLocalOnly(),
             PartitionReads.ANY_STALENESS);
-    Call call = new Call(scope, reads, isolation);
+    Call call =
+        new Call(
+            scope,
+            new LogViews(reads, ScanProtos.limits(request.getScan()), scope.brokerWait()),
+            isolation);
     call.requireWithinLimit(request.getQueriesList());
+    List<Lookup> lookups = call.lookups(request.getQueriesList(), windows);
+    // Every partition is confirmed, because the next record appended could fall within the window.
     return reads
-        .confirm(() -> call.partitions(request.getQueriesList()), scope.brokerWait())
-        .replaceWith(() -> call.response(request.getQueriesList(), windows));
+        .confirm(
+            () -> lookups.stream().map(Lookup::partition).distinct().toList(), scope.brokerWait())
+        .chain(() -> call.views.resolveAll(lookups, call::resolve))
+        .invoke(call.views::requestIndexes)
+        .map(answers -> call.response(request.getQueriesList(), windows, answers));
   }
 
   private static List<TimeWindow> windows(ResolveWindowRequest request, long serverTimeMs) {
@@ -83,16 +92,20 @@ public final class WindowHandler {
     return new TimeWindow(fromMs, toMs);
   }
 
+  private record Lookup(TopicPartition partition, TimeWindow window) {}
+
   private final class Call {
     private final CallScope scope;
     private final PartitionReads logs;
+    private final LogViews views;
     private final IsolationLevel isolation;
     private final AnswerTally tally = new AnswerTally();
     private final PartitionBudget budget;
 
-    Call(CallScope scope, PartitionReads logs, IsolationLevel isolation) {
+    Call(CallScope scope, LogViews views, IsolationLevel isolation) {
       this.scope = scope;
-      this.logs = logs;
+      this.views = views;
+      this.logs = views.reads();
       this.isolation = isolation;
       budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     }
@@ -106,28 +119,35 @@ public final class WindowHandler {
       }
     }
 
-    /** Lists every partition, because the next record appended could fall within the window. */
-    Set<TopicPartition> partitions(List<WindowQuery> queries) {
-      Set<TopicPartition> partitions = new LinkedHashSet<>();
-      for (WindowQuery query : queries) {
-        partitions.addAll(logs.topic(query.getTopic()).select(query.getPartitionsList()));
+    List<Lookup> lookups(List<WindowQuery> queries, List<TimeWindow> windows) {
+      List<Lookup> lookups = new ArrayList<>();
+      for (int i = 0; i < queries.size(); i++) {
+        WindowQuery query = queries.get(i);
+        for (TopicPartition partition :
+            logs.topic(query.getTopic()).select(query.getPartitionsList())) {
+          lookups.add(new Lookup(partition, windows.get(i)));
+        }
       }
-      return partitions;
+      return lookups;
     }
 
-    ResolveWindowResponse response(List<WindowQuery> queries, List<TimeWindow> windows) {
+    ResolveWindowResponse response(
+        List<WindowQuery> queries,
+        List<TimeWindow> windows,
+        Function<Lookup, WindowAnswer> answers) {
       ResolveWindowResponse.Builder response =
           ResolveWindowResponse.newBuilder()
               .setSource(logs.source().name())
               .setServerTimeMs(scope.serverTimeMs());
       for (int i = 0; i < windows.size(); i++) {
-        response.addResults(result(i, queries.get(i), windows.get(i)));
+        response.addResults(result(i, queries.get(i), windows.get(i), answers));
       }
       tally.report(scope, budget.taken());
       return response.build();
     }
 
-    WindowQueryResult result(int index, WindowQuery query, TimeWindow window) {
+    WindowQueryResult result(
+        int index, WindowQuery query, TimeWindow window, Function<Lookup, WindowAnswer> answers) {
       WindowQueryResult.Builder result =
           WindowQueryResult.newBuilder()
               .setQueryIndex(index)
@@ -135,7 +155,7 @@ public final class WindowHandler {
               .setFromMs(window.fromMs())
               .setToMs(window.toMs());
       try {
-        addAnswers(query, window, result);
+        addAnswers(query, partition -> answers.apply(new Lookup(partition, window)), result);
       } catch (WhenceException e) {
         result.setError(PartitionGuard.queryError(e));
         tally.failed(PositionKind.POSITION_KIND_UNSPECIFIED);
@@ -144,7 +164,9 @@ public final class WindowHandler {
     }
 
     private void addAnswers(
-        WindowQuery query, TimeWindow window, WindowQueryResult.Builder result) {
+        WindowQuery query,
+        Function<TopicPartition, WindowAnswer> answers,
+        WindowQueryResult.Builder result) {
       PartitionReads.Topic topic = logs.topic(query.getTopic());
       topic
           .check(
@@ -153,29 +175,29 @@ public final class WindowHandler {
               query.getExpectPartitionCount())
           .ifPresent(result::setPartitionCount);
       for (TopicPartition partition : topic.select(query.getPartitionsList())) {
-        WindowAnswer answer = answer(partition, window);
+        WindowAnswer answer = answer(partition, answers);
         tally.count(
             PositionKind.POSITION_KIND_UNSPECIFIED, answer.getOutcome(), answer.getOrigin());
         result.addAnswers(answer);
       }
     }
 
-    private WindowAnswer answer(TopicPartition partition, TimeWindow window) {
-      scope.cancellation().check();
+    private WindowAnswer answer(
+        TopicPartition partition, Function<TopicPartition, WindowAnswer> answers) {
       return PartitionGuard.answer(
           scope,
           partition.topic(),
           partition.partition(),
-          () -> found(partition, window),
+          () -> answers.apply(partition),
           (PartitionError error) -> WindowAnswers.failed(partition.partition(), error));
     }
 
-    private WindowAnswer found(TopicPartition partition, TimeWindow window) {
-      LogSnapshot log = logs.confirmedSnapshot(partition);
+    WindowAnswer resolve(Lookup lookup) {
+      TopicPartition partition = lookup.partition();
       return WindowAnswers.answer(
           partition.partition(),
-          resolver.resolveWindow(log, window, isolation, scope.cancellation()),
-          logs.source().stalenessMs(partition));
+          views.confirmed(partition, isolation).window(resolver, lookup.window()),
+          views.stalenessMs(partition, isolation));
     }
   }
 }

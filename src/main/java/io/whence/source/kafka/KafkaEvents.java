@@ -47,4 +47,7 @@ public interface KafkaEvents extends FetchEvents {
 
   /** A compaction check has downloaded more bytes. */
   default void reread(String source, long bytes) {}
+
+  /** Lookups outside the index have downloaded more bytes. */
+  default void fetchedForLookups(long bytes) {}
 }

@@ -15,13 +15,11 @@ import io.whence.log.segment.LogEnvironment;
 import io.whence.model.Cancellation;
 import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
-import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
-import io.whence.source.ClusterAnswer;
-import io.whence.source.ClusterQuestion;
 import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
@@ -31,12 +29,12 @@ import io.whence.source.SourceKind;
 import io.whence.source.TopicInfo;
 import io.whence.source.kafka.fetch.FetchLane;
 import io.whence.source.kafka.fetch.FetchLimits;
+import io.whence.source.kafka.fetch.direct.LeaderClient;
 import io.whence.source.kafka.index.BackfillPlanner;
 import io.whence.source.kafka.index.Backfills;
 import io.whence.source.kafka.index.IndexDemand;
 import io.whence.source.kafka.index.Indexer;
 import io.whence.source.kafka.replica.BoundsQuestion;
-import io.whence.source.kafka.replica.BrokerAnswers;
 import io.whence.source.kafka.replica.CatchUp;
 import io.whence.source.kafka.replica.ClusterPartition;
 import io.whence.source.kafka.replica.FollowedPartition;
@@ -82,6 +80,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final KafkaOptions options;
   private final ClusterAdmin admin;
   private final ClusterReader reader;
+  private final LeaderClient leaders;
   private final SourceTasks tasks;
   private final Lanes lanes;
   private final StartOffsets configured;
@@ -110,6 +109,13 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.options = options;
     this.admin = new ClusterAdmin(options.client(), options.timing().request());
     this.reader = new ClusterReader(name, options.client(), options.timing().request());
+    this.leaders =
+        new LeaderClient(
+            options.client(),
+            options.timing().request(),
+            options.limits().scanBytes(),
+            options.resources().threads(),
+            options.resources().events()::fetchedForLookups);
     this.health = new FollowingHealth(options.timing().maxStaleness(), System::nanoTime);
     this.deleter = new DelayedDeleter(options.resources().scheduler(), DELETE_DELAY);
     this.tasks =
@@ -396,10 +402,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
-  public Uni<List<ClusterAnswer>> askCluster(
-      List<ClusterQuestion> questions, IsolationLevel isolation, BrokerWait wait) {
-    return new BrokerAnswers(admin, limit(wait.cancellation()), isolation, wait, tasks)
-        .answer(questions, this::existing);
+  public Optional<Brokers> brokers() {
+    return Optional.of(leaders);
   }
 
   private FollowedPartition existing(TopicPartition partition) {
@@ -437,6 +441,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     admin.close(); // What asks the cluster just now fails, and ends.
     boolean isClosed = true;
     try {
+      leaders.close();
       compactions.close();
       refresh.close();
       boolean indexerStopped = indexer.awaitStop();

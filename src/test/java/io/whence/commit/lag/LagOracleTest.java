@@ -9,7 +9,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicId;
-import io.whence.resolve.LogResolver;
+import io.whence.resolve.LogView;
 import io.whence.resolve.RandomLog;
 import io.whence.resolve.RandomLogs;
 import io.whence.testkit.OracleRecord;
@@ -31,7 +31,7 @@ class LagOracleTest {
   private static final TopicId TOPIC = new TopicId(new UUID(1, 2));
   private static final TopicId OTHER_TOPIC = new TopicId(new UUID(3, 4));
 
-  private final LagReader reader = new LagReader(new LogResolver());
+  private final LagReader reader = new LagReader();
 
   @Test
   void randomLogs_everyOffset_lagEqualsBruteForce() {
@@ -93,10 +93,8 @@ class LagOracleTest {
       return reader.lag(
           Optional.of(Commits.offset(offset, committedFor)),
           topicId,
-          log,
-          isolation,
-          nowMs,
-          Cancellation.NONE);
+          new LogView(log, null, isolation, Cancellation.NONE),
+          nowMs);
     }
 
     /** Tells the lag in the words of its definition. */

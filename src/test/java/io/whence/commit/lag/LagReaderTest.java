@@ -11,7 +11,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicId;
-import io.whence.resolve.LogResolver;
+import io.whence.resolve.LogView;
 import io.whence.resolve.WrittenLog;
 import io.whence.testkit.BatchBuilder;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class LagReaderTest {
   private static final TopicId OLD = new TopicId(new UUID(0, 1));
   private static final TopicId NEW = new TopicId(new UUID(0, 2));
 
-  private final LagReader reader = new LagReader(new LogResolver());
+  private final LagReader reader = new LagReader();
 
   @TempDir Path directory;
   private TestLogs.Loaded log;
@@ -222,10 +222,8 @@ class LagReaderTest {
         reader.lag(
             Optional.empty(),
             Optional.of(NEW),
-            log.log(),
-            READ_UNCOMMITTED,
-            NOW_MS,
-            Cancellation.NONE);
+            new LogView(log.log(), null, READ_UNCOMMITTED, Cancellation.NONE),
+            NOW_MS);
 
     assertThat(lag.status()).isEqualTo(LagStatus.NO_OFFSET);
     assertThat(lag.committedOffset()).isEmpty();
@@ -246,16 +244,17 @@ class LagReaderTest {
     return reader.lag(
         Optional.of(Commits.offset(committed)),
         Optional.of(NEW),
-        log.log(),
-        READ_UNCOMMITTED,
-        nowMs,
-        Cancellation.NONE);
+        new LogView(log.log(), null, READ_UNCOMMITTED, Cancellation.NONE),
+        nowMs);
   }
 
   private PartitionLag lag(
       CommittedOffset committed, Optional<TopicId> topicId, IsolationLevel isolation) {
     return reader.lag(
-        Optional.of(committed), topicId, log.log(), isolation, NOW_MS, Cancellation.NONE);
+        Optional.of(committed),
+        topicId,
+        new LogView(log.log(), null, isolation, Cancellation.NONE),
+        NOW_MS);
   }
 
   private static byte[] batch(long baseOffset, int count, LongUnaryOperator timestampsMs) {

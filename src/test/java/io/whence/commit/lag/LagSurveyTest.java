@@ -14,7 +14,6 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.resolve.LogResolver;
 import io.whence.resolve.WrittenLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +65,7 @@ class LagSurveyTest {
     return new LagSurvey(
         logs,
         () -> new GroupsRead(List.of(groups), failures),
-        new LagReader(new LogResolver()),
+        new LagReader(),
         () -> Instant.ofEpochMilli(NOW_MS));
   }
 
@@ -92,9 +91,9 @@ class LagSurveyTest {
         .isEqualTo(
             new LagFindings(
                 List.of(
-                    new TopicLag("a", "events", 2, -1),
-                    new TopicLag("a", "orders", 3, NOW_MS - 80),
-                    new TopicLag("b", "orders", 0, 0)),
+                    new TopicLag("a", "events", 2, 2, -1),
+                    new TopicLag("a", "orders", 3, 3, NOW_MS - 80),
+                    new TopicLag("b", "orders", 0, 0, 0)),
                 0,
                 0,
                 ""));
@@ -134,8 +133,8 @@ class LagSurveyTest {
 
     assertThat(found.lags())
         .containsExactly(
-            new TopicLag("a", "orders", 4, NOW_MS - 50),
-            new TopicLag("b", "orders", 2, NOW_MS - 70));
+            new TopicLag("a", "orders", 4, 4, NOW_MS - 50),
+            new TopicLag("b", "orders", 2, 2, NOW_MS - 70));
     assertThat(found.unknownPartitions()).isEqualTo(2);
     assertThat(found.problem()).isEqualTo("the leader is away");
   }
@@ -147,7 +146,7 @@ class LagSurveyTest {
             List.of(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "group 'c': away")),
             group("a", Map.of("orders", Map.of(0, Commits.offset(2)))));
 
-    assertThat(found.lags()).containsExactly(new TopicLag("a", "orders", 1, NOW_MS - 300));
+    assertThat(found.lags()).containsExactly(new TopicLag("a", "orders", 1, 1, NOW_MS - 300));
     assertThat(found.failedGroups()).isEqualTo(1);
     assertThat(found.problem()).isEqualTo("group 'c': away");
   }

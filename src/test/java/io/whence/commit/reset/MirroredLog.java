@@ -9,7 +9,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
-import io.whence.resolve.LogResolver;
+import io.whence.remote.ScanLimits;
 import io.whence.resolve.RandomLog;
 import io.whence.resolve.WrittenLog;
 import io.whence.testkit.BrokerWaits;
@@ -40,7 +40,7 @@ final class MirroredLog implements AutoCloseable {
   private final FixedLogs here = new FixedLogs();
   private final FixedLogs there = new FixedLogs();
   private final ManualClock clock = new ManualClock(0);
-  private final ResetPlanner planner = new ResetPlanner(new LogResolver(), clock);
+  private final ResetPlanner planner = new ResetPlanner(clock);
   private final IsolationLevel isolation;
   private final Random random;
   private final RandomLog log;
@@ -121,6 +121,7 @@ final class MirroredLog implements AutoCloseable {
             .plan(
                 new ResetRequest(Group.empty("g"), List.of(PARTITION), true, target, isolation),
                 here,
+                ScanLimits.DEFAULT,
                 BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> {
                   throw fault;

@@ -9,7 +9,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.resolve.LogResolver;
+import io.whence.remote.ScanLimits;
 import io.whence.resolve.WrittenLog;
 import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.Directories;
@@ -29,7 +29,7 @@ final class PlannerLogs implements AutoCloseable {
   final FixedLogs source = new FixedLogs();
   final ManualClock clock = new ManualClock(NOW_MS);
   final MapGroupOffsets offsets = new MapGroupOffsets(source, clock);
-  final ResetPlanner planner = new ResetPlanner(new LogResolver(), clock);
+  final ResetPlanner planner = new ResetPlanner(clock);
 
   private final List<TestLogs.Loaded> open = new ArrayList<>();
   private final List<Path> directories = new ArrayList<>();
@@ -69,6 +69,7 @@ final class PlannerLogs implements AutoCloseable {
         .plan(
             request,
             source,
+            ScanLimits.DEFAULT,
             BrokerWaits.inline(Cancellation.NONE),
             (partition, fault) -> WhenceException.of(ErrorReason.INTERNAL, "the server failed"))
         .await()

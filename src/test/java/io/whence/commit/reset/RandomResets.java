@@ -9,7 +9,7 @@ import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
-import io.whence.resolve.LogResolver;
+import io.whence.remote.ScanLimits;
 import io.whence.resolve.RandomLog;
 import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.ManualClock;
@@ -54,7 +54,7 @@ final class RandomResets {
     visible = log.oracle().visible(isolation);
     times = log.distinctTimestamps();
     clock = new ManualClock(times.length == 0 ? 0 : times[random.nextInt(times.length)]);
-    planner = new ResetPlanner(new LogResolver(), clock);
+    planner = new ResetPlanner(clock);
   }
 
   /** Asks and compares; returns how many plans there were. */
@@ -119,6 +119,7 @@ final class RandomResets {
             .plan(
                 new ResetRequest(group, List.of(PARTITION), true, target, isolation),
                 source,
+                ScanLimits.DEFAULT,
                 BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> {
                   throw fault;

@@ -18,6 +18,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.ScanLimits;
 import io.whence.resolve.WrittenLog;
 import io.whence.source.BrokerWait;
 import io.whence.source.archive.ArchiveOptions;
@@ -280,6 +281,7 @@ class SourceGroupTest {
                     new ResetTarget.OfSourceGroup(growing, group),
                     IsolationLevel.READ_UNCOMMITTED),
                 here.source,
+                ScanLimits.DEFAULT,
                 BrokerWaits.inline(Cancellation.NONE),
                 (partition, fault) -> WhenceException.of(ErrorReason.INTERNAL, "failed"))
             .await()

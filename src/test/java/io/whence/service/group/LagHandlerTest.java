@@ -12,7 +12,6 @@ import io.whence.model.OffsetRange;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.resolve.LogResolver;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.CallScope;
@@ -48,7 +47,7 @@ class LagHandlerTest {
   private static final long NOW_MS = 1_000_000;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  private final LagHandler handler = new LagHandler(new LagReader(new LogResolver()));
+  private final LagHandler handler = new LagHandler(new LagReader());
   private final KnownGroups groups = new KnownGroups();
   @TempDir Path directory;
   private ProbedSource source;

@@ -20,7 +20,6 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
-import io.whence.resolve.LogResolver;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.CallScope;
@@ -65,8 +64,7 @@ final class ResetCalls implements AutoCloseable {
   private final ResetPlans plans =
       new ResetPlans(
           new PlanLimits(java.time.Duration.ofMinutes(10), 100, 1_000), clock, new Random(1));
-  final PlanResetHandler planner =
-      new PlanResetHandler(new ResetPlanner(new LogResolver(), clock), plans);
+  final PlanResetHandler planner = new PlanResetHandler(new ResetPlanner(clock), plans);
   private final ApplyResetHandler applier = new ApplyResetHandler(plans);
   final EmbeddedSource source;
   final EmbeddedGroupOffsets offsets;

@@ -4,19 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.grpc.GrpcCalls;
 import io.whence.model.ErrorReason;
-import io.whence.model.LogBounds;
-import io.whence.model.RecordStamp;
-import io.whence.model.Resolution;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.FakeBrokers;
 import io.whence.resolve.LogResolver;
-import io.whence.source.ClusterAnswer;
-import io.whence.source.ClusterQuestion;
 import io.whence.testkit.ProbedSource;
 import io.whence.v1.Origin;
 import io.whence.v1.Outcome;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
+import io.whence.v1.ScanOptions;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQuery;
@@ -153,77 +150,72 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void copyCantTell_clusterIsAskedOnceForAll_andTheCopyIsLookedAtAgain() {
-    leader.append("real", 0, 1_690_000_000_007L);
-    boolean[] ready = new boolean[2];
-    logs.put(
-        "begun",
-        2,
-        partition -> {
-          if (!ready[partition]) {
-            throw WhenceException.of(ErrorReason.NOT_READY, "at offset 3 of 9");
-          }
-          return leader.logs("real").snapshot(0);
-        });
-    List<ClusterQuestion> questions = new ArrayList<>();
-    logs.answerAsCluster(
-        question -> {
-          questions.add(question);
-          ready[0] = true; // It came to its end meanwhile.
-          return ClusterAnswer.of(brokers(42));
-        });
+  void replicaCatchingUp_isServedByTheBroker_andOthersFromMemory() {
+    FakeBrokers broker = catchingUp();
 
     ask(request(query("begun"), query("begun", 1, 1)));
     loop.runWork();
 
-    assertThat(questions).hasSize(2);
+    assertThat(broker.rounds).isEqualTo(4);
     assertThat(answered().get(0).getOffset()).isZero();
     assertThat(answered().get(0).getOrigin()).isEqualTo(Origin.ORIGIN_MEMORY);
-    for (TimestampAnswer told :
+    for (TimestampAnswer answer :
         List.of(answered().get(1), response().getResults(1).getAnswers(1))) {
-      assertThat(told.getOffset()).isEqualTo(42);
-      assertThat(told.getOrigin()).isEqualTo(Origin.ORIGIN_BROKER);
-      assertThat(told.getRecord().getTimestampType())
-          .isEqualTo(TimestampType.TIMESTAMP_TYPE_UNSPECIFIED);
-      assertThat(told.getStalenessMs()).isZero();
+      assertThat(answer.getOffset()).isEqualTo(42);
+      assertThat(answer.getOrigin()).isEqualTo(Origin.ORIGIN_BROKER);
+      assertThat(answer.getRecord().getTimestampType())
+          .isEqualTo(TimestampType.TIMESTAMP_TYPE_CREATE_TIME);
+      assertThat(answer.getStalenessMs()).isZero();
     }
   }
 
   @Test
-  void brokersCantTellEither_theCopysReasonIsGiven() {
-    logs.put(
-        "begun",
-        1,
-        partition -> {
-          throw WhenceException.of(ErrorReason.NOT_READY, "at offset 3 of 9");
-        });
-    logs.answerAsCluster(
-        question -> {
-          throw new AssertionError("asked about " + question);
-        });
+  void scanBeyondTheBudget_failsWithTheReplicasReason() {
+    askWithoutBudget(false);
 
-    ask(
-        request(
-            TimestampQuery.newBuilder()
-                .setTopic("begun")
-                .setPosition(
-                    Position.newBuilder()
-                        .setAtOrBefore(TimePoint.newBuilder().setEpochMs(1_690_000_000_000L)))
-                .build()));
-    loop.runWork();
-
-    assertThat(reasons(response(), 0)).containsExactly("ERROR_REASON_NOT_READY");
+    assertThat(reasons(response(), 0)).containsExactly("", "ERROR_REASON_NOT_READY");
   }
 
-  private static Resolution brokers(long offset) {
-    return new Resolution(
-        io.whence.model.Outcome.FOUND,
-        offset,
-        new RecordStamp(offset, 1_690_000_000_020L, io.whence.model.TimestampType.UNKNOWN, -1),
-        0,
-        new LogBounds(0, 50),
-        false,
-        io.whence.model.Origin.BROKER);
+  @Test
+  void scanBeyondTheBudget_isMarkedIfTheRequestAllowsIt() {
+    askWithoutBudget(true);
+
+    assertThat(answered().get(0).hasBounded()).isFalse();
+    assertThat(answered().get(1).getOffset()).isEqualTo(42);
+    assertThat(answered().get(1).getBounded().getUnsearched().getEndOffset()).isEqualTo(200);
+  }
+
+  private void askWithoutBudget(boolean allowBounded) {
+    catchingUp();
+    ask(
+        request(
+                TimestampQuery.newBuilder()
+                    .setTopic("begun")
+                    .setPosition(
+                        Position.newBuilder()
+                            .setAtOrBefore(TimePoint.newBuilder().setEpochMs(1_690_000_000_000L)))
+                    .build())
+            .toBuilder()
+            .setScan(ScanOptions.newBuilder().setMaxBytes(0).setAllowBounded(allowBounded))
+            .build());
+    loop.runWork();
+  }
+
+  /** Adds a topic whose second partition has not caught up. */
+  private FakeBrokers catchingUp() {
+    leader.append("real", 0, 1_690_000_000_007L);
+    logs.put(
+        "begun",
+        2,
+        partition -> {
+          if (partition == 1) {
+            throw WhenceException.of(ErrorReason.NOT_READY, "at offset 3 of 9");
+          }
+          return leader.logs("real").snapshot(0);
+        });
+    FakeBrokers broker = FakeBrokers.ordered(1_690_000_000_000L - 42, 20);
+    logs.useBrokers(broker);
+    return broker;
   }
 
   @Test

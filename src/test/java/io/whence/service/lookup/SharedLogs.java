@@ -3,12 +3,11 @@ package io.whence.service.lookup;
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
 import io.whence.model.ErrorReason;
-import io.whence.model.IsolationLevel;
+import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
-import io.whence.source.ClusterAnswer;
-import io.whence.source.ClusterQuestion;
 import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
 import io.whence.testkit.GivenSource;
@@ -16,8 +15,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +27,7 @@ public final class SharedLogs extends GivenSource {
   private @Nullable Leaders leaders;
   private long stalenessMs = 5;
 
-  private Function<ClusterQuestion, ClusterAnswer> cluster =
-      question -> {
-        throw new UnsupportedOperationException(question.toString());
-      };
+  private @Nullable Brokers brokers;
 
   int topicLookups;
 
@@ -55,15 +52,18 @@ public final class SharedLogs extends GivenSource {
     stalenessMs = newStalenessMs;
   }
 
-  /** Answers what the copies can't. */
-  void answerAsCluster(Function<ClusterQuestion, ClusterAnswer> newCluster) {
-    cluster = newCluster;
+  void useBrokers(Brokers newBrokers) {
+    brokers = newBrokers;
   }
 
   @Override
-  public Uni<List<ClusterAnswer>> askCluster(
-      List<ClusterQuestion> questions, IsolationLevel isolation, BrokerWait wait) {
-    return Uni.createFrom().item(questions.stream().map(cluster).toList());
+  public Optional<Brokers> brokers() {
+    return Optional.ofNullable(brokers);
+  }
+
+  @Override
+  public TopicInfo topic(String topic) {
+    return new TopicInfo(topic, new TopicId(new UUID(1, 2)), logs(topic).count(), Map.of());
   }
 
   @Override

@@ -4,17 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
+import io.whence.model.Resolution;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.ClusterAnswer;
-import io.whence.source.ClusterQuestion;
+import io.whence.remote.ScanLimits;
+import io.whence.remote.ViewOracle;
 import io.whence.source.kafka.replica.StartPoint;
-import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCluster;
 import io.whence.testkit.KafkaProducers;
@@ -29,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -66,27 +66,28 @@ class KafkaStartFaultsIT {
     }
   }
 
-  private static ClusterAnswer ask(FollowedCluster cluster, TopicPartition partition, long ms) {
+  private static Supplier<Resolution> ask(
+      FollowedCluster cluster, TopicPartition partition, long ms) {
     return ask(cluster, List.of(partition), ms).get(0);
   }
 
-  private static List<ClusterAnswer> ask(
+  private static List<Supplier<Resolution>> ask(
       FollowedCluster cluster, List<TopicPartition> partitions, long ms) {
-    return cluster
-        .source()
-        .askCluster(
-            partitions.stream()
-                .map(each -> new ClusterQuestion(each, new Position.AtOrAfter(ms)))
-                .toList(),
+    var results =
+        ViewOracle.run(
+            cluster.source(),
+            partitions,
             IsolationLevel.READ_UNCOMMITTED,
-            BrokerWaits.inline(Cancellation.NONE))
-        .await()
-        .indefinitely();
+            ScanLimits.DEFAULT,
+            log -> log.resolve(new Position.AtOrAfter(ms)).value());
+    return partitions.stream()
+        .<Supplier<Resolution>>map(partition -> () -> results.apply(partition))
+        .toList();
   }
 
-  private static ErrorReason reason(ClusterAnswer answer) {
+  private static ErrorReason reason(Supplier<Resolution> answer) {
     try {
-      throw new AssertionError(answer.resolution());
+      throw new AssertionError(answer.get());
     } catch (WhenceException e) {
       return e.reason();
     }
@@ -125,9 +126,9 @@ class KafkaStartFaultsIT {
         await().atMost(LIMIT).until(() -> isFollowed(cluster, there, COUNT));
         assertThat(cluster.source().snapshot(there).firstOffset()).isEqualTo(COUNT);
         awaitWarning(cluster, "alone-0", "has no leader");
-        List<ClusterAnswer> answers = ask(cluster, List.of(away, there), 1_005);
+        List<Supplier<Resolution>> answers = ask(cluster, List.of(away, there), 1_005);
         assertThat(reason(answers.get(0))).isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
-        assertThat(answers.get(1).resolution().offset()).isEqualTo(5);
+        assertThat(answers.get(1).get().offset()).isEqualTo(5);
 
         brokers.broker(2).restart();
         await().atMost(LIMIT).until(() -> isFollowed(cluster, away, COUNT));
@@ -157,9 +158,9 @@ class KafkaStartFaultsIT {
             .atMost(LIMIT)
             .untilAsserted(
                 () -> {
-                  List<ClusterAnswer> answers = ask(cluster, List.of(closed, open), 1_003);
+                  List<Supplier<Resolution>> answers = ask(cluster, List.of(closed, open), 1_003);
                   assertThat(reason(answers.get(0))).isEqualTo(ErrorReason.NOT_AUTHORIZED);
-                  assertThat(answers.get(1).resolution().offset()).isEqualTo(3);
+                  assertThat(answers.get(1).get().offset()).isEqualTo(3);
                 });
         assertThatThrownBy(() -> cluster.source().snapshot(closed))
             .isInstanceOfSatisfying(
@@ -168,8 +169,8 @@ class KafkaStartFaultsIT {
 
         admin.createAcls(List.of(acl("closed", AclOperation.READ))).all().get(1, TimeUnit.MINUTES);
         await().atMost(LIMIT.multipliedBy(2)).until(() -> isFollowed(cluster, closed, COUNT));
-        assertThat(ask(cluster, closed, 1_003).resolution().offset()).isEqualTo(3);
-        assertThat(ask(cluster, closed, 9_000).resolution().outcome()).isEqualTo(Outcome.AFTER_END);
+        assertThat(ask(cluster, closed, 1_003).get().offset()).isEqualTo(3);
+        assertThat(ask(cluster, closed, 9_000).get().outcome()).isEqualTo(Outcome.AFTER_END);
       }
     }
   }

@@ -1,25 +1,16 @@
 package io.whence.source.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.UnfollowedHead;
-import io.whence.model.Cancellation;
-import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
-import io.whence.model.LogBounds;
-import io.whence.model.Outcome;
-import io.whence.model.Position;
-import io.whence.model.Resolution;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.ClusterAnswer;
-import io.whence.source.ClusterQuestion;
+import io.whence.remote.ViewOracle;
 import io.whence.source.kafka.replica.StartPoint;
 import io.whence.testkit.BrokerComparison;
-import io.whence.testkit.BrokerWaits;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
@@ -29,7 +20,6 @@ import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -256,7 +246,7 @@ class KafkaStartIT {
   }
 
   @Test
-  void brokerAnswers_areKafkasOwn() throws Exception {
+  void lookupsOutsideTheIndex_equalBruteForce() throws Exception {
     Map<String, Integer> topics = Map.of("orders", PARTITIONS);
     int checked = 0;
     try (ClusterTraffic traffic = new ClusterTraffic(broker, topics, random)) {
@@ -288,73 +278,13 @@ class KafkaStartIT {
   }
 
   private int check(IsolationLevel isolation) {
-    List<ClusterQuestion> questions = new ArrayList<>();
+    int checked = 0;
     for (int i = 0; i < PARTITIONS; i++) {
-      List<OracleRecord> records = records(orders(i));
-      for (int n = 0; n < 40 && !records.isEmpty(); n++) {
-        long ms = records.get(random.nextInt(records.size())).timestampMs() + random.nextInt(3) - 1;
-        questions.add(new ClusterQuestion(orders(i), new Position.AtOrAfter(ms)));
-      }
-      questions.add(new ClusterQuestion(orders(i), new Position.AtOrAfter(Long.MAX_VALUE)));
-      questions.add(new ClusterQuestion(orders(i), new Position.MaxTimestamp()));
-      questions.add(new ClusterQuestion(orders(i), new Position.Earliest()));
-      questions.add(new ClusterQuestion(orders(i), new Position.Latest()));
+      ViewOracle views =
+          new ViewOracle(cluster.source(), orders(i), oracle(orders(i)), isolation, random);
+      views.check(6);
+      checked += views.exact;
     }
-    List<ClusterAnswer> answers =
-        cluster
-            .source()
-            .askCluster(questions, isolation, BrokerWaits.inline(Cancellation.NONE))
-            .await()
-            .indefinitely();
-    assertThat(answers).hasSameSizeAs(questions);
-    IntStream.range(0, answers.size())
-        .forEach(i -> check(questions.get(i), answers.get(i), isolation));
-    return answers.size();
-  }
-
-  /** The first record that qualifies, whoever may see it; nothing if that is beyond the end. */
-  private void check(ClusterQuestion question, ClusterAnswer answer, IsolationLevel isolation) {
-    BruteForce oracle = oracle(question.partition());
-    LogBounds bounds = oracle.bounds(isolation);
-    Position position = question.position();
-    if (position instanceof Position.Earliest || position instanceof Position.Latest) {
-      long offset =
-          position instanceof Position.Latest ? bounds.endOffset() : bounds.logStartOffset();
-      assertThat(answer.resolution().offset()).isEqualTo(offset);
-      return;
-    }
-    Optional<OracleRecord> hit = hit(oracle, position, bounds.endOffset());
-    String what = question + " " + isolation + ", seed " + seed;
-    if (hit.isEmpty() && position instanceof Position.MaxTimestamp && bounds.endOffset() > 0) {
-      assertThatThrownBy(answer::resolution)
-          .as(what)
-          .isInstanceOfSatisfying(
-              WhenceException.class,
-              e -> assertThat(e.reason()).isIn(ErrorReason.NOT_FOLLOWED, ErrorReason.NOT_READY));
-      return;
-    }
-    Resolution resolution = answer.resolution();
-    assertThat(resolution.bounds()).as(what).isEqualTo(bounds);
-    if (hit.isPresent()) {
-      assertThat(resolution.outcome()).as(what).isEqualTo(Outcome.FOUND);
-      assertThat(resolution.offset()).as(what).isEqualTo(hit.get().offset());
-      assertThat(resolution.record().timestampMs()).as(what).isEqualTo(hit.get().timestampMs());
-      assertThat(resolution.record().partitionLeaderEpoch()).isEqualTo(hit.get().leaderEpoch());
-    } else {
-      assertThat(resolution.outcome())
-          .as(what)
-          .isEqualTo(bounds.endOffset() == 0 ? Outcome.EMPTY : Outcome.AFTER_END);
-    }
-  }
-
-  private static Optional<OracleRecord> hit(BruteForce oracle, Position position, long endOffset) {
-    long targetMs =
-        position instanceof Position.AtOrAfter p
-            ? p.targetTimestampMs()
-            : oracle.records().stream().mapToLong(OracleRecord::timestampMs).max().orElse(0);
-    return oracle.records().stream()
-        .filter(r -> r.timestampMs() >= targetMs)
-        .findFirst()
-        .filter(r -> r.offset() < endOffset);
+    return checked;
   }
 }

@@ -37,7 +37,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
@@ -47,7 +47,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * what their handling throws comes out of it. Thread safety: single-writer, the I/O thread; {@link
  * #wakeup} is for any thread.
  */
-final class BrokerClient implements AutoCloseable {
+public final class BrokerClient implements AutoCloseable {
   /** The one question, and the one that ends the session. */
   private static final int MAX_IN_FLIGHT = 2;
 
@@ -114,11 +114,12 @@ final class BrokerClient implements AutoCloseable {
    *
    * @throws org.apache.kafka.common.KafkaException if that fails
    */
-  static BrokerClient open(AbstractConfig config, FetchLimits limits, Runnable onMetadataAsked) {
+  public static BrokerClient open(
+      AbstractConfig config, FetchLimits limits, Runnable onMetadataAsked) {
     return new BrokerClient(config, limits, onMetadataAsked);
   }
 
-  LaneMetadata metadata() {
+  public LaneMetadata metadata() {
     return metadata;
   }
 
@@ -132,22 +133,22 @@ final class BrokerClient implements AutoCloseable {
   }
 
   /** Returns the time that all the waits here are counted in, in ms. */
-  static long nowMs() {
+  public static long nowMs() {
     return TIME.milliseconds();
   }
 
   /** Returns whether a broker can be asked; begins to connect to it if not. */
-  boolean ready(Node node, long nowMs) {
+  public boolean ready(Node node, long nowMs) {
     return client.ready(node, nowMs);
   }
 
   /** Returns whether the last connection to a broker was lost or refused. */
-  boolean hasFailed(Node node) {
+  public boolean hasFailed(Node node) {
     return client.connectionFailed(node);
   }
 
   /** Returns why a broker does not let us in, if so. */
-  Optional<AuthenticationException> refusal(Node node) {
+  public Optional<AuthenticationException> refusal(Node node) {
     return Optional.ofNullable(client.authenticationException(node));
   }
 
@@ -157,9 +158,9 @@ final class BrokerClient implements AutoCloseable {
   }
 
   /** Sends a question to a broker that is ready. */
-  void send(
+  public void send(
       Node node,
-      FetchRequest.Builder question,
+      AbstractRequest.Builder<?> question,
       int requestTimeoutMs,
       Consumer<ClientResponse> onAnswer) {
     long nowMs = nowMs();
@@ -176,7 +177,7 @@ final class BrokerClient implements AutoCloseable {
   }
 
   /** Waits for answers, at most so long, and handles them. */
-  void poll(long timeoutMs) {
+  public void poll(long timeoutMs) {
     client.poll(Math.min(POLL_LIMIT_MS, timeoutMs), nowMs());
     List<Runnable> answers = List.copyOf(arrived);
     arrived.clear();
@@ -184,7 +185,7 @@ final class BrokerClient implements AutoCloseable {
   }
 
   /** Returns why the cluster does not let us in, if that has happened since the last question. */
-  Optional<AuthenticationException> refusal() {
+  public Optional<AuthenticationException> refusal() {
     try {
       metadata.maybeThrowAnyException();
     } catch (AuthenticationException e) {
@@ -197,7 +198,7 @@ final class BrokerClient implements AutoCloseable {
   }
 
   /** Ends a wait in {@link #poll}, or the next one. */
-  void wakeup() {
+  public void wakeup() {
     client.wakeup();
   }
 

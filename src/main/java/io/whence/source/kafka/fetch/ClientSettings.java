@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * The settings of a lane's connections: those of a consumer, so that whatever secures a consumer
  * secures a lane, with our own defaults. Thread safety: thread-safe.
  */
-final class ClientSettings {
+public final class ClientSettings {
   private static final long METADATA_AGE_MS = 30_000;
   private static final long MAX_CONNECTION_SETUP_MS = 10_000;
   private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
@@ -35,7 +35,7 @@ final class ClientSettings {
    * @param given settings by Kafka's names; the client id gets the name of the lane behind it
    * @throws IllegalArgumentException if a consumer could not use them
    */
-  static AbstractConfig of(String lane, Map<String, ?> given, FetchLimits limits) {
+  public static AbstractConfig of(String lane, Map<String, ?> given, FetchLimits limits) {
     Map<String, Object> settings = new HashMap<>();
     settings.put(RECONNECT_BACKOFF_MS_CONFIG, 50L);
     settings.put(RECONNECT_BACKOFF_MAX_MS_CONFIG, 2_000L);

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.Metadata;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Node;
@@ -23,14 +24,14 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * often, while a topic or a leader is missing. Invariant: an answer that names no topic says
  * nothing of it. Thread safety: single-writer; all by the I/O thread of the lane.
  */
-final class LaneMetadata extends Metadata {
+public final class LaneMetadata extends Metadata {
   private final Runnable onAsked;
-  private List<String> topics = List.of();
+  private Set<String> topics = Set.of();
   private Map<String, Errors> answers = Map.of();
   private long moves;
 
   /** Where a partition is to be asked for. */
-  sealed interface Place {}
+  public sealed interface Place {}
 
   /** The cluster has not been asked yet. */
   record Unknown() implements Place {}
@@ -39,10 +40,10 @@ final class LaneMetadata extends Metadata {
   record Disconnected() implements Place {}
 
   /** Nowhere. */
-  record Missing(FetchFault fault) implements Place {}
+  public record Missing(FetchFault fault) implements Place {}
 
   /** At its leader. */
-  record Leader(Node node, Optional<Integer> epoch) implements Place {}
+  public record Leader(Node node, Optional<Integer> epoch) implements Place {}
 
   LaneMetadata(
       long backoffMs, long longestBackoffMs, long ageMs, LogContext log, Runnable onAsked) {
@@ -51,9 +52,9 @@ final class LaneMetadata extends Metadata {
   }
 
   /** Says which topics are of interest; new ones are asked for at once. */
-  void follow(List<String> wanted) {
+  public void follow(List<String> wanted) {
     boolean more = !topics.containsAll(wanted);
-    topics = List.copyOf(wanted);
+    topics = Set.copyOf(wanted);
     if (more) {
       requestUpdateForNewTopics();
     }
@@ -102,7 +103,7 @@ final class LaneMetadata extends Metadata {
   }
 
   /** Returns where a partition of the topic with that id is to be asked for. */
-  Place place(TopicPartition partition, Uuid topicId) {
+  public Place place(TopicPartition partition, Uuid topicId) {
     Errors answer = answers.get(partition.topic());
     if (answer == null) {
       return new Unknown();

@@ -4,7 +4,7 @@ import io.whence.model.ErrorReason;
 import org.apache.kafka.common.protocol.Errors;
 
 /** What a lane does about each error code of a partition. Thread safety: thread-safe. */
-final class PartitionErrors {
+public final class PartitionErrors {
   private static final Reaction MOVED =
       new Reaction(ErrorReason.LEADER_UNAVAILABLE, Step.ASK_FOR_LEADER, Pace.QUICK);
   private static final Reaction NOT_YET =
@@ -67,6 +67,11 @@ final class PartitionErrors {
     FetchFault fault(String who, Errors error) {
       return new FetchFault(reason, who + " returned " + error.name());
     }
+  }
+
+  /** Describes an error that a broker returned. */
+  public static FetchFault fault(String broker, Errors error) {
+    return reactionTo(error).fault(broker, error);
   }
 
   static Reaction reactionTo(Errors error) {

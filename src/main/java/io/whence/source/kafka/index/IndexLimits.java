@@ -1,5 +1,6 @@
 package io.whence.source.kafka.index;
 
+import io.whence.remote.ScanLimits;
 import io.whence.source.kafka.replica.StartPoint;
 import java.time.Duration;
 import java.util.Optional;
@@ -9,8 +10,10 @@ import java.util.Optional;
  *
  * @param retention the age beyond which records are not indexed
  * @param bytesPerSecond the rate shared by catch-up, backfill and compaction checks
+ * @param scanBytes the default budget of a request for scans outside the index
  */
-public record IndexLimits(Optional<Duration> retention, Optional<Long> bytesPerSecond) {
+public record IndexLimits(
+    Optional<Duration> retention, Optional<Long> bytesPerSecond, long scanBytes) {
   /** No retention, unlimited catch-up and the default rate for background downloads. */
   public static final IndexLimits DEFAULT = new IndexLimits(Optional.empty(), Optional.empty());
 
@@ -18,6 +21,11 @@ public record IndexLimits(Optional<Duration> retention, Optional<Long> bytesPerS
 
   /** Lower, because any client can trigger a backfill. */
   private static final long ON_DEMAND_RATE = 8L << 20;
+
+  /** Uses the default scan budget. */
+  public IndexLimits(Optional<Duration> retention, Optional<Long> bytesPerSecond) {
+    this(retention, bytesPerSecond, ScanLimits.DEFAULT_BYTES);
+  }
 
   /** Returns the bytes per second for backfill and compaction checks. */
   public long backgroundRate(StartPoint start) {

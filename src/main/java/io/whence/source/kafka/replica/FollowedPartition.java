@@ -7,7 +7,6 @@ import io.whence.log.follower.FollowPosition;
 import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
 import io.whence.model.ErrorReason;
-import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -202,21 +201,6 @@ public final class FollowedPartition implements PartitionFeed {
   /** Returns how often the log was begun anew or cut, or is about to be. */
   public int cuts() {
     return cuts.get();
-  }
-
-  /**
-   * Returns why only a leader could be asked.
-   *
-   * @return {@code NOT_READY}, {@code NOT_FOLLOWED}, or why it is not followed
-   */
-  WhenceException notKnown(IsolationLevel isolation) {
-    try {
-      LogSnapshot known = snapshot();
-      known.requireReadable(known.logStartOffset(), known.firstOffset(), isolation);
-      return failure(ErrorReason.NOT_READY, "has only just caught up; retry");
-    } catch (WhenceException e) {
-      return e;
-    }
   }
 
   private String progress() {

@@ -1,0 +1,48 @@
+package io.whence.remote;
+
+import io.whence.model.IsolationLevel;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Non-blocking reads from partition leaders. Futures fail with a {@link WhenceException};
+ * cancelling one withdraws its request. Thread safety: thread-safe.
+ */
+public interface Brokers {
+  /** The ListOffsets timestamp for the log end. */
+  long LATEST = -1;
+
+  /** The ListOffsets timestamp for the largest timestamp. Brokers that lack it find nothing. */
+  long MAX_TIMESTAMP = -3;
+
+  /** Queues a ListOffsets request until {@link #flush}. */
+  CompletableFuture<Listed> listOffset(Target target, long timestampMs, Duration timeout);
+
+  /** Queues a Fetch request until {@link #flush}. */
+  CompletableFuture<FetchedBatches> fetch(
+      Target target, long offset, int maxBytes, Duration timeout);
+
+  /** Sends the queued requests, batched per leader. */
+  void flush();
+
+  Limits limits();
+
+  /** A partition of one incarnation of a topic, at an isolation level. */
+  record Target(TopicPartition partition, TopicId topicId, IsolationLevel isolation) {}
+
+  /** A ListOffsets result. The offset is negative if the broker found nothing. */
+  record Listed(long offset, long timestampMs) {
+    public static final Listed NONE = new Listed(-1, -1);
+  }
+
+  /**
+   * The limits of a source.
+   *
+   * @param scanBytes the default scan budget of a request
+   * @param memory the bytes that all requests may have in flight
+   */
+  record Limits(Duration requestTimeout, long scanBytes, Semaphore memory) {}
+}

@@ -1,0 +1,115 @@
+package io.whence.remote;
+
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.RecordStamp;
+import io.whence.model.WhenceException;
+import io.whence.record.BatchFault;
+import io.whence.record.BatchFormat;
+import io.whence.record.BatchValidator;
+import io.whence.record.InvalidBatchException;
+import io.whence.record.RecordBatch;
+import io.whence.record.RecordCursor;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+
+/** The complete, validated batches of one fetch. Thread safety: one thread at a time. */
+final class Chunk {
+  private final ByteBuffer bytes;
+  private final RecordBatch batch = new RecordBatch();
+  private final List<Integer> visiblePositions = new ArrayList<>();
+  private long startOffset;
+  private long endOffset;
+  private int size;
+
+  Chunk(FetchedBatches fetched) {
+    bytes = fetched.bytes();
+    startOffset = fetched.fetchOffset();
+    endOffset = startOffset;
+    Queue<FetchedBatches.Aborted> aborted =
+        new PriorityQueue<>(Comparator.comparingLong(FetchedBatches.Aborted::firstOffset));
+    aborted.addAll(fetched.aborted());
+    Set<Long> aborting = new HashSet<>();
+    while (nextBatch()) {
+      while (!aborted.isEmpty() && aborted.element().firstOffset() <= batch.lastOffset()) {
+        aborting.add(aborted.remove().producerId());
+      }
+      if (batch.isControl()) {
+        aborting.remove(batch.producerId());
+      } else if (!batch.isTransactional() || !aborting.contains(batch.producerId())) {
+        visiblePositions.add(size);
+      }
+      startOffset = Math.min(startOffset, batch.baseOffset());
+      endOffset = Math.max(endOffset, batch.nextOffset());
+      size += (int) batch.sizeInBytes();
+    }
+  }
+
+  private boolean nextBatch() {
+    int remaining = bytes.limit() - size;
+    if (remaining <= BatchFormat.MAGIC || batch.wrap(bytes, size).sizeInBytes() > remaining) {
+      return false;
+    }
+    Optional<BatchFault> fault = BatchValidator.fault(batch, remaining, -1);
+    if (fault.isPresent() && size == 0) {
+      throw WhenceException.of(
+          batch.magic() < BatchFormat.MAGIC_V2
+              ? ErrorReason.UNSUPPORTED_FORMAT
+              : ErrorReason.DAMAGED_LOG,
+          "the leader returned an unreadable batch at offset " + endOffset + ": " + fault.get());
+    }
+    return fault.isEmpty();
+  }
+
+  int sizeBytes() {
+    return size;
+  }
+
+  long offsetCount() {
+    return endOffset - startOffset;
+  }
+
+  /** Advances a scan whose position is in this chunk. */
+  void feed(Scan scan, RecordCursor records, Cancellation cancellation) {
+    if (!scan.isPending() || scan.position() < startOffset || scan.position() >= endOffset) {
+      return;
+    }
+    for (int i = 0; i < visiblePositions.size() && scan.isPending(); i++) {
+      if (batch.wrap(bytes, visiblePositions.get(i)).nextOffset() > scan.position()) {
+        cancellation.check();
+        feedBatch(scan, records, cancellation);
+      }
+    }
+    scan.advanceTo(endOffset);
+  }
+
+  private void feedBatch(Scan scan, RecordCursor records, Cancellation cancellation) {
+    try {
+      records.reset(batch, cancellation);
+      while (scan.isPending() && records.next()) {
+        scan.accept(
+            new RecordStamp(
+                records.offset(),
+                records.timestampMs(),
+                batch.timestampType(),
+                batch.partitionLeaderEpoch()));
+      }
+    } catch (InvalidBatchException e) {
+      throw WhenceException.of(
+          ErrorReason.DAMAGED_LOG,
+          "the leader returned a corrupt batch at offset "
+              + batch.baseOffset()
+              + ": "
+              + e.getMessage());
+    } finally {
+      records.release();
+    }
+  }
+}

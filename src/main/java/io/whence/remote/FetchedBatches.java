@@ -1,0 +1,22 @@
+package io.whence.remote;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * One partition of a Fetch response. Thread safety: immutable.
+ *
+ * @param fetchOffset the requested offset
+ * @param bytes record batches; the first may start before the offset and the last may be truncated
+ * @param aborted the aborted transactions that overlap them; empty for read uncommitted
+ * @param responseHadRecords whether the response carried records of any partition
+ */
+public record FetchedBatches(
+    long fetchOffset,
+    long logStartOffset,
+    ByteBuffer bytes,
+    List<Aborted> aborted,
+    boolean responseHadRecords) {
+  /** An aborted transaction, which ends at its producer's next marker. */
+  public record Aborted(long producerId, long firstOffset) {}
+}

@@ -1,0 +1,118 @@
+package io.whence.remote;
+
+import io.whence.model.IsolationLevel;
+import io.whence.model.WhenceException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Broker requests that are sent together. Thread safety: one thread at a time. */
+public final class Round {
+  private final Duration timeout;
+  private final List<Exchange<?>> exchanges = new ArrayList<>();
+  private final Set<Brokers> clients = new LinkedHashSet<>();
+  private int requestedBytes;
+
+  Round(Duration timeout) {
+    this.timeout = timeout;
+  }
+
+  /** Returns how long to wait. Requests expire a little earlier, with a more specific error. */
+  public Duration timeout() {
+    return timeout.plus(timeout.dividedBy(4));
+  }
+
+  boolean isEmpty() {
+    return exchanges.isEmpty();
+  }
+
+  int requestedBytes() {
+    return requestedBytes;
+  }
+
+  void listOffset(RemoteLog log, long timestampMs, Consumer<Brokers.Listed> onResponse) {
+    // Timestamp searches only bound a scan. Under read committed, more of them would find nothing.
+    Brokers.Target target =
+        timestampMs == Brokers.LATEST
+            ? log.target()
+            : new Brokers.Target(
+                log.target().partition(), log.target().topicId(), IsolationLevel.READ_UNCOMMITTED);
+    clients.add(log.brokers());
+    exchanges.add(
+        new Exchange<>(
+            () -> log.brokers().listOffset(target, timestampMs, timeout), onResponse, log::fail));
+  }
+
+  void fetch(
+      RemoteLog log,
+      long offset,
+      int maxBytes,
+      Consumer<FetchedBatches> onResponse,
+      Consumer<WhenceException> onFailure) {
+    requestedBytes += maxBytes;
+    clients.add(log.brokers());
+    exchanges.add(
+        new Exchange<>(
+            () -> log.brokers().fetch(log.target(), offset, maxBytes, timeout),
+            onResponse,
+            onFailure));
+  }
+
+  /** Sends the requests and returns their pending responses. */
+  public List<CompletableFuture<?>> send() {
+    List<CompletableFuture<?>> responses = new ArrayList<>();
+    exchanges.forEach(exchange -> responses.add(exchange.send()));
+    clients.forEach(Brokers::flush);
+    return responses;
+  }
+
+  /** Delivers the responses. Requests without one fail with {@code missing}. */
+  public void complete(WhenceException missing) {
+    exchanges.forEach(exchange -> exchange.complete(missing));
+  }
+
+  void cancel() {
+    exchanges.forEach(exchange -> exchange.response.cancel(false));
+  }
+
+  private static final class Exchange<T> {
+    private final Supplier<CompletableFuture<T>> request;
+    private final Consumer<T> onResponse;
+    private final Consumer<WhenceException> onFailure;
+    private CompletableFuture<T> response = new CompletableFuture<>();
+
+    Exchange(
+        Supplier<CompletableFuture<T>> request,
+        Consumer<T> onResponse,
+        Consumer<WhenceException> onFailure) {
+      this.request = request;
+      this.onResponse = onResponse;
+      this.onFailure = onFailure;
+    }
+
+    CompletableFuture<T> send() {
+      response = request.get();
+      return response;
+    }
+
+    void complete(WhenceException missing) {
+      response.completeExceptionally(missing);
+      try {
+        onResponse.accept(response.join());
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof WhenceException known)) {
+          throw e;
+        }
+        onFailure.accept(known);
+      } catch (WhenceException e) {
+        onFailure.accept(e);
+      }
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.whence.resolve;
+
+import io.whence.model.LogBounds;
+import io.whence.model.OffsetRange;
+import io.whence.model.Origin;
+import io.whence.model.RecordStamp;
+import io.whence.model.RecordTimes;
+import io.whence.model.TimeWindow;
+import io.whence.remote.Bounded;
+import io.whence.remote.RemoteSearch;
+import io.whence.remote.RemoteWindow;
+import io.whence.remote.TimeFilter;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches the unindexed head of a log on its leader, and the rest, if any, in the local replica.
+ * Thread safety: one thread at a time.
+ */
+final class CombinedSearch implements RecordSearch {
+  private final RemoteSearch head;
+  private final @Nullable IndexSearch replica;
+  private Bounded.@Nullable Gap gap;
+
+  CombinedSearch(RemoteSearch head, @Nullable IndexSearch replica) {
+    this.head = head;
+    this.replica = replica;
+  }
+
+  /** Marks a result with any gap in the searches that produced it. */
+  <T> Bounded<T> mark(T result) {
+    return new Bounded<>(result, gap);
+  }
+
+  private <T> T unmark(Bounded<T> result) {
+    gap = result.gap();
+    return result.value();
+  }
+
+  private Optional<RecordStamp> inReplica(Function<IndexSearch, Optional<RecordStamp>> search) {
+    return replica == null ? Optional.empty() : search.apply(replica);
+  }
+
+  private long headEnd() {
+    return head.bounds().endOffset();
+  }
+
+  @Override
+  public LogBounds bounds() {
+    return replica == null ? head.bounds() : replica.bounds();
+  }
+
+  @Override
+  public Origin origin() {
+    return Origin.BROKER;
+  }
+
+  @Override
+  public void requireReadable(long startOffset, long endOffset, long fromMs) {
+    if (replica != null && endOffset > headEnd()) {
+      replica.requireReadable(Math.max(startOffset, headEnd()), endOffset, fromMs);
+    }
+  }
+
+  @Override
+  public boolean isReadable(long startOffset, long endOffset) {
+    return replica == null
+        || endOffset <= headEnd()
+        || replica.isReadable(Math.max(startOffset, headEnd()), endOffset);
+  }
+
+  @Override
+  public Optional<RecordStamp> firstFrom(long startOffset) {
+    return head.firstFrom(startOffset).or(() -> inReplica(log -> log.firstFrom(startOffset)));
+  }
+
+  @Override
+  public boolean isFirst(long offset) {
+    return inReplica(log -> log.firstFrom(headEnd()))
+            .filter(first -> first.offset() < offset)
+            .isEmpty()
+        && head.lastBefore(offset, TimeFilter.ANY).isEmpty();
+  }
+
+  @Override
+  public Optional<RecordStamp> firstAtOrAfter(long startOffset, long timestampMs) {
+    return head.firstAtOrAfter(startOffset, timestampMs)
+        .or(() -> inReplica(log -> log.firstAtOrAfter(startOffset, timestampMs)));
+  }
+
+  @Override
+  public Optional<RecordStamp> lastAtOrBefore(long timestampMs) {
+    return inReplica(log -> log.lastAtOrBefore(timestampMs))
+        .or(() -> unmark(head.lastAtOrBefore(timestampMs)));
+  }
+
+  @Override
+  public Optional<RecordStamp> firstOfLargest() {
+    long largestMs =
+        head.largestTimestampMs(
+            inReplica(IndexSearch::firstOfLargest).map(RecordStamp::timestampMs).orElse(-1L));
+    return largestMs < 0 ? Optional.empty() : firstAtOrAfter(0, largestMs);
+  }
+
+  @Override
+  public boolean hasRecords(boolean timedOnly) {
+    // The newest records are the cheapest to fetch.
+    return (replica != null && replica.hasRecords(timedOnly))
+        || head.lastBefore(headEnd(), timedOnly ? TimeFilter.TIMED : TimeFilter.ANY).isPresent();
+  }
+
+  private RemoteWindow inHead(TimeWindow window) {
+    return unmark(head.window(window, inReplica(log -> log.lastIn(window)).isPresent()));
+  }
+
+  @Override
+  public Optional<RecordStamp> firstIn(TimeWindow window) {
+    return inHead(window).first().or(() -> inReplica(log -> log.firstIn(window)));
+  }
+
+  @Override
+  public Optional<RecordStamp> lastIn(TimeWindow window) {
+    return inReplica(log -> log.lastIn(window)).or(() -> inHead(window).last());
+  }
+
+  @Override
+  public WindowCounter count(OffsetRange range, TimeWindow window) {
+    RemoteWindow part = inHead(window);
+    if (gap != null && gap.countsUnknown()) {
+      return new WindowCounter(window);
+    }
+    WindowCounter counts =
+        replica == null ? new WindowCounter(window) : replica.count(range, window);
+    counts.add(part.recordCount(), part.recordCount() - part.insideCount());
+    return counts;
+  }
+
+  @Override
+  public boolean hasRecordBefore(TimeWindow window) {
+    RemoteWindow part = inHead(window);
+    RecordTimes late = part.lateTimes();
+    return (replica != null && replica.hasRecordBefore(window))
+        || (late.timedCount() > 0 && late.minTimestampMs() < window.toMs())
+        || head.lastBefore(part.scanStart(), TimeFilter.TIMED).isPresent();
+  }
+}

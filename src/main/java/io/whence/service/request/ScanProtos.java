@@ -1,0 +1,62 @@
+package io.whence.service.request;
+
+import com.google.protobuf.ByteString;
+import io.whence.remote.Bounded;
+import io.whence.remote.ResumeTokens;
+import io.whence.remote.ScanLimits;
+import io.whence.v1.BoundedResult;
+import io.whence.v1.ScanOptions;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Converts scan options and bounded results. */
+public final class ScanProtos {
+  private ScanProtos() {}
+
+  /** Validates the options of a lookup that can return a bounded result. */
+  public static ScanLimits limits(ScanOptions options) {
+    if (options.getSerializedSize() == 0) {
+      return ScanLimits.DEFAULT;
+    }
+    ResumeTokens tokens = new ResumeTokens();
+    for (int i = 0; i < options.getResumeTokensCount(); i++) {
+      if (!tokens.add(options.getResumeTokens(i).asReadOnlyByteBuffer())) {
+        throw BadRequests.invalid(
+            FieldPath.of("scan").child("resume_tokens", i),
+            "",
+            "is malformed; pass a resume_token unchanged");
+      }
+    }
+    return new ScanLimits(
+        exactLimits(options).maxBytes(),
+        options.getAllowBounded(),
+        options.getResumeTokensCount() == 0 ? null : tokens);
+  }
+
+  /** Validates the options of an operation that cannot mark a bounded result. */
+  public static ScanLimits exactLimits(ScanOptions options) {
+    if (options.getMaxBytes() < 0 || options.getMaxBytes() > ScanLimits.MAX_BYTES) {
+      throw BadRequests.invalid(
+          FieldPath.of("scan").child("max_bytes"),
+          options.getMaxBytes(),
+          "must be between 0 and " + ScanLimits.MAX_BYTES + " (1 GiB)");
+    }
+    return options.hasMaxBytes()
+        ? new ScanLimits(OptionalLong.of(options.getMaxBytes()), false, null)
+        : ScanLimits.DEFAULT;
+  }
+
+  public static Optional<BoundedResult> bounded(Bounded<?> result) {
+    Bounded.Gap gap = result.gap();
+    if (gap == null) {
+      return Optional.empty();
+    }
+    BoundedResult.Builder bounded =
+        BoundedResult.newBuilder()
+            .setCountsUnknown(gap.countsUnknown())
+            .setRemainingOffsets(gap.remainingOffsets())
+            .setResumeToken(ByteString.copyFrom(gap.resumeToken().duplicate()));
+    Optional.ofNullable(gap.unsearched()).map(Protos::range).ifPresent(bounded::setUnsearched);
+    return Optional.of(bounded.build());
+  }
+}

@@ -1,0 +1,130 @@
+package io.whence.source;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.log.LogSnapshot;
+import io.whence.log.UnfollowedHead;
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
+import io.whence.remote.RemoteLog;
+import io.whence.remote.RemoteSearch;
+import io.whence.remote.ScanLimits;
+import io.whence.resolve.LogView;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Extends a request's {@link PartitionReads} to offsets that are not indexed. Read the views inside
+ * {@link #resolveAll}, after {@link PartitionReads#confirm}. Thread safety: one thread at a time.
+ */
+public final class LogViews {
+  private final PartitionReads reads;
+  private final LookupRounds rounds;
+  private final Cancellation cancellation;
+  private final Map<Key, LogView> remoteViews = new HashMap<>();
+
+  private record Key(TopicPartition partition, IsolationLevel isolation) {}
+
+  public LogViews(PartitionReads reads, ScanLimits limits, BrokerWait wait) {
+    this(reads, new LookupRounds(limits, wait), wait.cancellation());
+  }
+
+  private LogViews(PartitionReads reads, LookupRounds rounds, Cancellation cancellation) {
+    this.reads = reads;
+    this.rounds = rounds;
+    this.cancellation = cancellation;
+  }
+
+  /** Returns views of a second source that share this request's budget and rounds. */
+  public LogViews and(PartitionReads other) {
+    return new LogViews(other, rounds, cancellation);
+  }
+
+  public PartitionReads reads() {
+    return reads;
+  }
+
+  /**
+   * Runs a lookup for each key, with their broker requests batched. A lookup may run several times
+   * and must let {@link io.whence.remote.ResponsePending} propagate.
+   *
+   * @return a function that returns a key's result or throws its failure
+   */
+  public <K, T> Uni<Function<K, T>> resolveAll(Collection<K> keys, Function<K, T> lookup) {
+    return rounds.run(keys, lookup);
+  }
+
+  /** Returns a view whose log end is current, or throws why it could not be confirmed. */
+  public LogView confirmed(TopicPartition partition, IsolationLevel isolation) {
+    reads.requireConfirmed(partition);
+    return view(partition, isolation);
+  }
+
+  /** Returns a view that may lack the leader's newest records. */
+  public LogView view(TopicPartition partition, IsolationLevel isolation) {
+    Key key = new Key(partition, isolation);
+    LogView view = remoteViews.get(key);
+    if (view != null) {
+      return view;
+    }
+    LogSnapshot log;
+    try {
+      reads.requireReplica(partition);
+      log = reads.snapshot(partition);
+    } catch (WhenceException e) {
+      if (!reads.canFallBack(e)) {
+        throw e;
+      }
+      reads.requireConfirmed(partition);
+      return keep(key, null, new RemoteSearch(open(key, null), e.reason(), Long.MAX_VALUE));
+    }
+    UnfollowedHead head = log.head();
+    if (head == null || !reads.canFallBack()) {
+      return new LogView(log, null, isolation, cancellation);
+    }
+    LogBounds bounds =
+        new LogBounds(head.startOffset(), Math.min(head.endOffset(), log.endOffset(isolation)));
+    long maxMs =
+        head.belowMs() == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(0, head.belowMs()) - 1;
+    return keep(key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, maxMs));
+  }
+
+  private RemoteLog open(Key key, @Nullable LogBounds bounds) {
+    TopicId id = reads.info(key.partition().topic()).topicId().orElseThrow();
+    return rounds.open(
+        reads.source().brokers().orElseThrow(),
+        new Brokers.Target(key.partition(), id, key.isolation()),
+        bounds);
+  }
+
+  private LogView keep(Key key, @Nullable LogSnapshot log, RemoteSearch remote) {
+    LogView view = new LogView(log, remote, key.isolation(), cancellation);
+    remoteViews.put(key, view);
+    return view;
+  }
+
+  /** Returns the staleness of a view, which is 0 if it was read entirely from the leader. */
+  public long stalenessMs(TopicPartition partition, IsolationLevel isolation) {
+    return view(partition, isolation).snapshot().isEmpty()
+        ? 0
+        : reads.source().stalenessMs(partition);
+  }
+
+  /** Asks an on-demand source to index the topics and times that lookups read from the brokers. */
+  public void requestIndexes() {
+    Map<String, Long> topics = new HashMap<>();
+    remoteViews.forEach(
+        (key, view) ->
+            view.missedFromMs()
+                .ifPresent(ms -> topics.merge(key.partition().topic(), ms, Math::min)));
+    topics.forEach(reads.source()::requestIndex);
+  }
+}

@@ -1,0 +1,121 @@
+package io.whence.source;
+
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.Uni;
+import io.whence.model.ErrorReason;
+import io.whence.model.LogBounds;
+import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
+import io.whence.remote.RemoteLog;
+import io.whence.remote.RemoteReads;
+import io.whence.remote.ResponsePending;
+import io.whence.remote.Round;
+import io.whence.remote.ScanLimits;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a request's lookups, exchanging rounds of requests with the brokers until none is suspended.
+ * Thread safety: one thread at a time.
+ */
+final class LookupRounds {
+  private static final Duration BACKOFF = Duration.ofMillis(25);
+  private static final WhenceException TIMED_OUT =
+      WhenceException.of(
+          ErrorReason.LEADER_UNAVAILABLE,
+          "no response arrived in time; check the broker and retry");
+
+  private final ScanLimits limits;
+  private final BrokerWait wait;
+  private @Nullable RemoteReads reads;
+
+  LookupRounds(ScanLimits limits, BrokerWait wait) {
+    this.limits = limits;
+    this.wait = wait;
+  }
+
+  RemoteLog open(Brokers brokers, Brokers.Target target, @Nullable LogBounds bounds) {
+    if (reads == null) {
+      reads = new RemoteReads(limits, brokers.limits(), wait.cancellation());
+    }
+    return reads.open(brokers, target, bounds);
+  }
+
+  <K, T> Uni<Function<K, T>> run(Collection<K> keys, Function<K, T> lookup) {
+    Batch<K, T> batch = new Batch<>(lookup);
+    keys.stream().distinct().forEach(batch::attempt);
+    Function<K, T> results = batch::result;
+    if (batch.suspended.isEmpty()) {
+      return Uni.createFrom().item(results);
+    }
+    return Multi.createBy()
+        .repeating()
+        .uni(() -> exchange().replaceWith(batch::resume))
+        .until(done -> done)
+        .collect()
+        .last()
+        .replaceWith(results);
+  }
+
+  private Uni<Void> exchange() {
+    RemoteReads remote = Objects.requireNonNull(reads, "a remote log");
+    Round round = remote.nextRound().orElse(null);
+    if (round == null) {
+      return wait.pause(BACKOFF);
+    }
+    return wait.await(round.timeout(), round::send, responses -> responses)
+        .replaceWith(TIMED_OUT)
+        .onFailure(BrokerWait::isOverloaded)
+        .recoverWithItem(WhenceException.class::cast)
+        .invoke(round::complete)
+        .eventually(() -> remote.release(round))
+        .replaceWithVoid();
+  }
+
+  private final class Batch<K, T> {
+    private final Function<K, T> lookup;
+    private final Map<K, T> results = new HashMap<>();
+    private final Map<K, RuntimeException> failures = new HashMap<>();
+    private final Map<K, ResponsePending> suspended = new LinkedHashMap<>();
+
+    Batch(Function<K, T> lookup) {
+      this.lookup = lookup;
+    }
+
+    void attempt(K key) {
+      wait.cancellation().check();
+      suspended.remove(key);
+      try {
+        results.put(key, lookup.apply(key));
+      } catch (ResponsePending e) {
+        suspended.put(key, e);
+      } catch (RuntimeException e) {
+        failures.put(key, e);
+      }
+    }
+
+    /** Repeats the lookups whose responses have arrived, and returns whether all have ended. */
+    boolean resume() {
+      suspended.entrySet().stream()
+          .filter(entry -> entry.getValue().isReady())
+          .map(Map.Entry::getKey)
+          .toList()
+          .forEach(this::attempt);
+      return suspended.isEmpty();
+    }
+
+    T result(K key) {
+      RuntimeException failure = failures.get(key);
+      if (failure != null) {
+        throw failure;
+      }
+      return Objects.requireNonNull(results.get(key), "a key of the batch");
+    }
+  }
+}

@@ -1,0 +1,197 @@
+package io.whence.remote;
+
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.WhenceException;
+import io.whence.record.ControlMarker;
+import io.whence.record.RecordBatch;
+import io.whence.record.RecordCursor;
+import io.whence.record.SourceRecord;
+import io.whence.testkit.BatchBuilder;
+import io.whence.testkit.BruteForce;
+import io.whence.testkit.LeaderHistory;
+import io.whence.testkit.OracleRecord;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * One broker that serves the same log for every partition, with Kafka's ListOffsets and Fetch
+ * limitations.
+ */
+public final class FakeBrokers implements Brokers {
+  public final Map<Integer, ErrorReason> failing = new HashMap<>();
+  public final Set<Integer> hanging = new HashSet<>();
+  public Duration timeout = Duration.ofMinutes(1);
+  public boolean hasMaxTimestamp = true;
+
+  /** Caps every fetch, so that small logs need many. */
+  public int fetchLimit = Integer.MAX_VALUE;
+
+  public long fetchedBytes;
+  public int rounds;
+
+  private final Semaphore memory = new Semaphore(64 << 20);
+  private final List<List<RecordBatch>> segments;
+  private final List<RecordBatch> batches;
+  private final LeaderHistory history;
+  private final long start;
+  private final Map<FetchedBatches.Aborted, Long> abortMarkers = new HashMap<>();
+  private boolean responseHasRecords;
+
+  public FakeBrokers(List<List<byte[]>> log, long start) {
+    this.start = start;
+    segments =
+        log.stream()
+            .map(
+                segment ->
+                    segment.stream()
+                        .map(bytes -> new RecordBatch().wrap(ByteBuffer.wrap(bytes), 0))
+                        .toList())
+            .toList();
+    batches = segments.stream().flatMap(List::stream).toList();
+    history = LeaderHistory.of(log.stream().flatMap(List::stream).toList());
+    Map<Long, Long> open = new HashMap<>();
+    for (RecordBatch batch : batches) {
+      if (batch.isControl()) {
+        ControlMarker marker = ControlMarker.of(batch, new RecordCursor(1 << 20));
+        Long first = marker == ControlMarker.OTHER ? null : open.remove(batch.producerId());
+        if (first != null && marker == ControlMarker.ABORT) {
+          abortMarkers.put(
+              new FetchedBatches.Aborted(batch.producerId(), first), batch.baseOffset());
+        }
+      } else if (batch.isTransactional()) {
+        open.putIfAbsent(batch.producerId(), batch.baseOffset());
+      }
+    }
+  }
+
+  /** Serves batches of ten 1 kB records whose timestamps are {@code firstMs} plus their offset. */
+  public static FakeBrokers ordered(long firstMs, int batchCount) {
+    List<byte[]> log = new ArrayList<>();
+    for (long base = 0; base < 10L * batchCount; base += 10) {
+      BatchBuilder batch = BatchBuilder.batch(base);
+      for (int i = 0; i < 10; i++) {
+        batch.record(new SourceRecord(firstMs + base + i, null, new byte[1000], List.of()));
+      }
+      log.add(batch.build());
+    }
+    return new FakeBrokers(List.of(log), 0);
+  }
+
+  public BruteForce oracle() {
+    return history.oracle(start, end(IsolationLevel.READ_COMMITTED));
+  }
+
+  private long end(IsolationLevel isolation) {
+    return Math.max(
+        start,
+        isolation == IsolationLevel.READ_COMMITTED
+            ? history.firstOpenOffset()
+            : history.endOffset());
+  }
+
+  @Override
+  public CompletableFuture<Listed> listOffset(
+      Brokers.Target target, long timestampMs, Duration limit) {
+    return respond(
+        target,
+        () ->
+            timestampMs == LATEST
+                ? new Listed(end(target.isolation()), -1)
+                : timestampMs == MAX_TIMESTAMP ? largest() : search(timestampMs));
+  }
+
+  /** Like Kafka, considers deleted records and the headers of empty batches. */
+  private Listed largest() {
+    long maxMs = batches.stream().mapToLong(RecordBatch::maxTimestampMs).max().orElse(-1);
+    return first(record -> hasMaxTimestamp && record.timestampMs() == maxMs);
+  }
+
+  /**
+   * Like Kafka, searches only the first candidate segment. One without timestamps is always a
+   * candidate.
+   */
+  private Listed search(long timestampMs) {
+    for (List<RecordBatch> segment : segments) {
+      long maxMs = segment.stream().mapToLong(RecordBatch::maxTimestampMs).max().orElse(-1);
+      long end = segment.stream().mapToLong(RecordBatch::nextOffset).max().orElse(0);
+      if (end > start && (maxMs >= timestampMs || maxMs < 0)) {
+        return first(
+            record ->
+                record.offset() >= start
+                    && record.offset() < end
+                    && record.timestampMs() >= timestampMs);
+      }
+    }
+    return Listed.NONE;
+  }
+
+  private Listed first(Predicate<OracleRecord> match) {
+    return history.records().stream()
+        .filter(match)
+        .findFirst()
+        .map(record -> new Listed(record.offset(), record.timestampMs()))
+        .orElse(Listed.NONE);
+  }
+
+  @Override
+  public CompletableFuture<FetchedBatches> fetch(
+      Brokers.Target target, long offset, int maxBytes, Duration limit) {
+    return respond(target, () -> read(target.isolation(), offset, Math.min(maxBytes, fetchLimit)));
+  }
+
+  private FetchedBatches read(IsolationLevel isolation, long offset, int maxBytes) {
+    List<RecordBatch> rest =
+        batches.stream()
+            .filter(batch -> offset < end(isolation) && batch.nextOffset() > offset)
+            .toList();
+    long size = Math.min(maxBytes, rest.stream().mapToLong(RecordBatch::sizeInBytes).sum());
+    if (!rest.isEmpty() && !responseHasRecords) {
+      size = Math.max(size, rest.get(0).sizeInBytes());
+      responseHasRecords = true;
+    }
+    ByteBuffer out = ByteBuffer.allocate((int) size);
+    rest.forEach(
+        batch ->
+            out.put(batch.bytes().slice(0, (int) Math.min(out.remaining(), batch.sizeInBytes()))));
+    fetchedBytes += size;
+    List<FetchedBatches.Aborted> aborted =
+        abortMarkers.keySet().stream()
+            .filter(
+                txn ->
+                    isolation == IsolationLevel.READ_COMMITTED && abortMarkers.get(txn) >= offset)
+            .toList();
+    return new FetchedBatches(offset, start, out.flip(), aborted, responseHasRecords);
+  }
+
+  private <T> CompletableFuture<T> respond(Brokers.Target target, Supplier<T> response) {
+    int partition = target.partition().partition();
+    if (failing.containsKey(partition)) {
+      return CompletableFuture.failedFuture(WhenceException.of(failing.get(partition), "rejected"));
+    }
+    return hanging.contains(partition)
+        ? new CompletableFuture<>()
+        : CompletableFuture.completedFuture(response.get());
+  }
+
+  @Override
+  public void flush() {
+    rounds++;
+    responseHasRecords = false;
+  }
+
+  @Override
+  public Limits limits() {
+    return new Limits(timeout, ScanLimits.DEFAULT_BYTES, memory);
+  }
+}

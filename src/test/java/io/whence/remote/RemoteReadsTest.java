@@ -1,0 +1,192 @@
+package io.whence.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.OffsetRange;
+import io.whence.model.Position;
+import io.whence.model.TimeWindow;
+import io.whence.model.TopicPartition;
+import io.whence.model.UnreadRecords;
+import io.whence.model.WhenceException;
+import io.whence.model.WindowResolution;
+import io.whence.resolve.LogResolver;
+import io.whence.resolve.LogView;
+import io.whence.source.BrokerWait;
+import io.whence.source.LogViews;
+import io.whence.source.PartitionReads;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class RemoteReadsTest {
+  private static final long T = 1_700_000_000_000L;
+  private static final List<TopicPartition> ALL =
+      IntStream.range(0, 16).mapToObj(i -> new TopicPartition("t", i)).toList();
+  private static final IsolationLevel LEVEL = IsolationLevel.READ_UNCOMMITTED;
+
+  // 2 MB per partition.
+  private final FakeBrokers broker = FakeBrokers.ordered(T, 200);
+  private final UnindexedSource source = new UnindexedSource(broker, ALL.size(), null);
+
+  @AfterEach
+  void memoryIsReleased() {
+    assertThat(broker.limits().memory().availablePermits()).isEqualTo(64 << 20);
+  }
+
+  private <R> Function<TopicPartition, R> run(
+      long budget, boolean allowBounded, Function<LogView, R> lookup) {
+    return ViewOracle.run(
+        source, ALL, LEVEL, new ScanLimits(OptionalLong.of(budget), allowBounded, null), lookup);
+  }
+
+  private static long offsetAt(LogView log, long timestampMs) {
+    return log.resolve(new Position.AtOrAfter(timestampMs)).value().offset();
+  }
+
+  private static void assertFails(Supplier<?> lookup, ErrorReason reason) {
+    assertThatThrownBy(lookup::get)
+        .isInstanceOfSatisfying(
+            WhenceException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+  }
+
+  @Test
+  void atOrAfter_needsNoBudget_andBatchesPartitions() {
+    assertThat(ALL.stream().map(run(0, false, log -> offsetAt(log, T + 777)))).containsOnly(777L);
+    assertThat(broker.rounds).isEqualTo(4);
+    assertThat(broker.fetchedBytes).isLessThan(ALL.size() * 21_000L);
+  }
+
+  @Test
+  void lagWithinTheBudget_isCounted() {
+    assertThat(ALL.stream().map(run(20_000_000, false, log -> log.unread(1000).recordCount())))
+        .containsOnly(1000L);
+  }
+
+  @Test
+  void lagBeyondTheBudget_hasTimesButNoCount_andStopsEarly() {
+    assertThat(ALL.stream().map(run(4_000_000, false, log -> log.unread(5))))
+        .allSatisfy(
+            unread -> {
+              assertThat(unread.recordCount()).isEqualTo(UnreadRecords.UNCOUNTED);
+              assertThat(unread.first().timestampMs()).isEqualTo(T + 5);
+              assertThat(unread.maxTimestampMs()).isEqualTo(T + 1999);
+            });
+    assertThat(broker.fetchedBytes).isLessThan(2_500_000);
+  }
+
+  @Test
+  void windowBeyondTheBudget_failsUnlessBoundedResultsAreAllowed() {
+    Function<LogView, Bounded<WindowResolution>> window =
+        log -> log.window(new LogResolver(), new TimeWindow(T + 100, T + 200));
+    assertFails(() -> run(8_000_000, false, window).apply(ALL.get(0)), ErrorReason.NOT_FOLLOWED);
+
+    broker.fetchedBytes = 0;
+    assertThat(ALL.stream().map(run(8_000_000, true, window)))
+        .allSatisfy(
+            result -> {
+              assertThat(result.value().range()).isEqualTo(new OffsetRange(100, 200));
+              assertThat(result.value().recordCount()).isEqualTo(100);
+              assertThat(result.gap().unsearched().startOffset()).isBetween(300L, 1000L);
+              assertThat(result.gap().unsearched().endOffset()).isEqualTo(2000);
+            });
+    assertThat(broker.fetchedBytes).isBetween(8_000_000L, 9_000_000L);
+  }
+
+  @Test
+  void resumedScan_continuesWhereItStopped() {
+    ResumeTokens tokens = null;
+    Bounded<WindowResolution> result;
+    do {
+      ScanLimits limits = new ScanLimits(OptionalLong.of(300_000), true, tokens);
+      result =
+          ViewOracle.run(
+                  source,
+                  ALL.subList(0, 1),
+                  LEVEL,
+                  limits,
+                  log -> log.window(new LogResolver(), new TimeWindow(T, T + 1000)))
+              .apply(ALL.get(0));
+      tokens = new ResumeTokens();
+      assertThat(broker.fetchedBytes).isLessThan(3_000_000);
+    } while (result.gap() != null && tokens.add(result.gap().resumeToken()));
+
+    assertThat(result.gap()).isNull();
+    assertThat(result.value().recordCount()).isEqualTo(1000);
+  }
+
+  @Test
+  void corruptToken_isRejected() {
+    ByteBuffer token =
+        run(0, true, log -> log.resolve(new Position.AtOrBefore(T)))
+            .apply(ALL.get(0))
+            .gap()
+            .resumeToken();
+    assertThat(new ResumeTokens().add(token)).isTrue();
+    for (int length = 0; length < token.limit(); length++) {
+      assertThat(new ResumeTokens().add(token.slice(0, length))).isFalse();
+    }
+    assertThat(new ResumeTokens().add(token.put(40, (byte) 7))).isFalse();
+  }
+
+  @Test
+  void eachPartition_failsAlone() {
+    broker.timeout = Duration.ofMillis(50);
+    broker.failing.put(0, ErrorReason.NOT_AUTHORIZED);
+    broker.failing.put(1, ErrorReason.STALE_TOPIC);
+    broker.hanging.add(2);
+
+    var offsets = run(0, false, log -> offsetAt(log, T + 3));
+
+    assertFails(() -> offsets.apply(ALL.get(0)), ErrorReason.NOT_AUTHORIZED);
+    assertFails(() -> offsets.apply(ALL.get(1)), ErrorReason.STALE_TOPIC);
+    assertFails(() -> offsets.apply(ALL.get(2)), ErrorReason.LEADER_UNAVAILABLE);
+    assertThat(offsets.apply(ALL.get(3))).isEqualTo(3);
+  }
+
+  private Function<Integer, Long> manyTimes(int count, Cancellation cancellation) {
+    return BrokerWait.block(
+        cancellation,
+        wait -> {
+          LogViews views = new LogViews(new PartitionReads(source), ScanLimits.DEFAULT, wait);
+          return views
+              .reads()
+              .confirm(() -> ALL, wait)
+              .chain(
+                  () ->
+                      views.resolveAll(
+                          IntStream.range(0, count).boxed().toList(),
+                          i -> offsetAt(views.view(ALL.get(0), LEVEL), T + i)));
+        });
+  }
+
+  @Test
+  void tooManyTimesInOnePartition_failAlone() {
+    var offsets = manyTimes(300, Cancellation.NONE);
+
+    assertThat(offsets.apply(250)).isEqualTo(250);
+    assertFails(() -> offsets.apply(299), ErrorReason.LIMIT_EXCEEDED);
+  }
+
+  @Test
+  void cancellation_stopsTheRounds() {
+    Cancellation afterFirstFetch =
+        () -> {
+          if (broker.fetchedBytes > 0) {
+            throw WhenceException.of(ErrorReason.DEADLINE_EXCEEDED, "cancelled");
+          }
+        };
+
+    assertFails(() -> manyTimes(200, afterFirstFetch), ErrorReason.DEADLINE_EXCEEDED);
+    assertThat(broker.rounds).isEqualTo(4);
+  }
+}

@@ -1,0 +1,203 @@
+package io.whence.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.model.Cancellation;
+import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
+import io.whence.model.OffsetResolution;
+import io.whence.model.Origin;
+import io.whence.model.Position;
+import io.whence.model.Resolution;
+import io.whence.model.TimeWindow;
+import io.whence.model.TopicPartition;
+import io.whence.model.UnreadRecords;
+import io.whence.model.WhenceException;
+import io.whence.model.WindowResolution;
+import io.whence.resolve.LogResolver;
+import io.whence.resolve.LogView;
+import io.whence.source.BrokerWait;
+import io.whence.source.LogSource;
+import io.whence.source.LogViews;
+import io.whence.source.PartitionReads;
+import io.whence.testkit.BruteForce;
+import io.whence.testkit.OracleRecord;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Compares random lookups through {@link LogViews} with brute force, at several scan budgets. */
+public final class ViewOracle {
+  public int exact;
+  public int bounded;
+
+  private final LogSource source;
+  private final TopicPartition partition;
+  private final BruteForce oracle;
+  private final IsolationLevel isolation;
+  private final Random random;
+
+  public ViewOracle(
+      LogSource source,
+      TopicPartition partition,
+      BruteForce oracle,
+      IsolationLevel isolation,
+      Random random) {
+    this.source = source;
+    this.partition = partition;
+    this.oracle = oracle;
+    this.isolation = isolation;
+    this.random = random;
+  }
+
+  /** Runs a lookup in several partitions as one request. */
+  public static <T> Function<TopicPartition, T> run(
+      LogSource source,
+      List<TopicPartition> partitions,
+      IsolationLevel isolation,
+      ScanLimits limits,
+      Function<LogView, T> lookup) {
+    return BrokerWait.block(
+        Cancellation.NONE,
+        wait -> {
+          LogViews views = new LogViews(new PartitionReads(source), limits, wait);
+          return views
+              .reads()
+              .confirm(() -> partitions, wait)
+              .chain(
+                  () ->
+                      views.resolveAll(
+                          partitions, name -> lookup.apply(views.confirmed(name, isolation))));
+        });
+  }
+
+  private <T> T run(ScanLimits limits, Function<LogView, T> lookup) {
+    return run(source, List.of(partition), isolation, limits, lookup).apply(partition);
+  }
+
+  public void check(int rounds) {
+    check(new Position.Latest());
+    check(new Position.MaxTimestamp());
+    check(new Position.Earliest());
+    check(new Position.AtOrAfter(Long.MAX_VALUE));
+    for (int i = 0; i < rounds; i++) {
+      check(new Position.AtOrAfter(time()));
+      check(new Position.AtOrBefore(time()));
+      check(new Position.AllAfter(time()));
+      long one = time();
+      long other = time();
+      check(new TimeWindow(Math.min(one, other), Math.max(one, other)));
+      checkOffset(Math.max(0, any().offset() + random.nextInt(5) - 2));
+    }
+  }
+
+  private OracleRecord any() {
+    List<OracleRecord> records = oracle.records();
+    return records.isEmpty()
+        ? OracleRecord.data(0, 0)
+        : records.get(random.nextInt(records.size()));
+  }
+
+  private long time() {
+    return random.nextInt(10) == 0
+        ? random.nextLong()
+        : any().timestampMs() + random.nextInt(3) - 1;
+  }
+
+  private void check(Position position) {
+    Resolution found =
+        untilExact(
+            log -> log.resolve(position),
+            partial -> {
+              Resolution expected = without(partial.gap()).resolve(position, isolation);
+              assertThat(partial.value().boundaryOffset()).isEqualTo(expected.boundaryOffset());
+              if (position instanceof Position.AtOrBefore) {
+                assertThat(partial.value().record()).isEqualTo(expected.record());
+              }
+            });
+    Resolution expected = oracle.resolve(position, isolation);
+    if (found.origin() == Origin.BROKER) {
+      assertThat(BruteForce.comparable(found)).as("%s %s", position, isolation).isEqualTo(expected);
+    } else {
+      // A partial replica cannot report start_cut or the log's first record.
+      assertThat(BruteForce.comparable(found).offset()).isEqualTo(expected.offset());
+    }
+  }
+
+  private void check(TimeWindow window) {
+    WindowResolution found =
+        untilExact(
+            log -> log.window(new LogResolver(), window),
+            partial -> {
+              WindowResolution expected = without(partial.gap()).resolveWindow(window, isolation);
+              assertThat(partial.value().range()).isEqualTo(expected.range());
+              assertThat(partial.value().recordCount())
+                  .isEqualTo(partial.gap().countsUnknown() ? 0 : expected.recordCount());
+            });
+    WindowResolution expected = oracle.resolveWindow(window, isolation);
+    if (found.origin() == Origin.BROKER) {
+      assertThat(BruteForce.comparable(found)).as("%s %s", window, isolation).isEqualTo(expected);
+    } else {
+      assertThat(found.range()).isEqualTo(expected.range());
+    }
+  }
+
+  /** Returns the oracle of the log without its unsearched records. */
+  private BruteForce without(Bounded.Gap gap) {
+    LogBounds bounds = oracle.bounds(isolation);
+    return new BruteForce(
+        oracle.records().stream()
+            .filter(
+                r ->
+                    gap.unsearched() == null
+                        || !gap.unsearched().intersects(r.offset(), r.offset() + 1))
+            .toList(),
+        bounds.logStartOffset(),
+        bounds.endOffset(),
+        bounds.endOffset());
+  }
+
+  /** Starts with a tiny budget, and resumes with larger ones until the result is exact. */
+  private <T> T untilExact(
+      Function<LogView, Bounded<T>> lookup, Consumer<Bounded<T>> checkBounded) {
+    boolean allowBounded = random.nextBoolean();
+    ResumeTokens tokens = null;
+    for (long budget = random.nextInt(3) * 100;
+        budget < ScanLimits.MAX_BYTES;
+        budget = budget * 4 + 100) {
+      try {
+        Bounded<T> result =
+            run(new ScanLimits(OptionalLong.of(budget), allowBounded, tokens), lookup);
+        if (result.gap() == null) {
+          exact++;
+          return result.value();
+        }
+        assertThat(allowBounded).isTrue();
+        bounded++;
+        checkBounded.accept(result);
+        tokens = new ResumeTokens();
+        assertThat(tokens.add(result.gap().resumeToken())).isTrue();
+      } catch (WhenceException e) {
+        assertThat(RemoteSearch.isIncomplete(e)).as(e.getMessage()).isTrue();
+      }
+    }
+    throw new AssertionError("no budget gave an exact result");
+  }
+
+  private void checkOffset(long offset) {
+    OffsetResolution found = run(ScanLimits.DEFAULT, log -> log.offset(new LogResolver(), offset));
+    assertThat(BruteForce.comparable(found)).isEqualTo(oracle.resolveOffset(offset, isolation));
+    UnreadRecords unread = run(ScanLimits.DEFAULT, log -> log.unread(offset));
+    assertThat(unread).isEqualTo(oracle.unread(offset, isolation));
+    long to = any().offset();
+    OptionalLong count = run(ScanLimits.DEFAULT, log -> log.count(offset, to));
+    assertThat(count)
+        .hasValue(
+            oracle.visible(isolation).stream()
+                .filter(r -> r.offset() >= offset && r.offset() < to)
+                .count());
+    exact += 3;
+  }
+}
