@@ -65,7 +65,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     }
     int count = cells.size();
     if ((count == 3 || count == 4)
-        && cells.subList(count - 2, count).stream().allMatch(NUMERIC.asMatchPredicate())) {
+        && cells.subList(count - 2, count).stream().map(CsvLayout::digitsToAscii).allMatch(NUMERIC.asMatchPredicate())) {
       return Optional.of(positional(delimiter, count));
     }
     List<Field> fields = cells.stream().map(Field::of).toList();
@@ -167,7 +167,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
 
   private long number(CsvLine line, List<String> cells, Field field) {
     int index = fields.indexOf(field);
-    String text = CsvLine.trim(cells.get(index));
+    String text = digitsToAscii(CsvLine.trim(cells.get(index)));
     String shown = "'" + DisplayText.cut(text, 40) + "'";
     if (ZERO_GROUP.matcher(text).matches() && text.indexOf(delimiter) < 0) {
       throw line.invalid(
@@ -183,7 +183,7 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
               + " is not a valid "
               + Cells.words(field, "")
               + (text.contains("E+")
-                  ? "; a spreadsheet rounded it, so format the column as text"
+                  ? "; a spreadsheet may have rounded it, so format the column as text"
                   : ""));
     }
     try {
@@ -192,4 +192,6 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
       throw line.invalid(index, shown + " is larger than " + Long.MAX_VALUE);
     }
   }
+
+private static String digitsToAscii(String text) { StringBuilder ascii = new StringBuilder(); text.codePoints().map(c -> Character.isDigit(c) ? '0' + Character.digit(c, 10) : c).forEach(ascii::appendCodePoint); return ascii.toString(); }
 }

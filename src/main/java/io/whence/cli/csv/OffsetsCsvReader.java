@@ -24,9 +24,9 @@ final class OffsetsCsvReader {
   private static final int MAX_LINE_CHARACTERS = 65_536;
   private static final int MAX_TITLE_LINES = 20;
 
-  /** Empty rows, table rules, Excel's delimiter hint and psql's row count. */
+  /** Empty rows, table rules, code fences, Excel's delimiter hint and psql's row count. */
   private static final Pattern DECORATION =
-      Pattern.compile("[\\s\\h,;:|\"+=-]*|\"?sep=.?\"?|\\(\\d+ rows?\\)");
+      Pattern.compile("[\\s\\h,;:|\"+=-]*|```\\w*|\"?sep=.?\"?|\\(\\d+ rows?\\)");
 
   private static final Pattern KAFKA_FALLBACK =
       Pattern.compile("\"?Warn: Partition (\\d{1,9}) from topic (\\S+) is empty\\..*");
@@ -138,7 +138,8 @@ final class OffsetsCsvReader {
 
   private void rejectTitles() {
     if (!titles.isEmpty()) {
-      throw CsvLayout.diagnose(titles.get(0));
+      BadInputException problem = CsvLayout.diagnose(titles.get(0));
+throw new BadInputException(problem.field(), problem.getMessage() + ". If this line is a title, start it with #");
     }
   }
 }

@@ -31,7 +31,7 @@ class SavedCsvTest {
         "topic,partition,offset\norders,0,600\norders,1,1200",
         "sep=;\r\norders;0;600\r\norders;1;1.200\r\n;;",
         "# before the incident\norders,0,600,,\norders,1,\"1,200\",,\n,,",
-        "orders:0:600\norders:1:1200",
+        "```csv\norders,０,６００\norders,1,1200\n```", "orders:0:600\norders:1:1200",
         "orders\t0\t600\rorders\t1\t1\u00a0200",
         ",topic,partition,offset\n0,orders,0,600.0\n1,orders,1,1200.0",
         "#TYPE Object\n\"Offset\",\"Topic\",\"Partition\"\n\"600\",\"orders\",\"0\"\n1200,orders,1",
@@ -61,7 +61,7 @@ class SavedCsvTest {
       quoteCharacter = '~',
       textBlock =
           """
-          t,0,1.23457E+11 | spreadsheet rounded
+          t,0,1.23457E+11 | may have rounded
           t;0;600,000 | decimals or thousands
           g,t,0,1/#g,t,1,1 | comment or a group ID
           t,0,x/t,1,1 | line 1, column 3
