@@ -65,7 +65,9 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     }
     int count = cells.size();
     if ((count == 3 || count == 4)
-        && cells.subList(count - 2, count).stream().map(CsvLayout::digitsToAscii).allMatch(NUMERIC.asMatchPredicate())) {
+        && cells.subList(count - 2, count).stream()
+            .map(CsvLayout::digitsToAscii)
+            .allMatch(NUMERIC.asMatchPredicate())) {
       return Optional.of(positional(delimiter, count));
     }
     List<Field> fields = cells.stream().map(Field::of).toList();
@@ -193,5 +195,11 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     }
   }
 
-private static String digitsToAscii(String text) { StringBuilder ascii = new StringBuilder(); text.codePoints().map(c -> Character.isDigit(c) ? '0' + Character.digit(c, 10) : c).forEach(ascii::appendCodePoint); return ascii.toString(); }
+  private static String digitsToAscii(String text) {
+    StringBuilder ascii = new StringBuilder();
+    text.codePoints()
+        .map(c -> Character.isDigit(c) ? '0' + Character.digit(c, 10) : c)
+        .forEach(ascii::appendCodePoint);
+    return ascii.toString();
+  }
 }

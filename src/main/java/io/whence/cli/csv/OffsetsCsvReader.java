@@ -139,7 +139,8 @@ final class OffsetsCsvReader {
   private void rejectTitles() {
     if (!titles.isEmpty()) {
       BadInputException problem = CsvLayout.diagnose(titles.get(0));
-throw new BadInputException(problem.field(), problem.getMessage() + ". If this line is a title, start it with #");
+      throw new BadInputException(
+          problem.field(), problem.getMessage() + ". If this line is a title, start it with #");
     }
   }
 }

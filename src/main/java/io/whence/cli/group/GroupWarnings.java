@@ -1,6 +1,5 @@
 package io.whence.cli.group;
 
-import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.OutputOptions;
 import io.whence.v1.ApplyResetResponse;
@@ -16,13 +15,7 @@ final class GroupWarnings {
 
   /** Prints to standard error, so that the warnings are visible with every output format. */
   static void print(String group, List<String> warnings, OutputOptions output) {
-    output.out().flush();
-    for (String warning : warnings) {
-      output
-          .err()
-          .println(DisplayText.printable("whence: warning: group " + group + ": " + warning));
-    }
-    output.err().flush();
+    warnings.forEach(warning -> output.warn("warning: group " + group + ": " + warning));
   }
 
   /** Prints the warnings of an applied reset that its plan did not have. */

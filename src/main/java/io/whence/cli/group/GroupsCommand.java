@@ -1,13 +1,16 @@
 package io.whence.cli.group;
 
+import io.whence.cli.csv.CsvTable;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
-import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Format;
+import io.whence.cli.output.Formats;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.cli.output.TopicWords;
@@ -15,8 +18,10 @@ import io.whence.v1.GroupSummary;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Lists the groups of a source, page by page. Single-writer. */
@@ -26,6 +31,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = "  whence groups billing- --zone Asia/Shanghai")
+@Formats(Format.csv)
 public final class GroupsCommand implements Callable<Integer> {
 
   private static final int TOPIC_COLUMNS = 48;
@@ -33,6 +39,13 @@ public final class GroupsCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
+  @Mixin private GroupFilter filter = new GroupFilter();
+
+  @Option(names = "--members", description = "List the members and their assignments.")
+  private boolean members;
+
+  @Option(names = "--list", hidden = true)
+  private boolean unusedKafkaAction;
 
   @Parameters(
       arity = "0..1",
@@ -46,10 +59,24 @@ public final class GroupsCommand implements Callable<Integer> {
     ListGroupsResponse response = all();
     if (output.json()) {
       output.document(response);
-      return ExitCode.ANSWERED;
+    } else if (output.isTable()) {
+      printTable(response, times);
+    } else {
+      printCsv(response);
     }
+    Tally tally = new Tally();
+    Membership.countFailures(response, tally);
+    tally.printFailures(output);
+    return tally.exitCodeOfDoing();
+  }
+
+  private void printTable(ListGroupsResponse response, TimeDisplay times) {
     output.table(table(response, times));
     output.line("");
+    if (members) {
+      Membership.printMembers(response, output);
+      output.line("");
+    }
     output.line(
         "  source "
             + DisplayText.printable(response.getSource())
@@ -58,13 +85,39 @@ public final class GroupsCommand implements Callable<Integer> {
     for (String warning : response.getWarningsList()) {
       output.line("    warning: " + DisplayText.printable(warning), Ink.YELLOW);
     }
-    return ExitCode.ANSWERED;
   }
 
   private ListGroupsResponse all() {
+    Predicate<GroupSummary> wanted = filter.predicate();
+    ListGroupsRequest.Builder request =
+        ListGroupsRequest.newBuilder()
+            .setSource(server.source())
+            .setPrefix(prefix)
+            .setIncludeMembers(members || filter.needsMembers());
     try (Client client = server.connect()) {
-      return GroupPages.all(
-          client, ListGroupsRequest.newBuilder().setSource(server.source()).setPrefix(prefix));
+      ListGroupsResponse all = GroupPages.all(client, request);
+      return all.toBuilder()
+          .clearGroups()
+          .addAllGroups(all.getGroupsList().stream().filter(wanted).toList())
+          .build();
+    }
+  }
+
+  private void printCsv(ListGroupsResponse response) {
+    response.getWarningsList().forEach(output::warn);
+    if (members) {
+      Membership.printMembers(response, output);
+      return;
+    }
+    CsvTable csv = CsvTable.start(output, "group,kind,state,members,offsets,topics");
+    for (GroupSummary group : response.getGroupsList()) {
+      csv.row(
+          group.getGroup(),
+          CsvTable.name(group.getKind(), "GROUP_KIND_"),
+          Membership.state(group).replace(' ', '_'),
+          Membership.memberCount(group),
+          group.getOffsetCount(),
+          String.join(" ", group.getTopicsList()));
     }
   }
 
@@ -73,6 +126,8 @@ public final class GroupsCommand implements Callable<Integer> {
         new TextTable(
             TextTable.left("group"),
             TextTable.left("kind"),
+            TextTable.left("state"),
+            TextTable.right("members"),
             TextTable.right("offsets"),
             TextTable.left("topics"),
             TextTable.left("last commit (" + times.zoneName() + ")"),
@@ -82,6 +137,8 @@ public final class GroupsCommand implements Callable<Integer> {
       table.add(
           group.getGroup(),
           Cells.words(group.getKind(), "GROUP_KIND_"),
+          Membership.state(group),
+          Membership.memberCount(group),
           group.getOffsetCount(),
           DisplayText.cut(DisplayText.printable(topics), TOPIC_COLUMNS),
           group.hasLastCommitTimeMs() ? times.text(group.getLastCommitTimeMs()) : Cells.none(),

@@ -18,11 +18,11 @@ import io.whence.cli.output.Tally;
 import io.whence.cli.output.Watch;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
-import io.whence.v1.GroupQuery;
 import io.whence.v1.TopicPartitions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -66,6 +66,39 @@ public final class LagCommand implements Callable<Integer> {
   @Option(names = "--sum", description = "Print one summary line per group.")
   private boolean sum;
 
+  @Option(names = "--all-groups", description = "Summarize every group, worst first.")
+  private boolean allGroups;
+
+  @Option(
+      names = "--sort",
+      paramLabel = "LAG",
+      description = "Rank --all-groups by time (staleness, the default) or offsets.")
+  private LagReport.Order order = LagReport.Order.time;
+
+  @Option(names = "--offsets", description = "Print each partition, also with --all-groups.")
+  private boolean offsets;
+
+  @Option(
+      names = "--state",
+      description = "Like --sum, with state, member count and unsubscribed topics.")
+  private boolean state;
+
+  @Option(
+      names = "--members",
+      description = "Like --state, and list the members and their assignments.")
+  private boolean members;
+
+  @Option(
+      names = "--allow-bounded",
+      description = "In JSON, do not count partitions beyond the scan budget as failed.")
+  private boolean allowBounded;
+
+  @Option(names = "--describe", hidden = true)
+  private boolean unusedKafkaAction;
+
+  @Option(names = "--verbose", hidden = true)
+  private boolean unusedKafkaVerbosity;
+
   @Option(
       names = "--watch",
       arity = "0..1",
@@ -84,34 +117,33 @@ public final class LagCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     LagTable table = new LagTable(output, zone.display());
-    GetGroupLagRequest request = request();
+    Function<Client, LagReport> query = query();
     Watch rounds = watch();
     try (Client client = server.connect()) {
       return rounds.run(
           output,
           () -> {
-            GetGroupLagResponse response = client.groups(g -> g.getGroupLag(request));
-            return () -> print(response, table);
+            LagReport report = query.apply(client);
+            return () -> print(report, table);
           });
     }
   }
 
-  private GetGroupLagRequest request() {
+  private Function<Client, LagReport> query() {
     List<TopicPartitions> scopes = topics.scopes(List.of());
     List<String> named = Stream.concat(groups.stream(), moreGroups.stream()).toList();
-    if (named.isEmpty()) {
-      throw new BadInputException(
-          "GROUP", "missing GROUP; name one as an argument or with --group");
+    if (named.isEmpty() != allGroups) {
+      throw new BadInputException("GROUP", "specify either GROUP or --all-groups");
     }
-    GetGroupLagRequest.Builder request =
+    GetGroupLagRequest base =
         GetGroupLagRequest.newBuilder()
             .setSource(server.source())
-            .setScan(budget.options(!output.json()))
-            .setIsolationLevel(isolation.level());
-    for (String group : named) {
-      request.addQueries(GroupQuery.newBuilder().setGroup(group).addAllTopics(scopes));
-    }
-    return request.build();
+            .setScan(budget.options(!output.json() || allowBounded))
+            .setIsolationLevel(isolation.level())
+            .build();
+    return allGroups
+        ? client -> LagReport.ofAll(client, base, scopes, order)
+        : client -> LagReport.ofNamed(client, base, named, scopes, state || members);
   }
 
   private Watch watch() {
@@ -141,18 +173,13 @@ public final class LagCommand implements Callable<Integer> {
     return new Watch(interval, rounds, span -> Thread.sleep(span.toMillis()));
   }
 
-  private int print(GetGroupLagResponse response, LagTable table) {
+  private int print(LagReport report, LagTable table) {
+    GetGroupLagResponse response = report.lag();
     Tally tally = new Tally();
     response.getResultsList().forEach(group -> LagTable.count(group, tally));
-    if (output.json()) {
-      output.document(response);
-    } else if (output.format() == Format.csv) {
-      new GroupCsv(output).lag(response);
-    } else if (sum) {
-      table.printSums(response, isolation.words());
-    } else {
-      response.getResultsList().forEach(group -> table.print(response, group, isolation.words()));
-    }
+    Membership.countFailures(report.listing(), tally);
+    printResults(report, table);
+    report.listing().getWarningsList().forEach(output::note);
     if (response.getResultsList().stream()
         .anyMatch(group -> group.getSum().getPartitionsUncounted() > 0)) {
       output.note(ScanBudgetOption.UNKNOWN_NOTE);
@@ -162,5 +189,33 @@ public final class LagCommand implements Callable<Integer> {
         response.getResultsList().stream()
             .anyMatch(group -> group.getExists() || group.getPartitionsCount() > 0);
     return found || tally.hasFailures() ? tally.exitCodeOfDoing() : ExitCode.NOTHING_FOUND;
+  }
+
+  private void printResults(LagReport report, LagTable table) {
+    GetGroupLagResponse response = report.lag();
+    boolean listed = allGroups || state || members;
+    boolean summary = (sum || listed) && !offsets;
+    if (output.json() && listed) {
+      output.mergedDocument(response, report.listing());
+    } else if (output.json()) {
+      output.document(response);
+    } else if (output.isTable()) {
+      if (response.getResultsCount() == 0) {
+        output.line("no group has committed offsets");
+      } else if (summary) {
+        table.printSums(report, isolation.words());
+      } else {
+        response.getResultsList().forEach(group -> table.print(response, group, isolation.words()));
+      }
+      if (members) {
+        Membership.printMembers(report.listing(), output);
+      }
+    } else if (members) {
+      Membership.printMembers(report.listing(), output);
+    } else if (summary) {
+      table.printSumsAsCsv(report);
+    } else {
+      new GroupCsv(output).lag(response);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.whence.cli.group;
 
+import io.whence.cli.csv.CsvTable;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.Ink;
@@ -47,32 +48,63 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
   }
 
   /** Prints one line for each group. */
-  void printSums(GetGroupLagResponse response, String isolation) {
-    printSource(response, isolation);
+  void printSums(LagReport report, String isolation) {
+    printSource(report.lag(), isolation);
     TextTable table =
         new TextTable(
             TextTable.left("group"),
+            TextTable.left("state"),
+            TextTable.right("members"),
             TextTable.right("partitions"),
             TextTable.right("offset lag"),
             TextTable.right("records"),
             TextTable.right("max staleness"),
             TextTable.right("max span"),
+            TextTable.left("unsubscribed"),
             TextTable.left("notes"));
-    for (GroupLag group : response.getResultsList()) {
-      LagSum sum = group.getSum();
-      table.add(
-          group.getGroup(),
-          sum.getPartitionCount(),
-          Cells.number(isKnown(sum), sum.getOffsetLag()),
-          records(sum),
-          Cells.span(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
-          sum.getPartitionsUncounted() > 0
-              ? Cells.unknown()
-              : Cells.span(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
-          notes(group));
-    }
+    report.forEach(
+        (group, summary) -> {
+          LagSum sum = group.getSum();
+          table.add(
+              group.getGroup(),
+              Membership.state(summary),
+              Membership.memberCount(summary),
+              sum.getPartitionCount(),
+              Cells.number(isKnown(sum), sum.getOffsetLag()),
+              records(sum),
+              Cells.span(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
+              sum.getPartitionsUncounted() > 0
+                  ? Cells.unknown()
+                  : Cells.span(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
+              new Cell(String.join(", ", summary.getUnsubscribedTopicsList()), Ink.YELLOW),
+              notes(group));
+        });
     output.table(table);
     output.line("");
+  }
+
+  void printSumsAsCsv(LagReport report) {
+    CsvTable csv =
+        CsvTable.start(
+            output,
+            "group,state,members,partitions,offset_lag,record_lag,max_staleness_ms,max_span_ms,"
+                + "unsubscribed_topics,notes");
+    report.forEach(
+        (group, summary) -> {
+          LagSum sum = group.getSum();
+          boolean counted = isKnown(sum) && sum.getPartitionsUncounted() == 0;
+          csv.row(
+              group.getGroup(),
+              Membership.state(summary).replace(' ', '_'),
+              Membership.memberCount(summary),
+              CsvTable.optional(group.hasSum(), sum.getPartitionCount()),
+              CsvTable.optional(isKnown(sum), sum.getOffsetLag()),
+              CsvTable.optional(counted, sum.getRecordLag()),
+              CsvTable.optional(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
+              CsvTable.optional(counted && sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
+              String.join(" ", summary.getUnsubscribedTopicsList()),
+              notes(group).text());
+        });
   }
 
   private void printSource(GetGroupLagResponse response, String isolation) {

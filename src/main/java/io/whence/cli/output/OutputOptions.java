@@ -1,5 +1,8 @@
 package io.whence.cli.output;
 
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
@@ -108,7 +111,8 @@ public final class OutputOptions {
   /** Prints a warning to standard error, after any pending output. */
   public void warn(String message) {
     out().flush();
-    err().println("whence: " + DisplayText.printable(message));
+    DisplayText.wrap("whence: " + DisplayText.printable(message), columns())
+        .forEach(err()::println);
     err().flush();
   }
 
@@ -140,6 +144,18 @@ public final class OutputOptions {
   /** Prints a message as one JSON document: default values shown, unset fields left out. */
   public void document(MessageOrBuilder message) {
     out().println(json(message));
+  }
+
+  /**
+   * Prints the fields of two messages as one JSON document. The first wins if both have a field.
+   */
+  public void mergedDocument(MessageOrBuilder first, MessageOrBuilder second) {
+    JsonObject merged = JsonParser.parseString(json(first)).getAsJsonObject();
+    JsonParser.parseString(json(second))
+        .getAsJsonObject()
+        .asMap()
+        .forEach(merged.asMap()::putIfAbsent);
+    out().println(new GsonBuilder().setPrettyPrinting().create().toJson(merged));
   }
 
   /** Prints a message as one JSON document on one line, of several. */

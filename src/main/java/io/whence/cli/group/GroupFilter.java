@@ -1,0 +1,76 @@
+package io.whence.cli.group;
+
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.Cells;
+import io.whence.v1.GroupKind;
+import io.whence.v1.GroupState;
+import io.whence.v1.GroupSummary;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Filters a group listing, as {@code kafka-consumer-groups --list} does. Filled once by the parser.
+ */
+final class GroupFilter {
+  @Option(
+      names = "--state",
+      arity = "0..1",
+      paramLabel = "STATES",
+      description = "Show states and member counts. With a list such as stable,empty, also filter.")
+  private @Nullable String states;
+
+  @Option(
+      names = "--type",
+      arity = "0..1",
+      paramLabel = "TYPES",
+      description = "List only these kinds: simple, classic, consumer, streams or share.")
+  private @Nullable String types;
+
+  boolean needsMembers() {
+    return states != null || types != null;
+  }
+
+  /** Keeps groups whose state could not be read, so that their errors are reported. */
+  Predicate<GroupSummary> predicate() {
+    Set<GroupState> wantedStates = parse("--state", states, GroupState.class, "GROUP_STATE_");
+    Set<GroupKind> wantedKinds = parse("--type", types, GroupKind.class, "GROUP_KIND_");
+    if (wantedKinds.contains(GroupKind.GROUP_KIND_CLASSIC)) {
+      wantedKinds.add(GroupKind.GROUP_KIND_SIMPLE); // Kafka lists simple groups as classic.
+    }
+    return group ->
+        wantedKinds.contains(group.getKind())
+            && (wantedStates.contains(group.getState()) || group.hasMembersError());
+  }
+
+  private static <E extends Enum<E>> Set<E> parse(
+      String option, @Nullable String list, Class<E> type, String prefix) {
+    if (list == null || list.isBlank()) {
+      return EnumSet.allOf(type);
+    }
+    Map<String, E> known = new TreeMap<>();
+    EnumSet.allOf(type)
+        .forEach(
+            value ->
+                known.put(
+                    Cells.words(value, prefix).replace(" ", "").replace("unspecified", "unknown"),
+                    value));
+    known.remove("unrecognized");
+    Set<E> selected = EnumSet.noneOf(type);
+    for (String name : list.split(",", -1)) {
+      E value = known.get(name.toLowerCase(Locale.ROOT).replaceAll("[ _-]", ""));
+      if (value == null) {
+        throw new BadInputException(
+            option,
+            option + " '" + name + "': expected one of " + String.join(", ", known.keySet()));
+      }
+      selected.add(value);
+    }
+    return selected;
+  }
+}

@@ -1,0 +1,165 @@
+package io.whence.cli.group;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.Failure;
+import io.whence.v1.GetGroupLagRequest;
+import io.whence.v1.GetGroupLagResponse;
+import io.whence.v1.GroupKind;
+import io.whence.v1.GroupLag;
+import io.whence.v1.GroupSummary;
+import io.whence.v1.ListGroupsRequest;
+import io.whence.v1.ListGroupsResponse;
+import io.whence.v1.PartitionLag;
+import io.whence.v1.TopicPartitions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * The lag of some groups. Immutable.
+ *
+ * @param listing the state and members of these groups; empty unless requested
+ */
+record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
+  /**
+   * Well below the default partitions-per-call limit, which also counts partitions without an
+   * offset.
+   */
+  private static final int OFFSETS_PER_REQUEST = 2_000;
+
+  /** Which lag ranks a group as worst. */
+  enum Order {
+    time,
+    offsets
+  }
+
+  /** Returns the named groups in the given order. */
+  static LagReport ofNamed(
+      Client client,
+      GetGroupLagRequest base,
+      List<String> groups,
+      List<TopicPartitions> topics,
+      boolean withMembers) {
+    ListGroupsResponse.Builder listing = ListGroupsResponse.newBuilder();
+    if (withMembers) {
+      for (String name : new LinkedHashSet<>(groups)) {
+        list(client, base, name).getGroupsList().stream()
+            .filter(group -> group.getGroup().equals(name))
+            .forEach(listing::addGroups);
+      }
+    }
+    return new LagReport(fetch(client, base, groups, topics), listing.build());
+  }
+
+  /**
+   * Returns every group that has offsets in the topics. Groups with failures come first, then the
+   * largest lag.
+   */
+  static LagReport ofAll(
+      Client client, GetGroupLagRequest base, List<TopicPartitions> topics, Order order) {
+    ListGroupsResponse listing = list(client, base, "");
+    List<GroupSummary> candidates =
+        listing.getGroupsList().stream()
+            .filter(group -> group.getKind() != GroupKind.GROUP_KIND_SHARE)
+            .toList();
+    GetGroupLagResponse.Builder all =
+        GetGroupLagResponse.newBuilder().setSource(listing.getSource());
+    for (List<String> batch : batches(candidates)) {
+      all.mergeFrom(fetchSplitting(client, base, batch, topics));
+    }
+    List<GroupLag> ranked =
+        all.getResultsList().stream()
+            .filter(
+                group ->
+                    topics.isEmpty()
+                        || group.hasError()
+                        || group.getPartitionsList().stream()
+                            .anyMatch(
+                                partition ->
+                                    partition.hasCommittedOffset() || partition.hasError()))
+            .sorted(worstFirst(order))
+            .toList();
+    Set<String> names = ranked.stream().map(GroupLag::getGroup).collect(Collectors.toSet());
+    ListGroupsResponse.Builder shown = listing.toBuilder().clearGroups();
+    candidates.stream().filter(group -> names.contains(group.getGroup())).forEach(shown::addGroups);
+    if (candidates.size() < listing.getGroupsCount()) {
+      shown.addWarnings("share groups are omitted; use kafka-share-groups for their lag");
+    }
+    return new LagReport(all.clearResults().addAllResults(ranked).build(), shown.build());
+  }
+
+  /** Visits each group in order. The summary is empty for a group that is not listed. */
+  void forEach(BiConsumer<GroupLag, GroupSummary> action) {
+    Map<String, GroupSummary> summaries = new HashMap<>();
+    listing.getGroupsList().forEach(group -> summaries.put(group.getGroup(), group));
+    lag.getResultsList()
+        .forEach(
+            group ->
+                action.accept(
+                    group,
+                    summaries.getOrDefault(group.getGroup(), GroupSummary.getDefaultInstance())));
+  }
+
+  private static Comparator<GroupLag> worstFirst(Order order) {
+    return Comparator.comparing(
+            (GroupLag group) ->
+                group.hasError()
+                    || group.getPartitionsList().stream().anyMatch(PartitionLag::hasError))
+        .thenComparingLong(group -> order == Order.time ? group.getSum().getMaxStalenessMs() : 0)
+        .thenComparingLong(group -> group.getSum().getOffsetLag())
+        .reversed();
+  }
+
+  private static List<List<String>> batches(List<GroupSummary> groups) {
+    List<List<String>> batches = new ArrayList<>();
+    long offsets = 0;
+    for (GroupSummary group : groups) {
+      offsets += group.getOffsetCount();
+      if (batches.isEmpty() || offsets > OFFSETS_PER_REQUEST) {
+        batches.add(new ArrayList<>());
+        offsets = group.getOffsetCount();
+      }
+      batches.get(batches.size() - 1).add(group.getGroup());
+    }
+    return batches;
+  }
+
+  /** The client cannot know the server's limit, so it halves a batch that exceeds it. */
+  private static GetGroupLagResponse fetchSplitting(
+      Client client, GetGroupLagRequest base, List<String> groups, List<TopicPartitions> topics) {
+    try {
+      return fetch(client, base, groups, topics);
+    } catch (CallFailedException e) {
+      int half = groups.size() / 2;
+      if (half == 0 || !Failure.of(e).reason().equals("LIMIT_EXCEEDED")) {
+        throw e;
+      }
+      return fetchSplitting(client, base, groups.subList(0, half), topics).toBuilder()
+          .mergeFrom(fetchSplitting(client, base, groups.subList(half, groups.size()), topics))
+          .build();
+    }
+  }
+
+  private static GetGroupLagResponse fetch(
+      Client client, GetGroupLagRequest base, List<String> groups, List<TopicPartitions> topics) {
+    GetGroupLagRequest.Builder request = base.toBuilder();
+    groups.forEach(group -> request.addQueriesBuilder().setGroup(group).addAllTopics(topics));
+    return client.groups(service -> service.getGroupLag(request.build()));
+  }
+
+  private static ListGroupsResponse list(Client client, GetGroupLagRequest base, String prefix) {
+    return GroupPages.all(
+        client,
+        ListGroupsRequest.newBuilder()
+            .setSource(base.getSource())
+            .setPrefix(prefix)
+            .setIncludeMembers(true));
+  }
+}

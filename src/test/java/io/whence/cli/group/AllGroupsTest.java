@@ -1,0 +1,156 @@
+package io.whence.cli.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import com.google.rpc.Code;
+import io.whence.cli.CommandFixture;
+import io.whence.cli.FakeServer;
+import io.whence.v1.ApplyResetRequest;
+import io.whence.v1.GetGroupLagRequest;
+import io.whence.v1.GetGroupLagResponse;
+import io.whence.v1.GroupKind;
+import io.whence.v1.GroupLag;
+import io.whence.v1.GroupQuery;
+import io.whence.v1.GroupState;
+import io.whence.v1.LagSum;
+import io.whence.v1.ListGroupsRequest;
+import io.whence.v1.ListGroupsResponse;
+import io.whence.v1.PartitionError;
+import io.whence.v1.PartitionLag;
+import io.whence.v1.PlanResetRequest;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AllGroupsTest extends CommandFixture {
+  @BeforeEach
+  void listGroups() {
+    ListGroupsResponse.Builder listing = ListGroupsResponse.newBuilder();
+    listing
+        .addGroupsBuilder()
+        .setGroup("busy")
+        .setKind(GroupKind.GROUP_KIND_CONSUMER)
+        .setState(GroupState.GROUP_STATE_STABLE)
+        .addUnsubscribedTopics("legacy")
+        .addMembersBuilder()
+        .setMemberId("m-1")
+        .setClientId("app")
+        .setHost("/10.0.0.1")
+        .addAssignmentBuilder()
+        .setTopic("t")
+        .addPartitions(0)
+        .addPartitions(1);
+    listing.addGroupsBuilder().setGroup("jobs").setKind(GroupKind.GROUP_KIND_SHARE);
+    listing
+        .addGroupsBuilder()
+        .setGroup("stuck")
+        .setKind(GroupKind.GROUP_KIND_SIMPLE)
+        .setState(GroupState.GROUP_STATE_EMPTY);
+    server.answer(listing.build());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          --describe | (?s)stuck +empty +0 +1 +5 .*busy +stable +1 +1 +900 .*legacy.*share groups
+          --sort offsets | (?s)busy.*stuck
+          --members | busy +app +/10.0.0.1 +t partitions 0-1 +m-1
+          --offsets | (?s)group stuck.*group busy
+          --format csv | (?s)stuck,empty,0,1,5,5,60000,,,.busy,stable,1,1,900,900,10,,legacy,
+          """)
+  void lag_isWorstFirstWithMembership(String options, String pattern) {
+    respond(lag("busy", 900, 10), lag("stuck", 5, 60_000));
+
+    assertThat(run(("lag --all-groups " + options).split(" "))).isZero();
+    assertThat(server.request(ListGroupsRequest.class).getIncludeMembers()).isTrue();
+    assertThat(server.request(GetGroupLagRequest.class).getQueriesList())
+        .extracting(GroupQuery::getGroup)
+        .containsExactly("busy", "stuck");
+    assertThat(out.toString()).containsPattern(pattern);
+  }
+
+  @Test
+  void oversizedBatch_isSplitAndFailuresRankFirst() {
+    server.fail(
+        FakeServer.failure(
+            Code.INVALID_ARGUMENT, "LIMIT_EXCEEDED", "too many partitions", Map.of()));
+    respond(lag("busy", 900, 10));
+    respond(
+        GroupLag.newBuilder()
+            .setGroup("stuck")
+            .setError(PartitionError.getDefaultInstance())
+            .build());
+
+    assertThat(run("lag", "--all-groups", "--format", "json")).isEqualTo(1);
+    assertThat(server.requests(GetGroupLagRequest.class))
+        .extracting(GetGroupLagRequest::getQueriesCount)
+        .containsExactly(2, 1, 1);
+    assertThat(JsonParser.parseString(out.toString()).toString())
+        .containsSubsequence("results", "stuck", "busy", "groups", "GROUP_STATE_STABLE");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lag --all-groups --topic t", "lag --group busy --state"})
+  void selection_omitsOtherGroups(String line) {
+    if (line.contains("--topic")) {
+      respond(
+          lag("busy", 900, 10), GroupLag.newBuilder().setGroup("stuck").setExists(true).build());
+    } else {
+      respond(lag("busy", 900, 10));
+    }
+
+    assertThat(run(line.split(" "))).isZero();
+    assertThat(out.toString()).containsPattern("busy +stable").doesNotContain("stuck");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'--state Stable,PreparingRebalance', busy",
+    "--type classic, stuck",
+    "--state --type share, jobs"
+  })
+  void groups_areFiltered(String options, String group) {
+    assertThat(run(("groups --list --format csv " + options).split(" "))).isZero();
+    assertThat(out.toString()).hasLineCount(2).contains("\n" + group + ",");
+  }
+
+  @Test
+  void reset_plansEveryListedGroup() {
+    List<String> groups = List.of("busy", "jobs", "stuck");
+    groups.forEach(
+        group -> server.answer(ResetAnswers.plan(group, ResetAnswers.move(0, 9, 1)).build()));
+
+    assertThat(run("reset", "--all-groups", "--to-earliest", "--format", "csv")).isZero();
+    assertThat(server.requests(PlanResetRequest.class))
+        .extracting(PlanResetRequest::getGroup)
+        .isEqualTo(groups);
+    assertThat(server.requests(ApplyResetRequest.class)).isEmpty();
+    assertThat(out.toString()).hasLineCount(4).contains("stuck,orders,0,9,1,move,,,");
+  }
+
+  private void respond(GroupLag... groups) {
+    server.answer(GetGroupLagResponse.newBuilder().addAllResults(List.of(groups)).build());
+  }
+
+  private static GroupLag lag(String group, long offsets, long stalenessMs) {
+    return GroupLag.newBuilder()
+        .setGroup(group)
+        .setExists(true)
+        .addPartitions(PartitionLag.newBuilder().setTopic("t").setCommittedOffset(0))
+        .setSum(
+            LagSum.newBuilder()
+                .setPartitionCount(1)
+                .setOffsetLag(offsets)
+                .setRecordLag(offsets)
+                .setMaxStalenessMs(stalenessMs))
+        .build();
+  }
+}
