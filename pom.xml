@@ -33,6 +33,7 @@
 
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jib-layer-filter.version>0.3.0</jib-layer-filter.version>
     <jib-plugin.version>3.5.2</jib-plugin.version>
     <jmh.version>1.37</jmh.version>
@@ -231,7 +232,17 @@
       <version>${jspecify.version}</version>
     </dependency>
 
-    <!-- Kafka's OAUTHBEARER login needs these two, but kafka-clients does not declare them. -->
+    <!-- Audit events and policy files. -->
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
+
+    <!-- Kafka's OAUTHBEARER login needs these two without declaring them. jose4j also verifies clients' JWTs. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
@@ -240,7 +251,6 @@
     <dependency>
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
-      <scope>runtime</scope>
     </dependency>
 
     <dependency>
@@ -611,6 +621,12 @@
       </properties>
       <dependencies>
         <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>${jazzer.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.openjdk.jmh</groupId>
           <artifactId>jmh-core</artifactId>
           <version>${jmh.version}</version>
@@ -666,6 +682,7 @@
                   <!-- javac finds the test fixtures that these use on the source path. -->
                   <testIncludes>
                     <testInclude>io/whence/bench/**/*.java</testInclude>
+                    <testInclude>io/whence/fuzz/Fuzzer.java</testInclude>
                     <testInclude>io/whence/jmh/*.java</testInclude>
                     <testInclude>**/*Benchmark.java</testInclude>
                   </testIncludes>

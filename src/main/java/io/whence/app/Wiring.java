@@ -20,6 +20,7 @@ import io.whence.ops.PreloadMetrics;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.Operations;
+import io.whence.service.access.AccessControl;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallThreads;
 import io.whence.service.call.Dispatcher;
@@ -112,9 +113,11 @@ class Wiring {
       InstantSource clock,
       CallLimits limits,
       Sources sources,
-      CallMetrics metrics) {
+      CallMetrics metrics,
+      AccessControl access) {
     CallThreads threads = new CallThreads(workers, eventLoops, System::nanoTime);
-    Dispatcher dispatcher = new Dispatcher(threads, clock, limits, sources::sources, metrics);
+    Dispatcher dispatcher =
+        new Dispatcher(threads, clock, limits, sources::sources, metrics, access);
     workers.watch(metrics, dispatcher::callsInFlight);
     return dispatcher;
   }

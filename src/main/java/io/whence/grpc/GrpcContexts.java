@@ -9,10 +9,12 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerTransportFilter;
+import io.whence.auth.Credentials;
 import io.whence.service.call.CallTrace;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
 import io.whence.service.call.RequestContext;
+import java.net.SocketAddress;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,10 @@ public final class GrpcContexts {
   static final Context.Key<Caller> CALLER = Context.key("caller");
   private static final Attributes.Key<Connection> CONNECTION =
       Attributes.Key.create("whence-connection");
+
+  private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+  private static final Metadata.Key<String> FORWARDED_CERT = key("x-forwarded-client-cert");
+  private static final Metadata.Key<String> REQUEST_ID = key("x-request-id");
 
   private GrpcContexts() {}
 
@@ -44,15 +50,31 @@ public final class GrpcContexts {
     };
   }
 
-  /** A server interceptor that records the caller. */
+  /** A server interceptor that records the caller and its credentials for the dispatcher. */
   public static <Q, R> ServerCall.Listener<Q> recordCaller(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     Attributes attributes = call.getAttributes();
     Connection connection =
         Objects.requireNonNullElseGet(attributes.get(CONNECTION), Connection::new);
+    SocketAddress address = attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+    Credentials credentials =
+        new Credentials(
+            header(headers, AUTHORIZATION),
+            header(headers, FORWARDED_CERT),
+            attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
+            address);
     Caller caller =
-        new Caller(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), connection, TRACE.get());
+        new Caller(address, connection, TRACE.get(), credentials, header(headers, REQUEST_ID));
     return Contexts.interceptCall(Context.current().withValue(CALLER, caller), call, headers, next);
+  }
+
+  private static Metadata.Key<String> key(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  private static String header(Metadata headers, Metadata.Key<String> key) {
+    Iterable<String> values = headers.getAll(key);
+    return values == null ? "" : String.join(",", values);
   }
 
   /** Captures the current call. Call it inside the service method. */

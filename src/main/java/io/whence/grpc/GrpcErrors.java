@@ -60,7 +60,8 @@ public final class GrpcErrors {
       case OFFSET_OUT_OF_RANGE -> Status.Code.OUT_OF_RANGE;
       case DAMAGED_LOG -> Status.Code.DATA_LOSS;
       case STORAGE_FULL, OVERLOADED -> Status.Code.RESOURCE_EXHAUSTED;
-      case NOT_AUTHORIZED -> Status.Code.PERMISSION_DENIED;
+      case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
+      case NOT_AUTHORIZED, ACCESS_DENIED -> Status.Code.PERMISSION_DENIED;
       case STORAGE_ERROR, NOT_READY, DRAINING, LEADER_UNAVAILABLE -> Status.Code.UNAVAILABLE;
       case DEADLINE_EXCEEDED -> Status.Code.DEADLINE_EXCEEDED;
       case UNSUPPORTED -> Status.Code.UNIMPLEMENTED;

@@ -48,6 +48,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   private boolean requestRunning;
   private boolean ended;
   private int toRequest;
+  private Runnable stopAccessChecks = () -> {};
 
   TimestampStream(TimestampStreams streams, ServerCallStreamObserver<EncodedMessage> client) {
     this.streams = streams;
@@ -68,7 +69,15 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     if (rejection.isPresent()) {
       fail(rejection.get());
     } else {
-      client.request(WINDOW);
+      stopAccessChecks =
+          dispatcher.superviseStream(
+              streams.operation(), caller, () -> client.request(WINDOW), this::denied);
+    }
+  }
+
+  private void denied(WhenceException failure) {
+    if (!ended) {
+      fail(failure);
     }
   }
 
@@ -216,6 +225,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
 
   private void end() {
     ended = true;
+    stopAccessChecks.run();
     dropRequests();
     sent.end();
     dispatcher.closeStream(caller);

@@ -145,6 +145,22 @@ public final class ServeOptions {
     settings.accept("whence.grpc.allow-plaintext", String.valueOf(value));
   }
 
+  @Option(
+      names = "--policy",
+      paramLabel = "FILE",
+      description = "Authenticate clients and enforce this access policy (YAML).")
+  void policy(String value) {
+    set("--policy", "whence.access.policy", value);
+  }
+
+  @Option(
+      names = "--read-only",
+      arity = "0",
+      description = "Reject commits, resets and all other changes.")
+  void readOnly(boolean value) {
+    settings.accept("whence.access.read-only", String.valueOf(value));
+  }
+
   @Option(names = "--no-embedded", arity = "0", description = "Disable the embedded source.")
   void noEmbedded(boolean value) {
     settings.accept("whence.embedded.enabled", String.valueOf(!value));

@@ -39,7 +39,9 @@ public enum ErrorReason {
   LEADER_UNAVAILABLE(true),
   NOT_AUTHORIZED(false),
   GROUP_ACTIVE(false),
-  NOT_FOLLOWED(false);
+  NOT_FOLLOWED(false),
+  UNAUTHENTICATED(false),
+  ACCESS_DENIED(false);
 
   private final boolean retriable;
 

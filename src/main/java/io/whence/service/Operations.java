@@ -1,6 +1,14 @@
 package io.whence.service;
 
+import static io.whence.auth.Permission.ADMIN;
+import static io.whence.auth.Permission.COMMIT;
+import static io.whence.auth.Permission.LOOKUP;
+import static io.whence.auth.Permission.READ_RECORDS;
+import static io.whence.auth.Permission.RESET;
+import static io.whence.auth.Permission.WRITE;
+
 import io.smallrye.mutiny.Uni;
+import io.whence.auth.Permission;
 import io.whence.commit.lag.LagReader;
 import io.whence.commit.reset.ResetPlanner;
 import io.whence.commit.reset.ResetPlans;
@@ -69,8 +77,8 @@ import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 
 /**
- * Declares every RPC with its worker pool and handler. Transports pass these to the dispatcher.
- * Thread safety: thread-safe.
+ * Declares every RPC with its permission, worker pool and handler. Transports pass these to the
+ * dispatcher. Thread safety: thread-safe.
  */
 public final class Operations {
   public final Operation<ResolveTimestampRequest, EncodedMessage> resolveTimestamp;
@@ -85,14 +93,25 @@ public final class Operations {
   public final Operation<ListTopicsRequest, ListTopicsResponse> listTopics;
   public final Operation<DescribeTopicRequest, DescribeTopicResponse> describeTopic;
   public final Operation<ReadRequest, ReadResponse> read;
-  public final Operation<CommitOffsetRequest, CommitOffsetResponse> commitOffset;
+  public final Operation<CommitOffsetRequest, CommitOffsetResponse> commitOffset =
+      write("CommitOffset", COMMIT, CommitHandler::commit, CommitOffsetResponse::getResultsCount);
   public final Operation<ApplyResetRequest, ApplyResetResponse> applyReset;
-  public final Operation<DeleteOffsetRequest, DeleteOffsetResponse> deleteOffset;
-  public final Operation<DeleteGroupRequest, DeleteGroupResponse> deleteGroup;
-  public final Operation<CreateTopicRequest, CreateTopicResponse> createTopic;
-  public final Operation<DeleteTopicRequest, DeleteTopicResponse> deleteTopic;
-  public final Operation<AppendRequest, AppendResponse> append;
-  public final Operation<TrimLogRequest, TrimLogResponse> trimLog;
+  public final Operation<DeleteOffsetRequest, DeleteOffsetResponse> deleteOffset =
+      write(
+          "DeleteOffset",
+          RESET,
+          GroupDeletions::deleteOffsets,
+          DeleteOffsetResponse::getResultsCount);
+  public final Operation<DeleteGroupRequest, DeleteGroupResponse> deleteGroup =
+      write("DeleteGroup", ADMIN, GroupDeletions::deleteGroup, response -> 1);
+  public final Operation<CreateTopicRequest, CreateTopicResponse> createTopic =
+      write("CreateTopic", ADMIN, sync(TopicHandlers::create), response -> 1);
+  public final Operation<DeleteTopicRequest, DeleteTopicResponse> deleteTopic =
+      write("DeleteTopic", ADMIN, sync(TopicHandlers::delete), response -> 1);
+  public final Operation<AppendRequest, AppendResponse> append =
+      write("Append", WRITE, AppendHandler::append, AppendResponse::getResultsCount);
+  public final Operation<TrimLogRequest, TrimLogResponse> trimLog =
+      write("TrimLog", ADMIN, sync(TrimHandler::trim), TrimLogResponse::getResultsCount);
 
   public Operations(
       PartitionResolver resolver, Watches watches, ResetPlans plans, InstantSource clock) {
@@ -101,46 +120,44 @@ public final class Operations {
     resolveTimestamp =
         new Operation.Sliced<>(
             "ResolveTimestamp",
+            LOOKUP,
             (request, scope) -> new TimestampLookup(resolver, request, scope, workspaces));
     streamResolveTimestamp =
         new Operation.Sliced<>(
             "StreamResolveTimestamp",
+            LOOKUP,
             (message, scope) -> TimestampLookup.streamed(resolver, message, scope, workspaces));
-    watchTimestamp = new Operation.Streaming<>("WatchTimestamp", watches::watch);
-    resolveWindow = lookup("ResolveWindow", new WindowHandler(resolver)::handle);
-    resolveOffset = lookup("ResolveOffset", new OffsetHandler(resolver)::handle);
-    fetchOffset = lookup("FetchOffset", FetchHandler::fetch);
-    listGroups = lookup("ListGroups", GroupListing::list);
-    getGroupLag = lookup("GetGroupLag", new LagHandler(new LagReader())::handle);
-    planReset = lookup("PlanReset", new PlanResetHandler(new ResetPlanner(clock), plans)::handle);
-    listTopics = lookup("ListTopics", sync(TopicHandlers::list));
-    describeTopic = lookup("DescribeTopic", sync(TopicDescriptions::describe));
-    read = lookup("Read", sync(ReadHandler::read));
-    commitOffset =
-        write("CommitOffset", CommitHandler::commit, CommitOffsetResponse::getResultsCount);
+    watchTimestamp = new Operation.Streaming<>("WatchTimestamp", LOOKUP, watches::watch);
+    resolveWindow = lookup("ResolveWindow", LOOKUP, new WindowHandler(resolver)::handle);
+    resolveOffset = lookup("ResolveOffset", LOOKUP, new OffsetHandler(resolver)::handle);
+    fetchOffset = lookup("FetchOffset", LOOKUP, FetchHandler::fetch);
+    listGroups = lookup("ListGroups", LOOKUP, GroupListing::list);
+    getGroupLag = lookup("GetGroupLag", LOOKUP, new LagHandler(new LagReader())::handle);
+    planReset =
+        lookup("PlanReset", RESET, new PlanResetHandler(new ResetPlanner(clock), plans)::handle);
+    listTopics = lookup("ListTopics", LOOKUP, sync(TopicHandlers::list));
+    describeTopic = lookup("DescribeTopic", LOOKUP, sync(TopicDescriptions::describe));
+    read = lookup("Read", READ_RECORDS, sync(ReadHandler::read));
     applyReset =
         write(
             "ApplyReset",
+            RESET,
             new ApplyResetHandler(plans)::apply,
             ApplyResetResponse::getPartitionsCount);
-    deleteOffset =
-        write("DeleteOffset", GroupDeletions::deleteOffsets, DeleteOffsetResponse::getResultsCount);
-    deleteGroup = write("DeleteGroup", GroupDeletions::deleteGroup, response -> 1);
-    createTopic = write("CreateTopic", sync(TopicHandlers::create), response -> 1);
-    deleteTopic = write("DeleteTopic", sync(TopicHandlers::delete), response -> 1);
-    append = write("Append", AppendHandler::append, AppendResponse::getResultsCount);
-    trimLog = write("TrimLog", sync(TrimHandler::trim), TrimLogResponse::getResultsCount);
   }
 
   private static <Q, R> Operation<Q, R> lookup(
-      String name, BiFunction<Q, CallScope, Uni<R>> handler) {
+      String name, Permission permission, BiFunction<Q, CallScope, Uni<R>> handler) {
     // Lookups complete on a worker, so their responses need no handoff.
-    return new Operation.Pooled<>(name, WorkerPool.LOOKUPS, handler, response -> 0);
+    return new Operation.Pooled<>(name, permission, WorkerPool.LOOKUPS, handler, response -> 0);
   }
 
   private static <Q, R> Operation<Q, R> write(
-      String name, BiFunction<Q, CallScope, Uni<R>> handler, ToIntFunction<R> resultCount) {
-    return new Operation.Pooled<>(name, WorkerPool.WRITES, handler, resultCount);
+      String name,
+      Permission permission,
+      BiFunction<Q, CallScope, Uni<R>> handler,
+      ToIntFunction<R> resultCount) {
+    return new Operation.Pooled<>(name, permission, WorkerPool.WRITES, handler, resultCount);
   }
 
   private static <Q, R> BiFunction<Q, CallScope, Uni<R>> sync(BiFunction<Q, CallScope, R> handler) {

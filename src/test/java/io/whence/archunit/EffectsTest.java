@@ -40,6 +40,7 @@ class EffectsTest {
               "io.whence.source..",
               "io.whence.kafka",
               "io.whence.app.tls..",
+              "io.whence.app.access",
               LAUNCH,
               CLI)
           .should()

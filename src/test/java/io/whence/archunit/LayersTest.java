@@ -60,7 +60,9 @@ class LayersTest {
       commit.lag: commit resolve
       commit.reset: commit resolve
       v1:
-      service.call: commit v1
+      auth: model
+      service.access: auth commit.format
+      service.call: service.access v1
       service.request: service.call resolve
       service.lookup: service.request
       service.watch: service.lookup
@@ -72,6 +74,7 @@ class LayersTest {
       app.config: source.kafka
       app.threads: app.config ops
       app.tls: model
+      app.access: app.threads
       app.server: app.threads app.tls grpc
       app: app.server source.embedded source.archive commit.kafka
       launch:
@@ -128,6 +131,8 @@ class LayersTest {
       noClasses()
           .that()
           .doNotBelongToAnyOf(PartitionReads.class)
+          .and()
+          .doNotHaveSimpleName("SourceView")
           .should()
           .callMethod(LogSource.class, "catchUp", Collection.class, BrokerWait.class);
 
@@ -139,6 +144,10 @@ class LayersTest {
           .should()
           .dependOnClassesThat()
           .belongToAnyOf(CallScope.class);
+
+  @ArchTest
+  static final ArchRule handlers_cannotBypassTheAccessViews =
+      noClasses().should().callMethod(CallScope.class, "sources");
 
   @ArchTest
   static final ArchRule packages_haveNoCycles =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.smallrye.mutiny.Uni;
+import io.whence.auth.Permission;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
@@ -92,6 +93,7 @@ class DispatcherTest {
         runner,
         new Operation.Pooled<String, String>(
             "Test",
+            Permission.LOOKUP,
             WorkerPool.LOOKUPS,
             (request, scope) -> Uni.createFrom().completionStage(disk),
             answer -> results),

@@ -2,10 +2,14 @@ package io.whence.grpc;
 
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import io.whence.auth.Credentials;
+import io.whence.auth.Permission;
 import io.whence.commit.reset.PlanLimits;
 import io.whence.commit.reset.ResetPlans;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.Operations;
+import io.whence.service.access.AccessControl;
+import io.whence.service.access.AccessRequest;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.CallScope;
@@ -44,7 +48,7 @@ public final class GrpcCalls {
       Dispatcher dispatcher, StreamObserver<R> observer, Function<CallScope, SlicedTask<R>> task) {
     UnaryCall.run(
         dispatcher,
-        new Operation.Sliced<>("Test", (request, scope) -> task.apply(scope)),
+        new Operation.Sliced<>("Test", Permission.LOOKUP, (request, scope) -> task.apply(scope)),
         "request",
         observer);
   }
@@ -56,7 +60,7 @@ public final class GrpcCalls {
       StreamObserver<WatchTimestampResponse> observer) {
     ServerStreamCall.run(
         dispatcher(new HandLoop(), source),
-        new Operation.Streaming<>("WatchTimestamp", watches::watch),
+        new Operation.Streaming<>("WatchTimestamp", Permission.LOOKUP, watches::watch),
         request,
         observer);
   }
@@ -82,8 +86,18 @@ public final class GrpcCalls {
   public static CallScope scope(
       String rpc, long nowMs, OpenSources sources, CallLimits limits, CallListener listener) {
     RequestContext context = GrpcContexts.current().within(limits.defaultDeadline());
+    AccessRequest request =
+        new AccessRequest(
+            rpc, Permission.LOOKUP, AccessRequest.Kind.QUERY, Credentials.NONE, () -> "", "");
     return new CallScope(
-        rpc, nowMs, context, sources, BrokerWaits.inline(context), limits, listener);
+        rpc,
+        nowMs,
+        context,
+        sources,
+        BrokerWaits.inline(context),
+        limits,
+        listener,
+        AccessControl.NONE.authorize(request).join());
   }
 
   public static InputStream bytes(EncodedMessage message) {

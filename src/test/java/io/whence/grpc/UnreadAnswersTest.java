@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.smallrye.mutiny.Uni;
+import io.whence.auth.Permission;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
 import io.whence.service.call.Dispatcher;
@@ -58,6 +59,7 @@ class UnreadAnswersTest {
       Operation<String, ListTopicsResponse> operation =
           new Operation.Pooled<>(
               "ListTopics",
+              Permission.LOOKUP,
               WorkerPool.LOOKUPS,
               (request, scope) -> Uni.createFrom().item(answer),
               response -> 1);

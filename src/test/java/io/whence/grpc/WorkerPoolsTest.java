@@ -11,6 +11,7 @@ import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.smallrye.mutiny.Uni;
+import io.whence.auth.Permission;
 import io.whence.resolve.LogResolver;
 import io.whence.service.Operations;
 import io.whence.service.call.CallLimits;
@@ -201,6 +202,7 @@ class WorkerPoolsTest {
                 runner,
                 new Operation.Pooled<String, String>(
                     rpc,
+                    Permission.LOOKUP,
                     pool(rpc),
                     (request, scope) -> {
                       begun.add(rpc);

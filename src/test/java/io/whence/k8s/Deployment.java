@@ -14,14 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 enum Deployment {
   EMBEDDED("embedded"),
-  EMBEDDED_ALL("embedded", "tls", "monitoring", "tracing"),
+  EMBEDDED_ALL("embedded", "tls", "monitoring", "tracing", "access"),
   KAFKA("kafka"),
   KAFKA_TLS("kafka", "tls", "oauth"),
   KAFKA_MONITORING("kafka", "monitoring"),
   KAFKA_STACK("kafka", "monitoring", "prometheus-stack"),
   MESH("mesh"),
   MESH_MONITORING("mesh", "monitoring"),
-  MESH_TRACING("mesh", "tracing");
+  MESH_TRACING("mesh", "tracing", "access");
 
   private static final Path SCRATCH = Path.of("target/kustomize/deployments");
   private static final Map<Deployment, String> YAML = new ConcurrentHashMap<>();

@@ -25,6 +25,7 @@ public final class EnvironmentChecks {
   private static final Set<String> OF_COMMAND_LINE =
       Set.of(
           "WHENCE_SERVER",
+          "WHENCE_TOKEN",
           "WHENCE_TLS",
           "WHENCE_TLS_CA",
           "WHENCE_TLS_CERT",

@@ -42,6 +42,8 @@ public interface WhenceConfig {
 
   HttpConfig http();
 
+  AccessConfig access();
+
   LoggingConfig log();
 
   TracesConfig traces();

@@ -33,6 +33,8 @@ public final class ServerOptions {
 
   @Mixin private TlsOptions tls = new TlsOptions();
 
+  @Mixin private TokenOptions token = new TokenOptions();
+
   /** Returns the name of the source, or an empty text. */
   public String source() {
     return source;
@@ -40,7 +42,7 @@ public final class ServerOptions {
 
   /** Opens a connection; nothing is sent before the first call. */
   public Client connect() {
-    return Client.open(address(), timeout(), tls.transport());
+    return Client.open(address(), timeout(), token.addTo(tls.transport()));
   }
 
   private String address() {

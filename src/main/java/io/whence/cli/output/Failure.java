@@ -237,6 +237,7 @@ public record Failure(
       return "Increase --timeout, or query fewer partitions.";
     }
     return switch (info.getReason()) {
+      case "UNAUTHENTICATED" -> "Pass a valid token in WHENCE_TOKEN or --token-file FILE.";
       case "UNKNOWN_TOPIC" -> "Run 'whence topics' to list the topics.";
       case "UNKNOWN_SOURCE" ->
           "Run 'whence topics' to list the sources, and select one with --source.";

@@ -1,9 +1,12 @@
 package io.whence.service.call;
 
+import io.whence.auth.Permission;
+import io.whence.auth.Resource;
 import io.whence.commit.GroupOffsets;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
+import io.whence.service.access.CallAccess;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
@@ -23,7 +26,8 @@ public record CallScope(
     OpenSources sources,
     BrokerWait brokerWait,
     CallLimits limits,
-    CallListener listener) {
+    CallListener listener,
+    CallAccess access) {
   public Caller caller() {
     return context.caller();
   }
@@ -44,19 +48,27 @@ public record CallScope(
     return slice.isOver();
   }
 
-  /** Returns all sources, including those that are not ready. */
+  /** Returns the sources visible to the caller, including those that are not ready. */
   public SourceCatalog catalog() {
-    return sources.catalog();
+    return access.view(sources.catalog());
+  }
+
+  /** Like {@link #catalog()}, but first requires access to the source, if one is named. */
+  public SourceCatalog catalog(String source) {
+    if (!source.isEmpty()) {
+      access.require(Permission.LOOKUP, Resource.source(source));
+    }
+    return catalog();
   }
 
   /** Returns a source, or throws {@code NOT_READY} while it loads. */
   public LogSource source(String name) {
-    return ready(catalog().source(name));
+    return ready(catalog(name).source(name));
   }
 
   /** Like {@link #source}, but requires a writable source. */
   public WritableLogSource writable(String name) {
-    return ready(catalog().writable(name));
+    return ready(catalog(name).writable(name));
   }
 
   public GroupOffsets groupOffsets(LogSource source) {
@@ -68,12 +80,12 @@ public record CallScope(
           "source",
           source.name());
     }
-    return groups;
+    return access.view(source.name(), groups, brokerWait);
   }
 
   public List<String> groupWarnings(LogSource source) {
     GroupOffsets groups = sources.groupOffsets().get(source.name());
-    return groups == null ? List.of() : groups.warnings();
+    return groups == null ? List.of() : groupOffsets(source).warnings();
   }
 
   private <S extends LogSource> S ready(S source) {

@@ -1,5 +1,8 @@
 package io.whence.service.call;
 
+import io.whence.auth.Credentials;
+import io.whence.auth.Permission;
+import io.whence.service.access.AccessRequest;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -10,11 +13,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the remote address, or null if unknown
  * @param connection holds the client's quotas
+ * @param requestId the {@code x-request-id} header for the audit log, or empty
  */
-public record Caller(@Nullable SocketAddress address, Connection connection, CallTrace trace) {
+public record Caller(
+    @Nullable SocketAddress address,
+    Connection connection,
+    CallTrace trace,
+    Credentials credentials,
+    String requestId) {
 
   public Caller(@Nullable SocketAddress address, Connection connection) {
-    this(address, connection, CallTrace.NONE);
+    this(address, connection, CallTrace.NONE, Credentials.NONE, "");
+  }
+
+  AccessRequest accessRequest(String rpc, Permission permission, AccessRequest.Kind kind) {
+    return new AccessRequest(rpc, permission, kind, credentials, this::name, requestId);
   }
 
   /** Returns the remote host and port, or an empty string if unknown. */

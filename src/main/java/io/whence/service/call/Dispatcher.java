@@ -3,19 +3,24 @@ package io.whence.service.call;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.whence.model.WhenceException;
+import io.whence.service.access.AccessControl;
+import io.whence.service.access.AccessRequest;
+import io.whence.service.access.CallAccess;
 import io.whence.source.BrokerWait;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry to the service layer for every unary call, stream message and watch. It admits a
- * request, applies the default deadline, runs the operation on the right thread, and turns every
- * failure into a {@link WhenceException}. Its methods never block.
+ * The entry to the service layer for every unary call, stream message and watch. It admits and
+ * authorizes a request, applies the default deadline, runs the operation on the right thread, and
+ * turns every failure into a {@link WhenceException}. Its methods never block.
  *
  * <p>Clients cancel through the {@link RequestContext}. Neither cancellation nor a deadline aborts
  * a write that has started. Thread safety: thread-safe.
@@ -34,8 +39,19 @@ public final class Dispatcher {
   private final Supplier<OpenSources> sources;
   private final CallListener listener;
   private final CallAdmission admission;
+  private final CallGate gate;
   private final Semaphore lookupWaits = new Semaphore(MAX_BROKER_WAITS);
   private final Semaphore writeWaits = new Semaphore(MAX_BROKER_WAITS);
+
+  /** Creates a dispatcher without access control or an audit log. */
+  public Dispatcher(
+      CallThreads threads,
+      InstantSource clock,
+      CallLimits limits,
+      Supplier<OpenSources> sources,
+      CallListener listener) {
+    this(threads, clock, limits, sources, listener, AccessControl.NONE);
+  }
 
   /** Creates a dispatcher. {@code sources} throws {@code NOT_READY} until the sources are open. */
   public Dispatcher(
@@ -43,7 +59,9 @@ public final class Dispatcher {
       InstantSource clock,
       CallLimits limits,
       Supplier<OpenSources> sources,
-      CallListener listener) {
+      CallListener listener,
+      AccessControl access) {
+    this.gate = new CallGate(access, threads, listener);
     this.threads = threads;
     this.slices = new SliceScheduler(threads);
     this.clock = clock;
@@ -63,12 +81,15 @@ public final class Dispatcher {
   public <Q, R> Multi<R> stream(
       Operation.Streaming<Q, R> operation, Q request, RequestContext context) {
     String rpc = operation.name();
+    AccessRequest call =
+        context.caller().accessRequest(rpc, operation.permission(), AccessRequest.Kind.STREAM);
+    Function<CallAccess, Multi<R>> start =
+        access ->
+            operation
+                .handler()
+                .apply(request, scope(rpc, WorkerPool.LOOKUPS, clock.millis(), context, access));
     return Multi.createFrom()
-        .<R>deferred(
-            () ->
-                operation
-                    .handler()
-                    .apply(request, scope(rpc, WorkerPool.LOOKUPS, clock.millis(), context)))
+        .<R>deferred(() -> gate.stream(call, context, start))
         .onFailure()
         .transform(failure -> CallErrors.report(rpc, failure, listener));
   }
@@ -89,6 +110,23 @@ public final class Dispatcher {
     return admission
         .enterStream(caller.connection())
         .map(reason -> overloaded(operation, caller, reason));
+  }
+
+  /**
+   * Authorizes a client stream now and while it is open; its messages are also authorized
+   * individually. Each callback runs at most once, on the calling event loop.
+   *
+   * @return an action that stops the checks
+   */
+  public Runnable superviseStream(
+      Operation<?, ?> operation,
+      Caller caller,
+      Runnable onAllowed,
+      Consumer<WhenceException> onDenied) {
+    return gate.supervise(
+        accessRequest(operation, caller),
+        onAllowed,
+        failure -> onDenied.accept(CallErrors.report(operation.name(), failure, listener)));
   }
 
   public void closeStream(Caller caller) {
@@ -116,9 +154,21 @@ public final class Dispatcher {
     return limits;
   }
 
+  private static AccessRequest accessRequest(Operation<?, ?> operation, Caller caller) {
+    boolean mutates = operation.pool() == WorkerPool.WRITES;
+    return caller.accessRequest(
+        operation.name(),
+        operation.permission(),
+        mutates ? AccessRequest.Kind.MUTATION : AccessRequest.Kind.QUERY);
+  }
+
   private <Q, R> Uni<R> execute(
-      Operation<Q, R> operation, Q request, long arrivalMs, RequestContext context) {
-    CallScope scope = scope(operation.name(), operation.pool(), arrivalMs, context);
+      Operation<Q, R> operation,
+      Q request,
+      long arrivalMs,
+      RequestContext context,
+      CallAccess access) {
+    CallScope scope = scope(operation.name(), operation.pool(), arrivalMs, context, access);
     if (operation instanceof Operation.Sliced<Q, R> sliced) {
       return slices.run(sliced.handler().apply(request, scope), context);
     }
@@ -127,7 +177,8 @@ public final class Dispatcher {
         .runSubscriptionOn(task -> threads.submit(operation.pool(), context, task));
   }
 
-  private CallScope scope(String rpc, WorkerPool pool, long arrivalMs, RequestContext context) {
+  private CallScope scope(
+      String rpc, WorkerPool pool, long arrivalMs, RequestContext context, CallAccess access) {
     BrokerWait wait =
         new BrokerWait(
             context,
@@ -140,7 +191,8 @@ public final class Dispatcher {
         sources.get(),
         wait,
         limits,
-        context.caller().trace().decorate(listener));
+        context.caller().trace().decorate(listener),
+        access);
   }
 
   private static <Q, R> Uni<R> runOnWorker(
@@ -210,12 +262,19 @@ public final class Dispatcher {
       Uni<R> response =
           rejection != null
               ? Uni.createFrom().failure(rejection)
-              : Uni.createFrom().deferred(() -> execute(operation, request, arrivalMs, bounded));
+              : Uni.createFrom().deferred(() -> authorizeAndExecute(request, bounded));
       return response
           .onFailure()
           .transform(this::clientError)
           .onTermination()
           .invoke(this::release);
+    }
+
+    private Uni<R> authorizeAndExecute(Q request, RequestContext context) {
+      return gate.call(
+          accessRequest(operation, caller),
+          context,
+          access -> execute(operation, request, arrivalMs, context, access));
     }
 
     public void release() {

@@ -2,6 +2,7 @@ package io.whence.service.call;
 
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
+import io.whence.auth.Permission;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 
@@ -18,6 +19,9 @@ public sealed interface Operation<Q, R> {
 
   WorkerPool pool();
 
+  /** Returns what the caller needs on each resource that the handler uses. There is no default. */
+  Permission permission();
+
   /**
    * Starts on a worker, which is free again once the handler returns.
    *
@@ -26,13 +30,15 @@ public sealed interface Operation<Q, R> {
    */
   record Pooled<Q, R>(
       String name,
+      Permission permission,
       WorkerPool pool,
       BiFunction<Q, CallScope, Uni<R>> handler,
       ToIntFunction<R> resultCount)
       implements Operation<Q, R> {}
 
   /** Runs in time slices on the event loop, and moves to a worker only for I/O. */
-  record Sliced<Q, R>(String name, BiFunction<Q, CallScope, SlicedTask<R>> handler)
+  record Sliced<Q, R>(
+      String name, Permission permission, BiFunction<Q, CallScope, SlicedTask<R>> handler)
       implements Operation<Q, R> {
     @Override
     public WorkerPool pool() {
@@ -41,5 +47,6 @@ public sealed interface Operation<Q, R> {
   }
 
   /** A long-lived server stream. It has no default deadline and enforces its own quota. */
-  record Streaming<Q, R>(String name, BiFunction<Q, CallScope, Multi<R>> handler) {}
+  record Streaming<Q, R>(
+      String name, Permission permission, BiFunction<Q, CallScope, Multi<R>> handler) {}
 }

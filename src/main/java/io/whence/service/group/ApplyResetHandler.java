@@ -42,7 +42,7 @@ public final class ApplyResetHandler {
     FallbackChoice choice = choice(request);
     LogSource source = scope.source(request.getSource());
     GroupOffsets offsets = scope.groupOffsets(source);
-    ResetPlan plan = plan(request.getPlanId(), source);
+    ResetPlan plan = plan(request.getPlanId(), source, scope);
     FallbackDecision decision =
         new FallbackDecision(choice, accepted(request, plan, scope.limits()));
     String writer = request.getWriter().isEmpty() ? scope.caller().name() : request.getWriter();
@@ -78,8 +78,9 @@ public final class ApplyResetHandler {
     };
   }
 
-  private ResetPlan plan(String id, LogSource source) {
+  private ResetPlan plan(String id, LogSource source, CallScope scope) {
     ResetPlan plan = plans.find(id);
+    PlanAccess.requireToApply(plan, scope.access());
     if (!plan.source().equals(source.name())) {
       throw WhenceException.of(
           ErrorReason.UNKNOWN_PLAN,

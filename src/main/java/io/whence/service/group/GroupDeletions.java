@@ -9,6 +9,7 @@ import io.whence.service.call.CallScope;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.QueryChecks;
+import io.whence.source.LogSource;
 import io.whence.v1.DeleteGroupRequest;
 import io.whence.v1.DeleteGroupResponse;
 import io.whence.v1.DeleteOffsetRequest;
@@ -37,8 +38,13 @@ public final class GroupDeletions {
   public static Uni<DeleteOffsetResponse> deleteOffsets(
       DeleteOffsetRequest request, CallScope scope) {
     check(request, scope);
-    GroupOffsets groups = scope.groupOffsets(scope.source(request.getSource()));
+    LogSource source = scope.source(request.getSource());
+    GroupOffsets groups = scope.groupOffsets(source);
     String group = request.getGroup();
+    scope
+        .access()
+        .requireOffsets(
+            source.name(), group, request.getTopicsList().stream().map(TopicPartitions::getTopic));
     return groups
         .fetch(List.of(group), scope.brokerWait())
         .map(fetched -> List.copyOf(partitions(request, fetched.group(group))))

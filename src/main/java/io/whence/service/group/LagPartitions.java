@@ -69,7 +69,7 @@ final class LagPartitions {
     try {
       return logs.info(topic).partitionCount();
     } catch (WhenceException e) {
-      if (e.reason() == ErrorReason.UNKNOWN_TOPIC) {
+      if (e.reason() == ErrorReason.UNKNOWN_TOPIC || e.reason() == ErrorReason.ACCESS_DENIED) {
         return 0;
       }
       throw e;

@@ -66,6 +66,7 @@ public final class PlanResetHandler {
 
   private Uni<PlanResetResponse> checkAndPlan(
       ResetRequest reset, LogSource source, ScanLimits limits, CallScope scope) {
+    PlanAccess.requireToPlan(reset, source.name(), scope.access());
     return ResetRisks.check(reset.group(), source, scope)
         .chain(
             risks ->

@@ -1,6 +1,7 @@
 package io.whence.service.topic;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.whence.auth.Resource;
 import io.whence.log.LogSnapshot;
 import io.whence.log.StoredRecord;
 import io.whence.model.ErrorReason;
@@ -58,6 +59,13 @@ public final class ReadHandler {
     ReadRange range = new ReadRange(partition, offset, maxRecords, maxBytes, isolation);
     List<StoredRecord> records = source.read(log, range, scope.cancellation());
     SameTopic.require(source, request.getTopic(), topicId);
+    scope
+        .access()
+        .audit("read", Resource.topic(source.name(), partition.topic()))
+        .with("partition", partition.partition())
+        .with("offset", offset)
+        .with("records", records.size())
+        .write();
     return response(records, bounds);
   }
 

@@ -56,7 +56,7 @@ public final class TopicHandlers {
     List<LogSource> sources =
         request.getSource().isEmpty()
             ? scope.catalog().all()
-            : List.of(scope.catalog().source(request.getSource()));
+            : List.of(scope.catalog(request.getSource()).source(request.getSource()));
     ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder();
     for (LogSource source : sources) {
       boolean ready = source.isReady();

@@ -1,0 +1,2 @@
+# Denies every call. Replace it in your overlay; docs/security.md describes the format.
+grants: []

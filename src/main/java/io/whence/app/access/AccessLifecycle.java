@@ -1,0 +1,95 @@
+package io.whence.app.access;
+
+import io.whence.app.config.AccessConfig;
+import io.whence.app.config.CheckedConfig;
+import io.whence.app.config.GrpcConfig;
+import io.whence.app.config.StartRefusal;
+import io.whence.app.threads.NamedThreads;
+import io.whence.app.threads.PeriodicThread;
+import io.whence.auth.InvalidPolicyException;
+import io.whence.service.access.AccessControl;
+import io.whence.service.access.AuditLog;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jboss.logging.Logger;
+
+/**
+ * Creates the server's access control. Without a policy it starts no thread and loads no parser.
+ */
+@Singleton
+class AccessLifecycle {
+  private static final Logger LOG = Logger.getLogger("io.whence.access");
+  private static final Logger AUDIT = Logger.getLogger("io.whence.audit");
+  private static final int VERIFIER_THREADS = 2;
+  private static final int MAX_QUEUED_TOKENS = 2_000;
+
+  private final List<ExecutorService> executors = new CopyOnWriteArrayList<>();
+
+  @Produces
+  @Singleton
+  AccessControl accessControl(CheckedConfig config, InstantSource clock) {
+    AccessConfig access = config.values().access();
+    PolicyFile policy = access.policy().isPresent() ? watch(access.policy().get(), clock) : null;
+    warnIfExposed(config.values().grpc(), access);
+    return new AccessControl(
+        policy, access.readOnly(), new AuditLog(AUDIT::info, System::nanoTime), System::nanoTime);
+  }
+
+  private PolicyFile watch(Path path, InstantSource clock) {
+    ExecutorService verifier =
+        new ThreadPoolExecutor(
+            VERIFIER_THREADS,
+            VERIFIER_THREADS,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_QUEUED_TOKENS),
+            new NamedThreads("whence-tokens"));
+    PeriodicThread reloader = new PeriodicThread(new NamedThreads("whence-policy"));
+    executors.addAll(List.of(verifier, reloader));
+    try {
+      PolicyFile file = PolicyFile.load(path, clock, verifier);
+      var unused = reloader.scheduleWithFixedDelay(file::reload, 1, 1, TimeUnit.SECONDS);
+      LOG.infof("policy loaded: file=%s", path);
+      return file;
+    } catch (IOException | InvalidPolicyException e) {
+      throw StartRefusal.of("whence.access.policy: " + path + ": " + e.getMessage());
+    }
+  }
+
+  private static void warnIfExposed(GrpcConfig grpc, AccessConfig access) {
+    exposure(grpc.host(), access.policy().isPresent(), grpc.tls().certificate().isPresent())
+        .ifPresent(LOG::warn);
+  }
+
+  /** Returns a warning if other machines can reach a server that lacks a policy or TLS. */
+  static Optional<String> exposure(String host, boolean hasPolicy, boolean hasTls) {
+    InetAddress address = new InetSocketAddress(host, 0).getAddress();
+    if ((address != null && address.isLoopbackAddress()) || (hasPolicy && hasTls)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        hasPolicy
+            ? "tokens reach " + host + " unencrypted; enable TLS unless a sidecar provides it"
+            : "no access policy: every client that connects to "
+                + host
+                + " can access all topics and groups; restrict it with --policy FILE");
+  }
+
+  @PreDestroy
+  void stop() {
+    executors.forEach(ExecutorService::shutdown);
+  }
+}

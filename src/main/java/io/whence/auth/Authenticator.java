@@ -1,0 +1,101 @@
+package io.whence.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies credentials under one version of the policy. A token takes precedence over a
+ * certificate, and an invalid token never falls back to another identity. Thread safety:
+ * thread-safe; never blocks.
+ */
+public final class Authenticator {
+  private static final String BEARER = "Bearer ";
+
+  private final Policy policy;
+  private final InstantSource clock;
+  private final Executor executor;
+  private final @Nullable OidcTokens oidc;
+
+  /** {@code executor} downloads keys and verifies signatures. It needs at least two threads. */
+  public Authenticator(Policy policy, InstantSource clock, Executor executor) {
+    this(policy, clock, executor, null);
+  }
+
+  private Authenticator(
+      Policy policy, InstantSource clock, Executor executor, @Nullable OidcTokens reused) {
+    this.policy = policy;
+    this.clock = clock;
+    this.executor = executor;
+    OidcSettings settings = policy.identities().oidc();
+    oidc = reused == null && settings != null ? new OidcTokens(settings, clock, executor) : reused;
+  }
+
+  /** Returns the authenticator for a reloaded policy. An unchanged issuer keeps its cached keys. */
+  public Authenticator with(Policy next) {
+    boolean sameIssuer = Objects.equals(policy.identities().oidc(), next.identities().oidc());
+    return new Authenticator(next, clock, executor, sameIssuer ? oidc : null);
+  }
+
+  public Policy policy() {
+    return policy;
+  }
+
+  /**
+   * Completes immediately except for a new JWT. Invalid credentials fail with {@code
+   * UNAUTHENTICATED}.
+   */
+  public CompletableFuture<Principal> authenticate(Credentials credentials) {
+    try {
+      return credentials.authorization().isEmpty()
+          ? CompletableFuture.completedFuture(
+              unexpired(certificate(credentials), "client certificate"))
+          : token(credentials.authorization());
+    } catch (WhenceException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private Principal certificate(Credentials credentials) {
+    Principal direct = CertificateIdentity.of(credentials.tls());
+    return policy.identities().proxies().contains(credentials.address(), direct)
+        ? CertificateIdentity.forwarded(credentials.forwardedCertificate())
+        : direct;
+  }
+
+  private CompletableFuture<Principal> token(String header) {
+    boolean bearer = header.regionMatches(true, 0, BEARER, 0, BEARER.length());
+    String token = bearer ? header.substring(BEARER.length()).strip() : "";
+    if (token.isEmpty()) {
+      throw rejected("the authorization header must be 'Bearer TOKEN'");
+    }
+    HashCode hash = Hashing.sha256().hashString(token, UTF_8);
+    Principal known = policy.identities().tokens().get(hash);
+    if (known != null) {
+      return CompletableFuture.completedFuture(known);
+    }
+    if (oidc == null || token.indexOf('.') < 0) {
+      throw rejected("the token is not recognized; it may have been revoked");
+    }
+    return oidc.verify(token, hash).thenApply(principal -> unexpired(principal, "token"));
+  }
+
+  private Principal unexpired(Principal principal, String credential) {
+    if (clock.millis() >= principal.expiresAtMs()) {
+      throw rejected("the " + credential + " has expired; obtain a new one");
+    }
+    return principal;
+  }
+
+  static WhenceException rejected(String problem) {
+    return WhenceException.of(ErrorReason.UNAUTHENTICATED, problem);
+  }
+}

@@ -1,0 +1,94 @@
+package io.whence.auth;
+
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+
+/** Derives a principal from a client certificate that the TLS handshake or a proxy has verified. */
+public final class CertificateIdentity {
+  private static final Integer URI_SAN = 6;
+
+  /** One {@code key=value} or {@code key="value"} of Envoy's header, and the separator after it. */
+  private static final Pattern PAIR =
+      Pattern.compile(" *+(\\w++)=(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|([^\",;]*+))([,;]|\\z)");
+
+  private CertificateIdentity() {}
+
+  /** Returns the session's client, which is anonymous if it has no readable certificate. */
+  public static Principal of(@Nullable SSLSession session) {
+    if (session == null) {
+      return Principal.ANONYMOUS;
+    }
+    try {
+      X509Certificate leaf = (X509Certificate) session.getPeerCertificates()[0];
+      List<String> uris =
+          Stream.ofNullable(leaf.getSubjectAlternativeNames())
+              .flatMap(Collection::stream)
+              .filter(name -> URI_SAN.equals(name.get(0)))
+              .map(name -> String.valueOf(name.get(1)))
+              .toList();
+      return principal(
+          uris, leaf.getSubjectX500Principal().getName(), leaf.getNotAfter().getTime());
+    } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
+      return Principal.ANONYMOUS;
+    }
+  }
+
+  /**
+   * Parses {@code x-forwarded-client-cert}. Only the last element counts, because the client can
+   * supply the earlier ones. Parsing is strict, so that an open quote cannot absorb that element.
+   */
+  static Principal forwarded(String header) {
+    List<String> uris = new ArrayList<>();
+    String subject = "";
+    Matcher pair = PAIR.matcher(header);
+    for (int at = 0; at < header.length(); at = pair.end()) {
+      if (!pair.region(at, header.length()).lookingAt()) {
+        throw Authenticator.rejected("the x-forwarded-client-cert header is malformed");
+      }
+      String value = pair.group(2) != null ? pair.group(2) : pair.group(3);
+      if (pair.group(4).equals(",")) {
+        uris.clear();
+        subject = "";
+      } else if (pair.group(1).equalsIgnoreCase("URI")) {
+        uris.add(value);
+      } else if (pair.group(1).equalsIgnoreCase("Subject")) {
+        subject = value;
+      }
+    }
+    try {
+      return principal(uris, subject, Principal.NEVER);
+    } catch (IllegalArgumentException e) {
+      throw Authenticator.rejected(
+          "the subject in x-forwarded-client-cert is not an RFC 2253 name");
+    }
+  }
+
+  /** Normalizes a distinguished name, so that spacing and the case of its keys do not matter. */
+  static String subjectName(String subject) {
+    return "cert:" + new X500Principal(subject).getName();
+  }
+
+  private static Principal principal(List<String> uris, String subject, long expiresAtMs) {
+    List<String> names = new ArrayList<>();
+    // A SPIFFE certificate has exactly one URI.
+    if (uris.size() == 1 && uris.get(0).startsWith("spiffe://")) {
+      names.add(uris.get(0));
+    }
+    if (!subject.isEmpty()) {
+      names.add(subjectName(subject));
+    }
+    return names.isEmpty()
+        ? Principal.ANONYMOUS
+        : new Principal(names.get(0), names.subList(1, names.size()), expiresAtMs);
+  }
+}

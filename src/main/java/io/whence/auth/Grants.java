@@ -1,0 +1,42 @@
+package io.whence.auth;
+
+import java.util.stream.Stream;
+
+/**
+ * The grants of one principal. Anything that they do not allow is denied. Thread safety: immutable.
+ */
+public final class Grants {
+  private final Grant[] grants;
+
+  Grants(Stream<Grant> grants) {
+    this.grants = grants.toArray(Grant[]::new);
+  }
+
+  public boolean allows(Permission permission, Resource resource) {
+    for (Grant grant : grants) {
+      if (grant.appliesTo(permission, resource.source())
+          && grant.patterns(resource.type()).matches(resource.name())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether the permission is granted on at least one resource. */
+  public boolean allowsAny(Permission permission) {
+    for (Grant grant : grants) {
+      if (grant.permissions().contains(permission)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether every topic, or every group, of a source is visible. */
+  public boolean showsAll(Resource.Type type, String source) {
+    return Stream.of(grants)
+        .anyMatch(
+            grant ->
+                grant.appliesTo(Permission.LOOKUP, source) && grant.patterns(type).matchesAll());
+  }
+}

@@ -1,0 +1,121 @@
+package io.whence.auth;
+
+import com.google.common.hash.HashCode;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jboss.logging.Logger;
+import org.jose4j.http.Get;
+import org.jose4j.json.JsonUtil;
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.lang.JoseException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches an issuer's signing keys, found through OIDC discovery. At most one download runs at a
+ * time, and a token signed with a cached key never waits for it. Thread safety: thread-safe.
+ */
+final class IssuerKeys {
+  private static final Logger LOG = Logger.getLogger("io.whence.access");
+  private static final long REFRESH_MS = TimeUnit.MINUTES.toMillis(5);
+  private static final long MAX_AGE_MS = TimeUnit.HOURS.toMillis(1);
+
+  /** Keeps tokens with unknown key IDs from flooding the issuer. */
+  private static final long MIN_INTERVAL_MS = 2_000;
+
+  private static final int TIMEOUT_MS = 3_000;
+  private static final int MAX_TOKENS = 10_000;
+
+  /** One download. {@code verified} caches the tokens that these keys signed, by SHA-256. */
+  record KeySet(
+      String json,
+      List<JsonWebKey> keys,
+      long fetchedAtMs,
+      BoundedCache<HashCode, Principal> verified) {}
+
+  private record Download(long startedAtMs, CompletableFuture<KeySet> result) {}
+
+  private final String issuer;
+  private final InstantSource clock;
+  private final Executor executor;
+  private final AtomicReference<@Nullable Download> lastDownload = new AtomicReference<>();
+  private volatile @Nullable KeySet cached;
+
+  IssuerKeys(String issuer, InstantSource clock, Executor executor) {
+    this.issuer = issuer;
+    this.clock = clock;
+    this.executor = executor;
+  }
+
+  CompletableFuture<KeySet> current() {
+    KeySet keys = cached;
+    if (keys == null || clock.millis() - keys.fetchedAtMs() > MAX_AGE_MS) {
+      return refresh();
+    }
+    if (clock.millis() - keys.fetchedAtMs() > REFRESH_MS) {
+      var unused = refresh();
+    }
+    return CompletableFuture.completedFuture(keys);
+  }
+
+  /** Starts a download, or returns the previous one if it is running or recent. */
+  CompletableFuture<KeySet> refresh() {
+    Download last = lastDownload.get();
+    long nowMs = clock.millis();
+    if (last != null
+        && (!last.result().isDone() || Math.abs(nowMs - last.startedAtMs()) < MIN_INTERVAL_MS)) {
+      return last.result();
+    }
+    CompletableFuture<KeySet> result = new CompletableFuture<>();
+    if (!lastDownload.compareAndSet(last, new Download(nowMs, result))) {
+      return refresh();
+    }
+    try {
+      return result.completeAsync(this::download, executor);
+    } catch (RejectedExecutionException e) {
+      result.completeExceptionally(e);
+      return result;
+    }
+  }
+
+  private KeySet download() {
+    try {
+      Map<String, Object> discovery =
+          JsonUtil.parseJson(
+              get(issuer.replaceAll("/$", "") + "/.well-known/openid-configuration"));
+      if (!issuer.equals(discovery.get("issuer"))) {
+        throw new IOException("the discovery document names the issuer " + discovery.get("issuer"));
+      }
+      String json = get(OidcSettings.secureUrl(String.valueOf(discovery.get("jwks_uri"))));
+      KeySet old = cached;
+      BoundedCache<HashCode, Principal> verified =
+          old != null && old.json().equals(json) ? old.verified() : new BoundedCache<>(MAX_TOKENS);
+      KeySet keys =
+          new KeySet(json, new JsonWebKeySet(json).getJsonWebKeys(), clock.millis(), verified);
+      cached = keys;
+      return keys;
+    } catch (IOException | JoseException | RuntimeException e) {
+      LOG.warnf("cannot fetch OIDC signing keys: issuer=%s error=%s", issuer, e);
+      throw WhenceException.of(
+          ErrorReason.NOT_READY,
+          "cannot verify the token because the OIDC issuer is unavailable; retry later");
+    }
+  }
+
+  private static String get(String url) throws IOException {
+    Get http = new Get();
+    http.setConnectTimeout(TIMEOUT_MS);
+    http.setReadTimeout(TIMEOUT_MS);
+    http.setRetries(0);
+    return http.get(url).getBody();
+  }
+}

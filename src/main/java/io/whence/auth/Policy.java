@@ -1,0 +1,56 @@
+package io.whence.auth;
+
+import com.google.common.hash.HashCode;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A parsed policy file with its principals' rate limit state. Thread safety: thread-safe. */
+public final class Policy {
+  private static final int MAX_PRINCIPALS = 10_000;
+
+  /** The credentials to accept. {@code tokens} is keyed by SHA-256. */
+  record Identities(
+      Map<HashCode, Principal> tokens, @Nullable OidcSettings oidc, TrustedProxies proxies) {}
+
+  record Rate(NamePatterns principals, int perSecond) {}
+
+  private record Bucket(String principal, int perSecond) {}
+
+  /** What applies to one principal. {@code rateLimit} is null if it is unlimited. */
+  public record Entitlements(Grants grants, @Nullable RateLimit rateLimit) {}
+
+  private final Identities identities;
+  private final List<Grant> grants;
+  private final List<Rate> rates;
+  private final BoundedCache<Principal, Entitlements> byPrincipal =
+      new BoundedCache<>(MAX_PRINCIPALS);
+
+  /** Keyed by name, so that a renewed token keeps its bucket. */
+  private final BoundedCache<Bucket, RateLimit> buckets = new BoundedCache<>(MAX_PRINCIPALS);
+
+  Policy(Identities identities, List<Grant> grants, List<Rate> rates) {
+    this.identities = identities;
+    this.grants = List.copyOf(grants);
+    this.rates = List.copyOf(rates);
+  }
+
+  Identities identities() {
+    return identities;
+  }
+
+  public Entitlements entitlements(Principal principal, long nowNanos) {
+    return byPrincipal.get(principal, () -> select(principal, nowNanos));
+  }
+
+  private Entitlements select(Principal principal, long nowNanos) {
+    return new Entitlements(
+        new Grants(grants.stream().filter(grant -> principal.matches(grant.principals()))),
+        rates.stream()
+            .filter(rate -> principal.matches(rate.principals()))
+            .findFirst()
+            .map(rate -> new Bucket(principal.name(), rate.perSecond()))
+            .map(key -> buckets.get(key, () -> new RateLimit(key.perSecond(), nowNanos)))
+            .orElse(null));
+  }
+}

@@ -1,0 +1,130 @@
+package io.whence.auth;
+
+import com.google.common.hash.HashCode;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Parses the policy format described in docs/security.md. */
+public final class PolicyParser {
+  private static final String PATTERN =
+      "a name, a prefix that ends in *, or \"*\"; write several as [a, b]";
+  private static final String NAME = "[\\w.-]*\\*?";
+
+  /** Group IDs may contain any character. */
+  private static final String GROUP = "[^*]*\\*?";
+
+  private PolicyParser() {}
+
+  /** Returns the policy, or throws {@link InvalidPolicyException} for the first error. */
+  public static Policy parse(byte[] yaml) {
+    YamlValue root = YamlValue.parse(yaml);
+    root.allowKeys("tokens", "oidc", "trusted-proxies", "grants", "rate-limits");
+    root.required("grants");
+    return new Policy(
+        new Policy.Identities(
+            tokens(root.items("tokens")),
+            root.optional("oidc").map(PolicyParser::oidc).orElse(null),
+            proxies(root.items("trusted-proxies"))),
+        root.items("grants").stream().map(PolicyParser::grant).toList(),
+        root.items("rate-limits").stream().map(PolicyParser::rate).toList());
+  }
+
+  private static Map<HashCode, Principal> tokens(List<YamlValue> entries) {
+    Map<HashCode, Principal> tokens = new HashMap<>();
+    for (YamlValue entry : entries) {
+      entry.allowKeys("name", "sha256");
+      String name = entry.required("name").text("[\\w.@-]+", "letters, digits and . _ @ -");
+      YamlValue hash = entry.required("sha256");
+      String hex = hash.text("\\p{XDigit}{64}", "the token's SHA-256 hash as 64 hex digits");
+      Principal principal = new Principal("token:" + name, List.of(), Principal.NEVER);
+      if (tokens.put(HashCode.fromString(hex.toLowerCase(Locale.ROOT)), principal) != null) {
+        throw hash.error("another token has the same hash");
+      }
+    }
+    return tokens;
+  }
+
+  private static OidcSettings oidc(YamlValue entry) {
+    entry.allowKeys("issuer", "audience", "name-claim", "roles-claim");
+    return new OidcSettings(
+        entry.required("issuer").as(OidcSettings::secureUrl, "an https URL, or http on loopback"),
+        entry.required("audience").text(),
+        entry.optional("name-claim").map(YamlValue::text).orElse("sub"),
+        entry.optional("roles-claim").map(YamlValue::text).orElse("groups"));
+  }
+
+  private static TrustedProxies proxies(List<YamlValue> entries) {
+    List<TrustedProxies.Subnet> subnets = new ArrayList<>();
+    List<String> certificates = new ArrayList<>();
+    for (YamlValue entry : entries) {
+      if (entry.text().matches("(cert|spiffe):.*")) {
+        certificates.add(principal(entry));
+      } else {
+        subnets.add(
+            entry.as(
+                TrustedProxies.Subnet::parse,
+                "an IP address, a CIDR range, cert:SUBJECT or spiffe://ID"));
+      }
+    }
+    return new TrustedProxies(subnets, new NamePatterns(certificates));
+  }
+
+  private static Grant grant(YamlValue entry) {
+    entry.allowKeys("principals", "permissions", "sources", "topics", "groups");
+    Set<Permission> permissions = EnumSet.noneOf(Permission.class);
+    for (YamlValue item : entry.requiredItems("permissions")) {
+      Stream.of(Permission.values()).filter(permission(item)::includes).forEach(permissions::add);
+    }
+    if (entry.items("topics").isEmpty() && entry.items("groups").isEmpty()) {
+      throw entry.error("list 'topics', 'groups' or both");
+    }
+    return new Grant(
+        principals(entry),
+        permissions,
+        patterns(entry.requiredItems("sources"), NAME),
+        patterns(entry.items("topics"), NAME),
+        patterns(entry.items("groups"), GROUP));
+  }
+
+  private static Permission permission(YamlValue item) {
+    List<String> labels = Stream.of(Permission.values()).map(Permission::label).toList();
+    String label = item.text(String.join("|", labels), "one of " + String.join(", ", labels));
+    return Permission.values()[labels.indexOf(label)];
+  }
+
+  private static Policy.Rate rate(YamlValue entry) {
+    entry.allowKeys("principals", "requests-per-second");
+    String rate =
+        entry
+            .required("requests-per-second")
+            .text("[1-9]\\d{0,6}", "a whole number from 1 to 9999999");
+    return new Policy.Rate(principals(entry), Integer.parseInt(rate));
+  }
+
+  private static NamePatterns patterns(List<YamlValue> items, String regex) {
+    return new NamePatterns(items.stream().map(item -> item.text(regex, PATTERN)).toList());
+  }
+
+  private static NamePatterns principals(YamlValue entry) {
+    return new NamePatterns(
+        entry.requiredItems("principals").stream().map(PolicyParser::principal).toList());
+  }
+
+  private static String principal(YamlValue item) {
+    String name =
+        item.text(
+            "anonymous|(token:|oidc:|role:|cert:|spiffe://)(\\*|[^*]+\\*?)",
+            "token:NAME, oidc:NAME, role:NAME, \"cert:SUBJECT\", spiffe://ID or anonymous, with * only at the end");
+    return name.startsWith("cert:") && !name.endsWith("*")
+        ? item.as(
+            text -> CertificateIdentity.subjectName(text.substring("cert:".length())),
+            "a subject such as \"cert:CN=billing,O=Example\"")
+        : name;
+  }
+}

@@ -1,0 +1,32 @@
+package io.whence.auth;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A lock-free token bucket that holds one second of permits. Thread safety: thread-safe. */
+public final class RateLimit {
+  private static final long SECOND_NANOS = 1_000_000_000;
+
+  private final long intervalNanos;
+
+  /** When the bucket will be full again. */
+  private final AtomicLong fullAtNanos;
+
+  public RateLimit(int perSecond, long nowNanos) {
+    intervalNanos = SECOND_NANOS / perSecond;
+    fullAtNanos = new AtomicLong(nowNanos);
+  }
+
+  /** Takes a permit and returns 0, or returns the nanoseconds until one is available. */
+  public long tryAcquire(long nowNanos) {
+    while (true) {
+      long fullAt = fullAtNanos.get();
+      long debt = Math.max(0, fullAt - nowNanos) + intervalNanos;
+      if (debt > SECOND_NANOS) {
+        return debt - SECOND_NANOS;
+      }
+      if (fullAtNanos.compareAndSet(fullAt, nowNanos + debt)) {
+        return 0;
+      }
+    }
+  }
+}

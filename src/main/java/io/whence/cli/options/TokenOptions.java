@@ -1,0 +1,100 @@
+package io.whence.cli.options;
+
+import io.grpc.CallCredentials;
+import io.grpc.CompositeChannelCredentials;
+import io.grpc.Metadata;
+import io.whence.cli.output.BadInputException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Adds a bearer token to a connection. No option takes the token itself, which {@code ps} would
+ * show.
+ */
+final class TokenOptions {
+  private static final String VARIABLE = "WHENCE_TOKEN";
+  private static final String OPTION = "--token-file";
+  private static final int MAX_BYTES = 64 << 10;
+
+  @Option(
+      names = OPTION,
+      paramLabel = "FILE",
+      description = "Read a bearer token from FILE. Default: the token in WHENCE_TOKEN.")
+  private @Nullable Path file;
+
+  /** A pipe can be read only once, but a command may connect several times. */
+  private @Nullable String fileText;
+
+  Transport addTo(Transport transport) {
+    return token(System.getenv())
+        .map(
+            token ->
+                new Transport(
+                    CompositeChannelCredentials.create(transport.credentials(), new Bearer(token)),
+                    transport.serverName()))
+        .orElse(transport);
+  }
+
+  Optional<String> token(Map<String, String> environment) {
+    if (file == null) {
+      return Optional.ofNullable(environment.get(VARIABLE))
+          .filter(text -> !text.isBlank())
+          .map(text -> validate(VARIABLE, text));
+    }
+    if (fileText == null) {
+      fileText = read(file);
+    }
+    return Optional.of(validate(OPTION, fileText));
+  }
+
+  private static String read(Path path) {
+    try (InputStream in = Files.newInputStream(path)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length > MAX_BYTES) {
+        throw new BadInputException(OPTION, OPTION + ": the file exceeds 64 KiB");
+      }
+      // Windows PowerShell redirects output as UTF-16 with a byte order mark.
+      boolean utf16 = bytes.length > 0 && (bytes[0] & 0xFE) == 0xFE;
+      return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+          .replace("\uFEFF", "");
+    } catch (IOException e) {
+      // The path is not shown, in case the user passed the token instead.
+      throw new BadInputException(
+          OPTION, OPTION + ": cannot read the file; check its path and permissions");
+    }
+  }
+
+  private static String validate(String origin, String text) {
+    String token = text.strip().replaceFirst("(?i)^Bearer +", "");
+    if (!token.matches("[!-~]+")) {
+      throw new BadInputException(
+          origin, origin + ": expected one token of printable ASCII without spaces");
+    }
+    return token;
+  }
+
+  private static final class Bearer extends CallCredentials {
+    private final String token;
+
+    Bearer(String token) {
+      this.token = token;
+    }
+
+    @Override
+    public void applyRequestMetadata(
+        RequestInfo request, Executor executor, MetadataApplier applier) {
+      Metadata headers = new Metadata();
+      headers.put(
+          Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
+      applier.apply(headers);
+    }
+  }
+}

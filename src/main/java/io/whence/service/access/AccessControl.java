@@ -1,0 +1,88 @@
+package io.whence.service.access;
+
+import io.whence.auth.Authenticator;
+import io.whence.auth.Policy;
+import io.whence.auth.Principal;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a call may start. Thread safety: thread-safe; never blocks. */
+public final class AccessControl {
+  /** Allows everything and audits nothing, for a service layer that runs inside its only client. */
+  public static final AccessControl NONE = new AccessControl(null, false, AuditLog.NONE, () -> 0);
+
+  private final @Nullable Supplier<Authenticator> policy;
+  private final boolean readOnly;
+  private final AuditLog audit;
+  private final LongSupplier nanoClock;
+
+  /** {@code policy} supplies the current version, or is null if the server has no policy. */
+  public AccessControl(
+      @Nullable Supplier<Authenticator> policy,
+      boolean readOnly,
+      AuditLog audit,
+      LongSupplier nanoClock) {
+    this.policy = policy;
+    this.readOnly = readOnly;
+    this.audit = audit;
+    this.nanoClock = nanoClock;
+  }
+
+  public boolean hasPolicy() {
+    return policy != null;
+  }
+
+  /**
+   * Authenticates the caller, and requires the operation's permission on at least one resource. The
+   * result checks each resource that the call then uses.
+   */
+  public CompletableFuture<CallAccess> authorize(AccessRequest request) {
+    if (policy == null) {
+      return CompletableFuture.completedFuture(new CallAccess(request, null, null, audit))
+          .thenApply(access -> checkReadOnly(request, access));
+    }
+    Authenticator current = policy.get();
+    return current
+        .authenticate(request.credentials())
+        .exceptionallyCompose(failure -> unauthenticated(request, failure))
+        .thenApply(principal -> admit(request, principal, current.policy()));
+  }
+
+  private CompletableFuture<Principal> unauthenticated(AccessRequest request, Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return CompletableFuture.failedFuture(
+        cause instanceof WhenceException known && known.reason() == ErrorReason.UNAUTHENTICATED
+            ? new CallAccess(request, Principal.ANONYMOUS, null, audit).denied(known)
+            : failure);
+  }
+
+  private CallAccess admit(AccessRequest request, Principal principal, Policy current) {
+    Policy.Entitlements entitlements = current.entitlements(principal, nanoClock.getAsLong());
+    CallAccess access = new CallAccess(request, principal, entitlements, audit);
+    checkReadOnly(request, access);
+    if (entitlements.grants().allowsAny(request.permission())) {
+      return access;
+    }
+    throw principal.equals(Principal.ANONYMOUS)
+        ? access.denied(
+            WhenceException.of(
+                ErrorReason.UNAUTHENTICATED,
+                "this call requires a bearer token or a client certificate"))
+        : access.lacks("any resource");
+  }
+
+  private CallAccess checkReadOnly(AccessRequest request, CallAccess access) {
+    if (readOnly && request.kind() == AccessRequest.Kind.MUTATION) {
+      throw access.denied(
+          WhenceException.of(
+              ErrorReason.ACCESS_DENIED,
+              "this server is read-only; send changes to a server without --read-only"));
+    }
+    return access;
+  }
+}

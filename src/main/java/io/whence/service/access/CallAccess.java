@@ -1,0 +1,232 @@
+package io.whence.service.access;
+
+import com.google.common.base.Ascii;
+import io.whence.auth.CertificateIdentity;
+import io.whence.auth.Permission;
+import io.whence.auth.Policy;
+import io.whence.auth.Principal;
+import io.whence.auth.RateLimit;
+import io.whence.auth.Resource;
+import io.whence.commit.GroupOffsets;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
+import io.whence.source.LogSource;
+import io.whence.source.SourceCatalog;
+import io.whence.source.WritableLogSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one call may do. Checks use only names, so a denial is the same whether or not the resource
+ * exists. Thread safety: thread-safe.
+ */
+public final class CallAccess {
+  /** Bounds client-supplied text in errors and audit events. */
+  private static final int MAX_TEXT = 255;
+
+  private record Check(Permission permission, Resource resource) {}
+
+  private final AccessRequest request;
+  private final @Nullable Principal principal;
+  private final Policy.@Nullable Entitlements entitlements;
+  private final AuditLog log;
+
+  /** Each distinct denial is audited once per call. */
+  private final Map<Check, WhenceException> denials = new ConcurrentHashMap<>();
+
+  /** The checks that a stream has passed, to repeat after a policy change. */
+  private final Set<Check> passed;
+
+  private volatile boolean offsetsHidden;
+
+  /** {@code principal} and {@code entitlements} are null if the server has no policy. */
+  CallAccess(
+      AccessRequest request,
+      @Nullable Principal principal,
+      Policy.@Nullable Entitlements entitlements,
+      AuditLog log) {
+    this.request = request;
+    this.principal = principal;
+    this.entitlements = entitlements;
+    this.log = log;
+    passed = request.kind() == AccessRequest.Kind.STREAM ? ConcurrentHashMap.newKeySet() : Set.of();
+  }
+
+  /** Charges the principal's rate limit. Returns 0, or the nanoseconds to wait before a retry. */
+  public long throttle(LongSupplier nanoClock) {
+    RateLimit limit = entitlements == null ? null : entitlements.rateLimit();
+    return limit == null ? 0 : limit.tryAcquire(nanoClock.getAsLong());
+  }
+
+  /**
+   * Returns views of the visible sources. Without a policy, only topic changes need views, for
+   * auditing.
+   */
+  public SourceCatalog view(SourceCatalog catalog) {
+    if (!isRestricted() && request.permission() != Permission.ADMIN) {
+      return catalog;
+    }
+    List<LogSource> visible = new ArrayList<>();
+    for (LogSource source : catalog.all()) {
+      if (allows(Permission.LOOKUP, Resource.source(source.name()))) {
+        visible.add(
+            source instanceof WritableLogSource writable
+                ? new WritableSourceView(writable, this)
+                : new SourceView(source, this));
+      }
+    }
+    if (visible.isEmpty() && isRestricted()) {
+      throw lacks("any source of this server");
+    }
+    return new SourceCatalog(visible);
+  }
+
+  public GroupOffsets view(String source, GroupOffsets offsets, BrokerWait wait) {
+    return isRestricted() || request.kind() == AccessRequest.Kind.MUTATION
+        ? new GroupOffsetsView(source, offsets, this, wait)
+        : offsets;
+  }
+
+  /** Throws {@code ACCESS_DENIED}, and audits it, unless the permission is granted. */
+  public void require(Permission permission, Resource resource) {
+    WhenceException denial = check(permission, resource);
+    if (denial != null) {
+      throw denial;
+    }
+  }
+
+  /** Requires the operation's permission on a group and on topics of the same source. */
+  public void requireOffsets(String source, String group, Stream<String> topics) {
+    if (isRestricted()) {
+      require(request.permission(), Resource.group(source, group));
+      topics.forEach(topic -> require(request.permission(), Resource.topic(source, topic)));
+    }
+  }
+
+  /** Rejects an operation on a whole group if this call's views omitted any of its offsets. */
+  public void requireNoHiddenOffsets(String source, String group) {
+    if (offsetsHidden) {
+      throw lacks("some topics of " + describe(Resource.group(source, group)));
+    }
+  }
+
+  /** Repeats the checks that a running stream has passed, with this call's newer grants. */
+  public void requireAllOf(CallAccess stream) {
+    if (!Objects.equals(entitlements, stream.entitlements)) {
+      stream.passed.forEach(check -> require(check.permission(), check.resource()));
+    }
+  }
+
+  /** Starts an audit event about a resource. */
+  public AuditLog.Event audit(String event, Resource target) {
+    return audit(event).with("source", target.source()).with(target.type().label(), target.name());
+  }
+
+  private AuditLog.Event audit(String event) {
+
+    return log.new Event()
+        .with("event", event)
+        .with("principal", principalName())
+        .with("address", request.address().get())
+        .with("rpc", request.rpc())
+        .with("request_id", shorten(request.requestId()));
+  }
+
+  Permission permission() {
+    return request.permission();
+  }
+
+  boolean isRestricted() {
+    return entitlements != null;
+  }
+
+  boolean allows(Permission permission, Resource resource) {
+    return entitlements == null || entitlements.grants().allows(permission, resource);
+  }
+
+  boolean showsAll(Resource.Type type, String source) {
+    return entitlements == null || entitlements.grants().showsAll(type, source);
+  }
+
+  /** Warnings can name any topic or group, so restricted callers learn only that there are some. */
+  List<String> redact(String source, List<String> warnings) {
+    return warnings.isEmpty()
+            || (showsAll(Resource.Type.TOPIC, source) && showsAll(Resource.Type.GROUP, source))
+        ? warnings
+        : List.of(
+            "results may be incomplete; the details require 'lookup' on all topics and groups");
+  }
+
+  void markOffsetsHidden() {
+    offsetsHidden = true;
+  }
+
+  /** Returns the audited denial, or null if the permission is granted. */
+  @Nullable WhenceException check(Permission permission, Resource resource) {
+    if (!allows(permission, resource)) {
+      return denials.computeIfAbsent(
+          new Check(permission, resource),
+          key ->
+              lacks(
+                  permission,
+                  describe(resource),
+                  "source",
+                  shorten(resource.source()),
+                  resource.type().label(),
+                  shorten(resource.name())));
+    }
+    if (request.kind() == AccessRequest.Kind.STREAM) {
+      passed.add(new Check(permission, resource));
+    }
+    return null;
+  }
+
+  WhenceException lacks(String target) {
+    return lacks(request.permission(), target);
+  }
+
+  WhenceException lacks(Permission permission, String target, String... metadata) {
+    return denied(
+        WhenceException.of(
+            ErrorReason.ACCESS_DENIED,
+            "'%s' has no '%s' permission on %s; ask the operator for a grant"
+                .formatted(principalName(), permission.label(), target),
+            Stream.concat(Stream.of("permission", permission.label()), Stream.of(metadata))
+                .toArray()));
+  }
+
+  /** Audits a denial and returns it. */
+  WhenceException denied(WhenceException error) {
+    if (log.admitDenial()) {
+      AuditLog.Event event = audit("denial").with("reason", error.reason().name());
+      new TreeMap<>(error.metadata()).forEach(event::with);
+      event.with("message", error.getMessage()).write();
+    }
+    return error;
+  }
+
+  private String principalName() {
+    return (principal != null ? principal : CertificateIdentity.of(request.credentials().tls()))
+        .name();
+  }
+
+  private static String describe(Resource resource) {
+    String source = "source '" + shorten(resource.source()) + "'";
+    return resource.type() == Resource.Type.SOURCE
+        ? source
+        : resource.type().label() + " '" + shorten(resource.name()) + "' of " + source;
+  }
+
+  private static String shorten(String text) {
+    return Ascii.truncate(text, MAX_TEXT, "...");
+  }
+}

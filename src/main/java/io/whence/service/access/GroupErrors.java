@@ -1,0 +1,74 @@
+package io.whence.service.access;
+
+import io.whence.auth.Permission;
+import io.whence.auth.Resource;
+import io.whence.commit.CommitReply;
+import io.whence.commit.CommitResult;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** Removes hidden names from group errors. Thread safety: thread-safe. */
+record GroupErrors(String source, CallAccess access) {
+  /**
+   * A listing can fail because of any group, and {@code GROUP_ACTIVE} lists the members' topics.
+   */
+  WhenceException redact(WhenceException failure) {
+    String group = failure.metadata().get("group");
+    if (group == null) {
+      return failure;
+    }
+    if (!access.allows(Permission.LOOKUP, Resource.group(source, group))) {
+      return WhenceException.of(
+          failure.reason(), "some groups cannot be read; query groups by name", "source", source);
+    }
+    return failure.reason() == ErrorReason.GROUP_ACTIVE && hidesTopics()
+        ? WhenceException.of(
+            failure.reason(),
+            "group '" + group + "' has active members; stop them first",
+            "group",
+            group,
+            "members",
+            "member list unavailable")
+        : failure;
+  }
+
+  <T> CompletionStage<T> redact(CompletionStage<T> stage) {
+    return stage.exceptionallyCompose(
+        failure -> {
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          return CompletableFuture.failedFuture(
+              cause instanceof WhenceException known ? redact(known) : failure);
+        });
+  }
+
+  CommitReply redact(CommitReply reply) {
+    if (!hidesTopics()) {
+      return reply;
+    }
+    CompletionStage<Void> durable = redact(reply.durable());
+    return reply.isForeseen()
+        ? new CommitReply(results(reply), reply.replayed(), durable)
+        : CommitReply.later(durable.thenApply(done -> results(reply)), reply.replayed());
+  }
+
+  private List<CommitResult> results(CommitReply reply) {
+    List<CommitResult> results = new ArrayList<>();
+    for (CommitResult result : reply.results()) {
+      WhenceException error = result.error();
+      results.add(
+          error == null
+              ? result
+              : new CommitResult(result.outcome(), result.before(), result.now(), redact(error)));
+    }
+    return results;
+  }
+
+  private boolean hidesTopics() {
+    return !access.showsAll(Resource.Type.TOPIC, source);
+  }
+}

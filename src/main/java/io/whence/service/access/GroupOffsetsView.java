@@ -1,0 +1,260 @@
+package io.whence.service.access;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.auth.Permission;
+import io.whence.auth.Resource;
+import io.whence.commit.CommitEntry;
+import io.whence.commit.CommitOutcome;
+import io.whence.commit.CommitReply;
+import io.whence.commit.CommitRequest;
+import io.whence.commit.CommitResult;
+import io.whence.commit.CommittedOffset;
+import io.whence.commit.DeletedOffset;
+import io.whence.commit.DescribedGroups;
+import io.whence.commit.FetchedGroups;
+import io.whence.commit.Group;
+import io.whence.commit.GroupOffsets;
+import io.whence.commit.GroupsRead;
+import io.whence.commit.Membership;
+import io.whence.commit.OffsetChange;
+import io.whence.model.Cancellation;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Group offsets restricted to one call's groups and topics, with audited changes. It must override
+ * every method, including default ones. Thread safety: thread-safe.
+ */
+final class GroupOffsetsView implements GroupOffsets {
+  private final String source;
+  private final GroupOffsets offsets;
+  private final CallAccess access;
+  private final BrokerWait brokerWait;
+  private final OffsetAudit audit;
+  private final GroupErrors errors;
+
+  GroupOffsetsView(String source, GroupOffsets offsets, CallAccess access, BrokerWait brokerWait) {
+    this.source = source;
+    this.offsets = offsets;
+    this.access = access;
+    this.brokerWait = brokerWait;
+    audit = new OffsetAudit(source, access);
+    errors = new GroupErrors(source, access);
+  }
+
+  @Override
+  public List<String> warnings() {
+    return access.redact(source, offsets.warnings());
+  }
+
+  @Override
+  public List<String> commitWarnings() {
+    return offsets.commitWarnings();
+  }
+
+  @Override
+  public Uni<DescribedGroups> describe(Collection<String> groups, BrokerWait wait) {
+    return offsets
+        .describe(groups.stream().filter(this::showsGroup).toList(), wait)
+        .map(
+            described ->
+                name -> {
+                  access.require(Permission.LOOKUP, Resource.group(source, name));
+                  return described.membership(name).map(this::withoutHiddenAssignments);
+                });
+  }
+
+  @Override
+  public Optional<Group> group(String group) {
+    return restrict(offsets::group).group(group);
+  }
+
+  @Override
+  public Uni<FetchedGroups> fetch(Collection<String> groups, BrokerWait wait) {
+    return offsets
+        .fetch(groups.stream().filter(this::showsGroup).toList(), wait)
+        .map(this::restrict);
+  }
+
+  @Override
+  public Uni<Collection<Group>> fetchAll(BrokerWait wait) {
+    return offsets
+        .fetchAll(wait)
+        .map(this::visible)
+        .onFailure(WhenceException.class)
+        .transform(errors::redact);
+  }
+
+  @Override
+  public Collection<Group> groups() {
+    return visible(offsets.groups());
+  }
+
+  @Override
+  public GroupsRead groups(Predicate<String> wanted) {
+    GroupsRead read = offsets.groups(wanted.and(this::showsGroup));
+    return new GroupsRead(
+        visible(read.groups()), read.failures().stream().map(errors::redact).toList());
+  }
+
+  @Override
+  public OptionalLong expiresAtMs(Group group, CommittedOffset offset) {
+    return offsets.expiresAtMs(group, offset);
+  }
+
+  @Override
+  public List<OffsetChange> history(
+      String group, TopicPartition partition, int limit, Cancellation cancellation) {
+    return histories(group, limit, cancellation).apply(partition);
+  }
+
+  @Override
+  public Function<TopicPartition, List<OffsetChange>> histories(
+      String group, int limit, Cancellation cancellation) {
+    access.require(Permission.LOOKUP, Resource.group(source, group));
+    Function<TopicPartition, List<OffsetChange>> all =
+        offsets.histories(group, limit, cancellation);
+    return partition -> {
+      access.require(Permission.LOOKUP, Resource.topic(source, partition.topic()));
+      return all.apply(partition);
+    };
+  }
+
+  /** Checks precede the request ID lookup, so a replay is authorized again. */
+  @Override
+  public CommitReply commit(CommitRequest request, Cancellation cancellation) {
+    Map<TopicPartition, WhenceException> denied =
+        access.isRestricted() ? deniedEntries(request) : Map.of();
+    if (denied.isEmpty()) {
+      return errors.redact(audit.commit(request, offsets.commit(request, cancellation)));
+    }
+    if (request.atomic() || denied.size() == request.entries().size()) {
+      throw denied.values().iterator().next();
+    }
+    CommitRequest allowed =
+        request.withEntries(
+            request.entries().stream()
+                .filter(entry -> !denied.containsKey(entry.partition()))
+                .toList());
+    CommitReply reply = errors.redact(audit.commit(allowed, offsets.commit(allowed, cancellation)));
+    return CommitReply.later(
+        reply.durable().thenApply(done -> merge(request, denied, reply.results().iterator())),
+        reply.replayed());
+  }
+
+  private Map<TopicPartition, WhenceException> deniedEntries(CommitRequest request) {
+    Map<TopicPartition, WhenceException> denied = new LinkedHashMap<>();
+    Resource group = Resource.group(source, request.group());
+    for (CommitEntry entry : request.entries()) {
+      Permission needed = entry.allowRewind() ? Permission.RESET : Permission.COMMIT;
+      try {
+        access.require(needed, group);
+        access.require(needed, Resource.topic(source, entry.partition().topic()));
+      } catch (WhenceException e) {
+        denied.put(entry.partition(), e);
+      }
+    }
+    return denied;
+  }
+
+  private static List<CommitResult> merge(
+      CommitRequest request,
+      Map<TopicPartition, WhenceException> denied,
+      Iterator<CommitResult> allowed) {
+    List<CommitResult> results = new ArrayList<>();
+    for (CommitEntry entry : request.entries()) {
+      WhenceException denial = denied.get(entry.partition());
+      results.add(
+          denial == null ? allowed.next() : new CommitResult(CommitOutcome.FAILED, -1, -1, denial));
+    }
+    return results;
+  }
+
+  @Override
+  public CompletionStage<List<DeletedOffset>> deleteOffsets(
+      String group, List<TopicPartition> partitions, Cancellation cancellation) {
+    access.requireOffsets(source, group, partitions.stream().map(TopicPartition::topic));
+    return audit.deleteOffsets(
+        group, partitions, errors.redact(offsets.deleteOffsets(group, partitions, cancellation)));
+  }
+
+  /** Reads the group first, to check its topics and to record the offsets that are lost. */
+  @Override
+  public CompletionStage<Integer> deleteGroup(String group, Cancellation cancellation) {
+    access.requireOffsets(source, group, Stream.empty());
+    return fetch(List.of(group), brokerWait)
+        .map(fetched -> fetched.group(group).orElseGet(() -> Group.empty(group)))
+        .onFailure(this::mayDeleteUnread)
+        .recoverWithItem(Group.empty(group))
+        .subscribeAsCompletionStage()
+        .thenCompose(
+            before -> {
+              access.requireNoHiddenOffsets(source, group);
+              access.requireOffsets(source, group, before.topics().stream());
+              return audit.deleteGroup(
+                  before, errors.redact(offsets.deleteGroup(group, cancellation)));
+            });
+  }
+
+  /** Without a policy the read serves only the audit log, so the deletion reports its own error. */
+  private boolean mayDeleteUnread(Throwable failure) {
+    return !access.isRestricted()
+        && failure instanceof WhenceException known
+        && !known.reason().isRetriable();
+  }
+
+  private FetchedGroups restrict(FetchedGroups fetched) {
+    return name -> {
+      access.require(Permission.LOOKUP, Resource.group(source, name));
+      return fetched.group(name).flatMap(this::withoutHiddenTopics);
+    };
+  }
+
+  private Collection<Group> visible(Collection<Group> groups) {
+    return groups.stream()
+        .filter(group -> showsGroup(group.name()))
+        .flatMap(group -> withoutHiddenTopics(group).stream())
+        .toList();
+  }
+
+  private Optional<Group> withoutHiddenTopics(Group group) {
+    if (group.topics().stream().allMatch(this::showsTopic)) {
+      return Optional.of(group);
+    }
+    access.markOffsetsHidden();
+    List<TopicPartition> hidden =
+        group.partitions().stream().filter(partition -> !showsTopic(partition.topic())).toList();
+    return Optional.of(group.without(hidden)).filter(rest -> !rest.isEmpty());
+  }
+
+  private Membership withoutHiddenAssignments(Membership membership) {
+    List<Membership.Member> members = new ArrayList<>();
+    for (Membership.Member member : membership.members()) {
+      List<TopicPartition> visible =
+          member.assignment().stream().filter(partition -> showsTopic(partition.topic())).toList();
+      members.add(new Membership.Member(member.id(), member.clientId(), member.host(), visible));
+    }
+    return new Membership(membership.kind(), membership.state(), members);
+  }
+
+  private boolean showsGroup(String group) {
+    return access.allows(Permission.LOOKUP, Resource.group(source, group));
+  }
+
+  private boolean showsTopic(String topic) {
+    return access.allows(Permission.LOOKUP, Resource.topic(source, topic));
+  }
+}

@@ -1,0 +1,141 @@
+package io.whence.service.access;
+
+import io.whence.auth.Resource;
+import io.whence.commit.ChangeCause;
+import io.whence.commit.CommitEntry;
+import io.whence.commit.CommitOutcome;
+import io.whence.commit.CommitReply;
+import io.whence.commit.CommitRequest;
+import io.whence.commit.CommitResult;
+import io.whence.commit.DeletedOffset;
+import io.whence.commit.Group;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Audits resets, rewinds and deletions. Events follow the write rather than the call, so they
+ * precede the response and survive a cancellation. Thread safety: thread-safe.
+ */
+record OffsetAudit(String source, CallAccess access) {
+  CommitReply commit(CommitRequest request, CommitReply reply) {
+    if (request.dryRun() || !mayRewind(request)) {
+      return reply;
+    }
+    CompletionStage<Void> audited =
+        reply
+            .durable()
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure == null) {
+                    committed(request, reply);
+                  } else if (mayBeApplied(failure)) {
+                    Map<TopicPartition, Long> intended = new LinkedHashMap<>();
+                    request
+                        .entries()
+                        .forEach(entry -> intended.put(entry.partition(), entry.nextOffset()));
+                    event(request).with("after", intended).with("outcome", "unknown").write();
+                  }
+                });
+    return reply.isForeseen()
+        ? new CommitReply(reply.results(), reply.replayed(), audited)
+        : CommitReply.later(audited.thenApply(done -> reply.results()), reply.replayed());
+  }
+
+  private static boolean mayRewind(CommitRequest request) {
+    for (CommitEntry entry : request.entries()) {
+      if (entry.allowRewind()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void committed(CommitRequest request, CommitReply reply) {
+    Map<TopicPartition, Long> before = new LinkedHashMap<>();
+    Map<TopicPartition, Long> after = new LinkedHashMap<>();
+    Map<TopicPartition, Long> uncertain = new LinkedHashMap<>();
+    List<CommitResult> results = reply.results();
+    for (int i = 0; i < results.size(); i++) {
+      CommitResult result = results.get(i);
+      CommitEntry entry = request.entries().get(i);
+      if (result.outcome() == CommitOutcome.COMMITTED
+          && (request.cause() == ChangeCause.RESET || result.now() < result.before())) {
+        result.offsetBefore().ifPresent(offset -> before.put(entry.partition(), offset));
+        after.put(entry.partition(), result.now());
+      } else if (result.failure().filter(WhenceException::isOutcomeUnknown).isPresent()) {
+        uncertain.put(entry.partition(), entry.nextOffset());
+      }
+    }
+    if (!after.isEmpty()) {
+      // A replay against Kafka retries the entries that failed, so it can be the actual change.
+      event(request)
+          .with("before", before)
+          .with("after", after)
+          .with("replayed", reply.replayed())
+          .write();
+    }
+    if (!uncertain.isEmpty()) {
+      event(request).with("after", uncertain).with("outcome", "unknown").write();
+    }
+  }
+
+  CompletionStage<List<DeletedOffset>> deleteOffsets(
+      String group,
+      List<TopicPartition> partitions,
+      CompletionStage<List<DeletedOffset>> deletion) {
+    return deletion.whenComplete(
+        (deleted, failure) -> {
+          AuditLog.Event event = access.audit("delete-offsets", Resource.group(source, group));
+          if (failure == null) {
+            Map<TopicPartition, Long> before = new LinkedHashMap<>();
+            deleted.forEach(
+                entry ->
+                    entry
+                        .offsetBefore()
+                        .ifPresent(offset -> before.put(entry.partition(), offset)));
+            event.with("before", before);
+          } else {
+            event.with("partitions", partitions.stream().map(TopicPartition::toString).toList());
+          }
+          writeDeletion(event, failure);
+        });
+  }
+
+  CompletionStage<Integer> deleteGroup(Group group, CompletionStage<Integer> deletion) {
+    Map<TopicPartition, Long> before = new LinkedHashMap<>();
+    group.forEach(
+        (topic, partition, offset) ->
+            before.put(new TopicPartition(topic, partition), offset.nextOffset()));
+    AuditLog.Event event =
+        access.audit("delete-group", Resource.group(source, group.name())).with("before", before);
+    return deletion.whenComplete((count, failure) -> writeDeletion(event, failure));
+  }
+
+  private static void writeDeletion(AuditLog.Event event, @Nullable Throwable failure) {
+    if (failure == null) {
+      event.with("after", Map.of()).write();
+    } else if (mayBeApplied(failure)) {
+      event.with("outcome", "unknown").write();
+    }
+  }
+
+  private AuditLog.Event event(CommitRequest request) {
+    String name = request.cause() == ChangeCause.RESET ? "reset" : "rewind";
+    AuditLog.Event event = access.audit(name, Resource.group(source, request.group()));
+    return request.requestId().isEmpty() ? event : event.with("request_id", request.requestId());
+  }
+
+  private static boolean mayBeApplied(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return !(cause instanceof WhenceException known)
+        || known.isOutcomeUnknown()
+        || known.reason() == ErrorReason.INTERNAL;
+  }
+}

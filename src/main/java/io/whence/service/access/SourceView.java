@@ -1,0 +1,192 @@
+package io.whence.service.access;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.auth.Permission;
+import io.whence.auth.Resource;
+import io.whence.commit.format.OffsetsTopic;
+import io.whence.log.LogSnapshot;
+import io.whence.log.LogWatch;
+import io.whence.log.StoredRecord;
+import io.whence.model.Cancellation;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
+import io.whence.source.BrokerWait;
+import io.whence.source.IndexProgress;
+import io.whence.source.LogSource;
+import io.whence.source.PartitionLogs;
+import io.whence.source.ReadRange;
+import io.whence.source.SourceHealth;
+import io.whence.source.SourceKind;
+import io.whence.source.TopicInfo;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A source restricted to one call's topics. It must override every method, including default ones.
+ * Partition logs are not wrapped, so a lookup pays for one check per topic. Thread safety:
+ * thread-safe.
+ */
+sealed class SourceView implements LogSource permits WritableSourceView {
+  private final LogSource source;
+  private final CallAccess access;
+
+  SourceView(LogSource source, CallAccess access) {
+    this.source = source;
+    this.access = access;
+  }
+
+  @Override
+  public String name() {
+    return source.name();
+  }
+
+  @Override
+  public SourceKind kind() {
+    return source.kind();
+  }
+
+  @Override
+  public boolean isReady() {
+    return source.isReady();
+  }
+
+  @Override
+  public boolean isFollower() {
+    return source.isFollower();
+  }
+
+  @Override
+  public SourceHealth health() {
+    SourceHealth health = source.health();
+    return access.showsAll(Resource.Type.TOPIC, name())
+        ? health
+        : SourceHealth.of(health.state(), "");
+  }
+
+  @Override
+  public List<String> warnings() {
+    return access.redact(name(), source.warnings());
+  }
+
+  @Override
+  public List<TopicInfo> topics() {
+    return source.topics().stream()
+        .filter(topic -> access.allows(Permission.LOOKUP, resource(topic.name())))
+        .toList();
+  }
+
+  @Override
+  public TopicInfo topic(String topic) {
+    require(topic);
+    return source.topic(topic);
+  }
+
+  @Override
+  public PartitionLogs logs(String topic) {
+    require(topic);
+    return source.logs(topic);
+  }
+
+  @Override
+  public LogSnapshot snapshot(TopicPartition partition) {
+    require(partition.topic());
+    return source.snapshot(partition);
+  }
+
+  @Override
+  public List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
+    requireRecords(range.partition().topic());
+    return source.read(log, range, cancellation);
+  }
+
+  @Override
+  public Uni<Map<TopicPartition, WhenceException>> catchUp(
+      Collection<TopicPartition> partitions, BrokerWait wait) {
+    Map<TopicPartition, WhenceException> failures = new HashMap<>();
+    List<TopicPartition> allowed = new ArrayList<>(partitions.size());
+    for (TopicPartition partition : partitions) {
+      WhenceException denial = access.check(Permission.LOOKUP, resource(partition.topic()));
+      if (denial == null) {
+        allowed.add(partition);
+      } else {
+        failures.put(partition, denial);
+      }
+    }
+    return source.catchUp(allowed, wait).invoke(failures::putAll).replaceWith(failures);
+  }
+
+  /** Its requests need a topic ID, which callers obtain from {@link #topic}. */
+  @Override
+  public Optional<Brokers> brokers() {
+    return source.brokers();
+  }
+
+  @Override
+  public PartitionLogs logsOrBounds(
+      String topic, List<Integer> partitions, Cancellation cancellation) {
+    require(topic);
+    return source.logsOrBounds(topic, partitions, cancellation);
+  }
+
+  @Override
+  public void requestIndex(String topic, long fromMs) {
+    if (access.allows(Permission.LOOKUP, resource(topic))) {
+      source.requestIndex(topic, fromMs);
+    }
+  }
+
+  @Override
+  public boolean indexesOnDemand(long fromMs) {
+    return source.indexesOnDemand(fromMs);
+  }
+
+  @Override
+  public Optional<IndexProgress> indexProgress(TopicPartition partition) {
+    require(partition.topic());
+    return source.indexProgress(partition);
+  }
+
+  @Override
+  public LogWatch watch(TopicPartition partition, long targetMs, Runnable onRecords) {
+    require(partition.topic());
+    return source.watch(partition, targetMs, onRecords);
+  }
+
+  @Override
+  public long stalenessMs() {
+    return source.stalenessMs();
+  }
+
+  @Override
+  public long stalenessMs(TopicPartition partition) {
+    require(partition.topic());
+    return source.stalenessMs(partition);
+  }
+
+  Resource resource(String topic) {
+    return Resource.topic(name(), topic);
+  }
+
+  /**
+   * A snapshot exposes records, so an operation that returns them needs that permission up front.
+   */
+  private void require(String topic) {
+    if (access.permission() == Permission.READ_RECORDS) {
+      requireRecords(topic);
+    } else {
+      access.require(Permission.LOOKUP, resource(topic));
+    }
+  }
+
+  private void requireRecords(String topic) {
+    access.require(Permission.READ_RECORDS, resource(topic));
+    if (topic.equals(OffsetsTopic.NAME) && !access.showsAll(Resource.Type.GROUP, name())) {
+      throw access.lacks(Permission.LOOKUP, "some of the groups stored in " + topic);
+    }
+  }
+}

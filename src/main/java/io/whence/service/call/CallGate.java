@@ -1,0 +1,153 @@
+package io.whence.service.call;
+
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.Uni;
+import io.smallrye.mutiny.operators.AbstractMulti;
+import io.smallrye.mutiny.operators.multi.MultiOperatorProcessor;
+import io.smallrye.mutiny.subscription.MultiSubscriber;
+import io.smallrye.mutiny.subscription.SerializedSubscriber;
+import io.whence.service.access.AccessControl;
+import io.whence.service.access.AccessRequest;
+import io.whence.service.access.CallAccess;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Runs the dispatcher's access checks: once before each request, and periodically while a stream is
+ * open. Thread safety: thread-safe; never blocks.
+ */
+final class CallGate {
+  private static final Duration RECHECK = Duration.ofSeconds(1);
+
+  private final AccessControl control;
+  private final CallThreads threads;
+  private final CallListener listener;
+
+  CallGate(AccessControl control, CallThreads threads, CallListener listener) {
+    this.control = control;
+    this.threads = threads;
+    this.listener = listener;
+  }
+
+  /** Authorizes a request, charges its rate limit and continues on the calling event loop. */
+  <R> Uni<R> call(
+      AccessRequest request, RequestContext context, Function<CallAccess, Uni<R>> work) {
+    CompletableFuture<CallAccess> decision = control.authorize(request);
+    if (decision.isDone()) {
+      return work.apply(throttled(request, decision.join()));
+    }
+    return Uni.createFrom()
+        .completionStage(decision.copy().orTimeout(context.remainingNanos(), TimeUnit.NANOSECONDS))
+        .emitOn(threads.currentLoop().get())
+        .chain(access -> work.apply(throttled(request, access)));
+  }
+
+  /** Like {@link #call}, and fails the stream once its credential or a grant it uses is invalid. */
+  <R> Multi<R> stream(
+      AccessRequest request, RequestContext context, Function<CallAccess, Multi<R>> work) {
+    if (!control.hasPolicy()) {
+      return work.apply(control.authorize(request).join());
+    }
+    return call(request, context, access -> Uni.createFrom().item(access))
+        .onItem()
+        .transformToMulti(access -> supervised(request, access, work.apply(access)));
+  }
+
+  /** Unlike Mutiny's merge, this does not prefetch, so the client's flow control still applies. */
+  private <R> Multi<R> supervised(AccessRequest request, CallAccess access, Multi<R> events) {
+    return new AbstractMulti<>() {
+      @Override
+      public void subscribe(MultiSubscriber<? super R> subscriber) {
+        Interruptible<R> stream = new Interruptible<>(subscriber);
+        Lease lease = new Lease(request, now -> now.requireAllOf(access), stream::interrupt);
+        events.onTermination().invoke(lease::close).subscribe().withSubscriber(stream);
+        lease.schedule();
+      }
+    };
+  }
+
+  /** See {@link Dispatcher#superviseStream}. */
+  Runnable supervise(AccessRequest request, Runnable onAllowed, Consumer<Throwable> onDenied) {
+    if (!control.hasPolicy()) {
+      onAllowed.run();
+      return () -> {};
+    }
+    AtomicBoolean started = new AtomicBoolean();
+    Lease lease =
+        new Lease(
+            request,
+            now -> {
+              if (!started.getAndSet(true)) {
+                onAllowed.run();
+              }
+            },
+            onDenied);
+    lease.renew();
+    return lease::close;
+  }
+
+  private CallAccess throttled(AccessRequest request, CallAccess access) {
+    long waitNanos = access.throttle(threads.nanoClock());
+    if (waitNanos > 0) {
+      listener.onOverload(request.rpc());
+      throw Overload.error("this principal has exceeded its rate limit", waitNanos);
+    }
+    return access;
+  }
+
+  /** Authorizes a stream repeatedly on its event loop, until that fails or the lease is closed. */
+  private final class Lease {
+    private final EventLoop loop = threads.currentLoop().get();
+    private final AccessRequest request;
+    private final Consumer<CallAccess> onRenewed;
+    private final Consumer<Throwable> onDenied;
+    private volatile boolean closed;
+    private volatile Runnable cancelTimer = () -> {};
+
+    Lease(AccessRequest request, Consumer<CallAccess> onRenewed, Consumer<Throwable> onDenied) {
+      this.request = request;
+      this.onRenewed = onRenewed;
+      this.onDenied = onDenied;
+    }
+
+    void renew() {
+      if (!closed) {
+        Uni.createFrom()
+            .completionStage(control.authorize(request))
+            .emitOn(loop::runOrExecute)
+            .invoke(onRenewed)
+            .subscribe()
+            .with(access -> schedule(), onDenied);
+      }
+    }
+
+    void schedule() {
+      if (!closed) {
+        cancelTimer = loop.schedule(this::renew, RECHECK);
+      }
+    }
+
+    void close() {
+      closed = true;
+      cancelTimer.run();
+    }
+  }
+
+  /** Forwards a stream that another thread can fail. */
+  private static final class Interruptible<R> extends MultiOperatorProcessor<R, R> {
+    Interruptible(MultiSubscriber<? super R> subscriber) {
+      super(new SerializedSubscriber<>(subscriber));
+    }
+
+    void interrupt(Throwable failure) {
+      if (!isDone()) {
+        cancel();
+        downstream.onFailure(failure);
+      }
+    }
+  }
+}

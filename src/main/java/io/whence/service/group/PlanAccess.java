@@ -1,0 +1,47 @@
+package io.whence.service.group;
+
+import io.whence.auth.Permission;
+import io.whence.commit.reset.ResetPlan;
+import io.whence.commit.reset.ResetRequest;
+import io.whence.commit.reset.ResetTarget;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.service.access.CallAccess;
+import java.util.List;
+import java.util.Set;
+
+/** Authorizes reset plans. A plan is atomic, so one denied topic rejects all of it. */
+final class PlanAccess {
+  private PlanAccess() {}
+
+  static void requireToPlan(ResetRequest reset, String source, CallAccess access) {
+    List<String> topics =
+        reset.partitions().stream().map(TopicPartition::topic).distinct().toList();
+    access.requireOffsets(source, reset.group().name(), topics.stream());
+    if (!reset.named()) {
+      access.requireNoHiddenOffsets(source, reset.group().name());
+    }
+    // A topic that is hidden in the origin must not be skipped as if it had no offsets there.
+    if (reset.target() instanceof ResetTarget.OfSourceGroup origin
+        && !Set.copyOf(origin.group().topics()).containsAll(topics)) {
+      access.requireNoHiddenOffsets(origin.source().name(), origin.group().name());
+    }
+  }
+
+  /** Knowing a plan ID grants nothing, not even the names in the plan. */
+  static void requireToApply(ResetPlan plan, CallAccess access) {
+    try {
+      access.requireOffsets(
+          plan.source(),
+          plan.group(),
+          plan.partitions().stream().map(reset -> reset.partition().topic()));
+    } catch (WhenceException e) {
+      throw WhenceException.of(
+          ErrorReason.ACCESS_DENIED,
+          "applying a plan requires the 'reset' permission on its group and topics",
+          "permission",
+          Permission.RESET.label());
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.whence.app.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.auth.Authenticator;
+import io.whence.auth.Credentials;
+import io.whence.testkit.ManualClock;
+import io.whence.testkit.TextCalls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AccessLifecycleTest {
+  @Test
+  void reload_keepsThePolicyUntilTheFileIsValidAgain(@TempDir Path directory) throws IOException {
+    Path path = Files.writeString(directory.resolve("policy.yaml"), "grants: []");
+    PolicyFile file = PolicyFile.load(path, new ManualClock(0), Runnable::run);
+    Authenticator first = file.get();
+
+    for (String text :
+        List.of("grants: []", "", "grants: [", "grants: []" + "\n".repeat(1 << 20))) {
+      Files.writeString(path, text);
+      file.reload();
+    }
+    Files.delete(path);
+    file.reload();
+    assertThat(file.get()).isSameAs(first);
+
+    Files.writeString(path, TextCalls.tokens("ci") + "grants: []");
+    file.reload();
+    assertThat(file.get().authenticate(new Credentials("Bearer secret-ci", "", null, null)))
+        .isCompleted();
+  }
+
+  @Test
+  void exposedServer_warnsUnlessItHasAPolicyAndTls() {
+    assertThat(AccessLifecycle.exposure("127.0.0.1", false, false)).isEmpty();
+    assertThat(AccessLifecycle.exposure("0.0.0.0", true, true)).isEmpty();
+    assertThat(AccessLifecycle.exposure("0.0.0.0", false, true).orElseThrow()).contains("--policy");
+    assertThat(AccessLifecycle.exposure("0.0.0.0", true, false).orElseThrow())
+        .contains("enable TLS");
+  }
+}

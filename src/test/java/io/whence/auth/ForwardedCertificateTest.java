@@ -1,0 +1,45 @@
+package io.whence.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.testkit.ManualClock;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ForwardedCertificateTest {
+  private final Authenticator authenticator =
+      new Authenticator(
+          PolicyParser.parse(
+              "trusted-proxies: [127.0.0.6, 127.1.0.0/17, '::1']\ngrants: []".getBytes(UTF_8)),
+          new ManualClock(0),
+          Runnable::run);
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      127.0.0.6   | By=spiffe://m/whence;Hash=ab;Subject="";URI=spiffe://m/app | spiffe://m/app
+      127.1.127.9 | Hash=ab;Subject="cn=app, O=A\\, B";URI=                    | cert:CN=app,O=A\\, B
+      ::1         | URI=spiffe://m/admin,Hash=ab;URI=spiffe://m/app            | spiffe://m/app
+      127.0.0.6   | URI=spiffe://m/admin,Hash=ab                               | anonymous
+      127.0.0.6   | URI=spiffe://m/admin;URI=spiffe://m/app                    | anonymous
+      127.0.0.6   | URI=token:root                                             | anonymous
+      127.0.0.6   | ''                                                         | anonymous
+      127.0.0.1   | URI=spiffe://m/admin                                       | anonymous
+      127.1.128.0 | URI=spiffe://m/admin                                       | anonymous
+      127.0.0.6   | URI=spiffe://m/admin;X=",Subject="";URI=spiffe://m/app     | rejected
+      127.0.0.6   | Subject="not a name"                                       | rejected
+      """)
+  void onlyTheLastElementFromATrustedProxyCounts(String address, String header, String expected) {
+    Credentials credentials = new Credentials("", header, null, new InetSocketAddress(address, 1));
+    assertThat(
+            authenticator
+                .authenticate(credentials)
+                .thenApply(Principal::name)
+                .exceptionally(e -> "rejected"))
+        .isCompletedWithValue(expected);
+  }
+}

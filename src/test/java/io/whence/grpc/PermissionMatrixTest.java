@@ -1,0 +1,99 @@
+package io.whence.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.auth.Permission;
+import io.whence.testkit.TextCalls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs every RPC of the service descriptors against every credential and permission. */
+class PermissionMatrixTest {
+  private static final String DENIED = "^PERMISSION_DENIED|ERROR_REASON_ACCESS_DENIED";
+  private static PolicyServer server;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    server = new PolicyServer(directory, true, false);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    server.close();
+  }
+
+  static List<String> rpcs() {
+    return TextCalls.RPCS.stream().map(rpc -> rpc.getName()).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("rpcs")
+  void rpc_needsItsPermissionOnItsResources(String rpc) {
+    String needed = SampleCall.of(rpc).permission();
+    server.commit("a", "billing", "orders");
+    String request =
+        rpc.equals("ApplyReset")
+            ? server.root.plan(SampleCall.of("PlanReset").request())
+            : SampleCall.of(rpc).request();
+    assertThat(server.withToken("").call(rpc, request)).startsWith("UNAUTHENTICATED");
+    assertThat(server.withToken("wrong").call(rpc, request)).startsWith("UNAUTHENTICATED");
+    server.grant();
+    assertThat(server.user.call(rpc, request)).startsWith("PERMISSION_DENIED");
+    server.grant("permissions: " + needed + ", sources: b, topics: '*', groups: '*'");
+    assertThat(server.user.call(rpc, request)).containsPattern(DENIED);
+    if (!rpc.startsWith("List")) {
+      server.grant("permissions: " + needed + ", sources: a, topics: other, groups: other");
+      assertThat(server.user.call(rpc, request)).containsPattern(DENIED);
+    }
+    if (!needed.equals("lookup")) {
+      server.grant(
+          "permissions: " + needed + ", sources: a, topics: other, groups: '*'",
+          "permissions: lookup, sources: a, topics: '*'");
+      assertThat(server.user.call(rpc, request)).containsPattern(DENIED);
+    }
+    for (Permission permission : Permission.values()) {
+      String held = permission.label();
+      server.grant(
+          "permissions: " + held + ", sources: a, topics: [ord*, payroll], groups: billing");
+      if (needed.equals(held)
+          || needed.equals("lookup")
+          || (needed.equals("commit") && held.equals("reset"))) {
+        server.user.ok(rpc, request);
+      } else {
+        assertThat(server.user.call(rpc, request)).as(held).startsWith("PERMISSION_DENIED");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void readOnlyServer_rejectsExactlyTheMutations(boolean hasPolicy, @TempDir Path directory)
+      throws Exception {
+    try (PolicyServer readOnly = new PolicyServer(directory, hasPolicy, true)) {
+      for (String rpc : rpcs()) {
+        SampleCall sample = SampleCall.of(rpc);
+        assertThat(readOnly.root.call(rpc, sample.request()))
+            .as(rpc)
+            .startsWith(sample.mutates() ? "PERMISSION_DENIED this server is read-only" : "OK");
+      }
+    }
+  }
+
+  @Test
+  void securityPage_listsEachRpcUnderItsPermission() throws IOException {
+    String page = Files.readString(Path.of("docs/security.md"));
+    for (String rpc : rpcs()) {
+      assertThat(page)
+          .containsPattern("\\| `" + SampleCall.of(rpc).permission() + "` \\|.*`" + rpc + "`");
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.whence.grpc;
+
+import io.whence.testkit.TextCalls;
+
+/** A valid request to a {@link PolicyServer}, and the permission that it is expected to need. */
+record SampleCall(String permission, boolean mutates, String request) {
+  private static final String TABLE =
+      """
+      ResolveTimestamp lookup query queries {topic: 'orders' position {at_or_after {rfc3339: '2023-01-01T00:00:00Z'}}}
+      StreamResolveTimestamp lookup query queries {topic: 'orders' position {latest {}}}
+      WatchTimestamp lookup query queries {topic: 'orders' time {ago {seconds: 3600}}}
+      ResolveWindow lookup query queries {topic: 'orders' from {ago {seconds: 3600}} \
+      to {local_time {date_time: '2023-11-15T02:00' zone: 'Europe/Paris'}}}
+      ResolveOffset lookup query queries {topic: 'orders' offsets: 1}
+      ListTopics lookup query #
+      DescribeTopic lookup query topic: 'orders'
+      ListGroups lookup query #
+      FetchOffset lookup query queries {group: 'billing'} history: 1
+      GetGroupLag lookup query queries {group: 'billing'}
+      Read read-records query topic: 'orders'
+      CommitOffset commit mutation group: 'billing' entries {topic: 'orders' next_offset: 3}
+      PlanReset reset query group: 'billing' topics {topic: 'orders'} target {earliest {}}
+      ApplyReset reset mutation plan_id: 'unknown'
+      DeleteOffset reset mutation group: 'billing' topics {topic: 'orders'}
+      DeleteGroup admin mutation group: 'billing'
+      Append write mutation entries {topic: 'orders' records {value: 'v'}}
+      CreateTopic admin mutation topic: 'orders-new'
+      DeleteTopic admin mutation topic: 'payroll'
+      TrimLog admin mutation entries {topic: 'orders' before_offset: 1}
+      """;
+
+  static SampleCall of(String rpc) {
+    String[] row =
+        TABLE
+            .lines()
+            .map(line -> line.split(" ", 4))
+            .filter(cells -> cells[0].equals(rpc))
+            .findFirst()
+            .orElseThrow(
+                () -> new AssertionError("declare the permission of " + rpc + " in SampleCall"));
+    String request = "source: 'a' " + row[3];
+    return new SampleCall(
+        row[1],
+        row[2].equals("mutation"),
+        TextCalls.rpc(rpc).isClientStreaming() ? "request {" + request + "}" : request);
+  }
+}
