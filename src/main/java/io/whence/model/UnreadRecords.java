@@ -15,12 +15,15 @@ public record UnreadRecords(long recordCount, @Nullable RecordStamp first, long 
   /** The count of records that exceed the scan budget. */
   public static final long UNCOUNTED = -1;
 
+  /** Nothing was fetched, so even the first record is unknown. */
+  public static final UnreadRecords UNKNOWN = new UnreadRecords(UNCOUNTED, null, -1);
+
   /** No records. */
   public static final UnreadRecords NONE = new UnreadRecords(0, null, -1);
 
   /** Rejects a first record of none, and none of some. */
   public UnreadRecords {
-    if (recordCount < UNCOUNTED || (recordCount == 0) != (first == null)) {
+    if (recordCount != UNCOUNTED && (recordCount < 0 || (recordCount == 0) != (first == null))) {
       throw new IllegalArgumentException(recordCount + " records with the first at " + first);
     }
   }

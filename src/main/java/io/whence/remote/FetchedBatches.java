@@ -9,14 +9,15 @@ import java.util.List;
  * @param fetchOffset the requested offset
  * @param bytes record batches; the first may start before the offset and the last may be truncated
  * @param aborted the aborted transactions that overlap them; empty for read uncommitted
- * @param responseHadRecords whether the response carried records of any partition
+ * @param batchBytesHint the size of the largest leading batch of any partition in the response; 0
+ *     if it had no records
  */
 public record FetchedBatches(
     long fetchOffset,
     long logStartOffset,
     ByteBuffer bytes,
     List<Aborted> aborted,
-    boolean responseHadRecords) {
+    int batchBytesHint) {
   /** An aborted transaction, which ends at its producer's next marker. */
   public record Aborted(long producerId, long firstOffset) {}
 }

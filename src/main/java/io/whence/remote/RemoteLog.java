@@ -106,6 +106,9 @@ public final class RemoteLog {
             filter);
     Scan scan = scans.computeIfAbsent(spec, this::start);
     feed(scan);
+    if (failure != null && failure.reason().isRetriable() && !scan.isProbe()) {
+      scan.stop(failure.getMessage());
+    }
     if (scan.isPending()) {
       throw pending(() -> !scan.isPending());
     }
@@ -183,16 +186,21 @@ public final class RemoteLog {
    * Passes fetched records to every scan that can use them. Returns false if the leader sent none
    * at all.
    */
-  boolean received(Scan scan, FetchedBatches fetched, int requestedBytes) {
+  boolean received(Scan scan, FetchedBatches fetched) {
     Chunk batches = new Chunk(fetched);
-    if (batches.offsetCount() == 0 && !fetched.responseHadRecords()) {
+    if (batches.offsetCount() == 0 && fetched.batchBytesHint() == 0) {
       stalled(scan);
       return false;
     }
     stalledSinceNanos = null;
     if (batches.offsetCount() == 0) {
-      // Only the first partition of a response gets a batch that exceeds its limit.
-      minFetchBytes = Math.min(2 * requestedBytes, RemoteReads.MAX_ROUND_BYTES);
+      // Only the first partition of a response gets a batch that exceeds its limit, or one from
+      // remote storage. This one either fits the new limit or comes first in a later round.
+      minFetchBytes =
+          (int)
+              Math.min(
+                  Math.max(minFetchBytes, fetched.batchBytesHint() * 9L / 8),
+                  RemoteReads.MAX_ROUND_BYTES);
       return true;
     }
     if (scan.isFree() && ++probes > MAX_PROBES) {

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * records share the rest. Thread safety: one thread at a time.
  */
 public final class RemoteReads {
-  static final int MAX_ROUND_BYTES = 4 << 20;
+  static final int MAX_ROUND_BYTES = 16 << 20;
 
   private static final int MIN_ROUND_BYTES = 64 << 10;
   private static final int SCAN_FETCH_BYTES = 256 << 10;
@@ -41,6 +42,7 @@ public final class RemoteReads {
   private final long budget;
 
   private long spent;
+  private long probedBytes;
   private int roundBytes = 2 * SCAN_FETCH_BYTES;
   private long roundStartNanos;
   private boolean stalled;
@@ -108,9 +110,10 @@ public final class RemoteReads {
       log.planLookups(round);
       log.nextScan().ifPresent(scan -> needs.add(new Need(log, scan)));
     }
-    addFetches(round, needs.stream().filter(need -> need.scan().isFree()).toList(), roundBytes);
+    addFetches(round, probes(needs), roundBytes);
     if (round.isEmpty() && !needs.isEmpty()) {
-      addFetches(round, admit(needs), (int) Math.min(roundBytes, budget - spent));
+      long limit = spent <= budget / SAMPLE_DIVISOR ? budget / SAMPLE_DIVISOR + 1 : budget;
+      addFetches(round, admit(needs), (int) Math.min(roundBytes, limit - spent));
     }
     roundStartNanos = System.nanoTime();
     return source.memory().tryAcquire(round.requestedBytes())
@@ -132,6 +135,17 @@ public final class RemoteReads {
 
   private long elapsedNanos() {
     return System.nanoTime() - startNanos;
+  }
+
+  /** A poll that cannot afford every probe spends its bytes on the largest lags. */
+  private List<Need> probes(List<Need> needs) {
+    Stream<Need> free = needs.stream().filter(need -> need.scan().isFree());
+    if (!limits.polling()) {
+      return free.toList();
+    }
+    return probedBytes >= source.scanBytes()
+        ? List.of()
+        : free.sorted(Comparator.comparingLong(need -> -need.scan().remainingOffsets())).toList();
   }
 
   /** Returns the budgeted scans to continue, in order, and stops those that cannot finish. */
@@ -188,8 +202,9 @@ public final class RemoteReads {
         scan.position(),
         bytes,
         fetched -> {
+          probedBytes += free ? fetched.bytes().remaining() : 0;
           spent += free ? 0 : fetched.bytes().remaining();
-          stalled |= !log.received(scan, fetched, bytes);
+          stalled |= !log.received(scan, fetched);
         },
         failure -> {
           // A slow or throttled leader should cost a result only its optional parts.

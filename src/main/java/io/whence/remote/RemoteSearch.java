@@ -41,6 +41,11 @@ public final class RemoteSearch {
     return failure.metadata().containsKey(UNSCANNED);
   }
 
+  /** Returns whether a result may omit an optional part that failed this way. */
+  public static boolean isUnavailable(WhenceException failure) {
+    return isIncomplete(failure) || failure.reason() == ErrorReason.LEADER_UNAVAILABLE;
+  }
+
   public LogBounds bounds() {
     return log.bounds();
   }
@@ -151,7 +156,7 @@ public final class RemoteSearch {
       return new Bounded<>(Optional.empty(), null);
     }
     TimeFilter filter = new TimeFilter(0, timestampMs);
-    long split = boundAfter(timestampMs);
+    long split = timestampMs == Long.MAX_VALUE ? end() : offsetAtOrAfter(timestampMs + 1);
     Optional<RecordStamp> inOrder = lastBefore(split, filter);
     Scan late = scanToEnd(split, filter);
     return new Bounded<>(
@@ -165,11 +170,11 @@ public final class RemoteSearch {
    */
   public Bounded<RemoteWindow> window(TimeWindow window, boolean continues) {
     TimeFilter filter = new TimeFilter(window.fromMs(), window.toMs() - 1);
-    // A bounded result scans the in-order part separately, because only the counts need it.
-    long inOrderEnd = log.limits().allowBounded() ? lowerBound(window.toMs()) : 0;
+
     Optional<RecordStamp> first = firstAtOrAfter(0, window.fromMs());
     long start = first.map(RecordStamp::offset).orElse(end());
-    long split = Math.max(start, inOrderEnd);
+    // A bounded result scans the in-order part separately, because only the counts need it.
+    long split = log.limits().allowBounded() ? offsetAtOrAfter(window.toMs()) : start;
     Optional<RecordStamp> last = lastIn(start, split, filter);
     Scan.Purpose purpose =
         log.limits().resumed() == null ? Scan.Purpose.COUNT : Scan.Purpose.SEARCH;
@@ -189,6 +194,11 @@ public final class RemoteSearch {
     boolean countsUnknown =
         !inOrder.isComplete() || (continues && found.first().isPresent() && !late.isComplete());
     return new Bounded<>(found, gap(List.of(inOrder, late), late, countsUnknown));
+  }
+
+  /** Uses a fetched record, because ListOffsets can match a much earlier transaction marker. */
+  private long offsetAtOrAfter(long timestampMs) {
+    return firstAtOrAfter(0, timestampMs).map(RecordStamp::offset).orElse(end());
   }
 
   private Scan scanToEnd(long from, TimeFilter filter) {

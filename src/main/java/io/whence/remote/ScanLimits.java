@@ -9,11 +9,17 @@ import org.jspecify.annotations.Nullable;
  * @param maxBytes the byte budget; empty for the source's default
  * @param allowBounded whether a lookup may return a {@link Bounded} result with a gap
  * @param resumed the progress of earlier requests, if the client continues them
+ * @param polling whether the source's budget also limits probes, as it must for background work
  */
 public record ScanLimits(
-    OptionalLong maxBytes, boolean allowBounded, @Nullable ResumeTokens resumed) {
+    OptionalLong maxBytes, boolean allowBounded, @Nullable ResumeTokens resumed, boolean polling) {
   public static final long DEFAULT_BYTES = 64L << 20;
   public static final long MAX_BYTES = 1L << 30;
   public static final ScanLimits DEFAULT = new ScanLimits(OptionalLong.empty(), false, null);
-  public static final ScanLimits PROBES_ONLY = new ScanLimits(OptionalLong.of(0), false, null);
+  public static final ScanLimits POLL = new ScanLimits(OptionalLong.of(0), false, null, true);
+
+  /** Creates the limits of a client's request. */
+  public ScanLimits(OptionalLong maxBytes, boolean allowBounded, @Nullable ResumeTokens resumed) {
+    this(maxBytes, allowBounded, resumed, false);
+  }
 }

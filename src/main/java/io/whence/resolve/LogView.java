@@ -7,6 +7,8 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.OffsetRange;
 import io.whence.model.OffsetResolution;
+import io.whence.model.Origin;
+import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.RecordStamp;
 import io.whence.model.RecordTimes;
@@ -78,8 +80,22 @@ public final class LogView {
         log -> new Bounded<>(RESOLVER.resolve(log, position, isolation, cancellation), null),
         search -> {
           missed(targetMs(position));
-          return search.mark(new PositionResolver(search).resolve(position));
+          return search.mark(combinedPosition(search, position));
         });
+  }
+
+  private static Resolution combinedPosition(CombinedSearch search, Position position) {
+    LogBounds bounds = search.bounds();
+    try {
+      return new PositionResolver(search).resolve(position);
+    } catch (WhenceException e) {
+      if (!(position instanceof Position.Earliest) || !RemoteSearch.isUnavailable(e)) {
+        throw e;
+      }
+      // The oldest record may be in slow remote storage, but its offset is known.
+      return new Resolution(
+          Outcome.FOUND, bounds.logStartOffset(), null, 0, bounds, false, Origin.BROKER);
+    }
   }
 
   public Bounded<WindowResolution> window(PartitionResolver resolver, TimeWindow window) {

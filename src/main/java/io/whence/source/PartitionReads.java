@@ -177,6 +177,14 @@ public final class PartitionReads {
     }
   }
 
+  /** Throws if a timestamp lookup needed a confirmation that failed. */
+  public void requireFresh(
+      TopicPartition partition, Position position, Outcome outcome, long stalenessMs) {
+    if (stalenessMs > maxStalenessMs || dependsOnEnd(position, outcome)) {
+      requireConfirmed(partition);
+    }
+  }
+
   /**
    * Returns whether a timestamp lookup's result may be served. If not, call {@link #confirm} and
    * repeat the lookup.

@@ -39,6 +39,8 @@ public final class FakeBrokers implements Brokers {
 
   public long fetchedBytes;
   public int rounds;
+  public long unreadableBelow;
+  public long scanBytes = ScanLimits.DEFAULT_BYTES;
 
   private final Semaphore memory = new Semaphore(64 << 20);
   private final List<List<RecordBatch>> segments;
@@ -46,7 +48,7 @@ public final class FakeBrokers implements Brokers {
   private final LeaderHistory history;
   private final long start;
   private final Map<FetchedBatches.Aborted, Long> abortMarkers = new HashMap<>();
-  private boolean responseHasRecords;
+  private int leadingBatchBytes;
 
   public FakeBrokers(List<List<byte[]>> log, long start) {
     this.start = start;
@@ -147,6 +149,10 @@ public final class FakeBrokers implements Brokers {
   @Override
   public CompletableFuture<FetchedBatches> fetch(
       Brokers.Target target, long offset, int maxBytes, Duration limit) {
+    if (offset < unreadableBelow) {
+      return CompletableFuture.failedFuture(
+          WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "timed out"));
+    }
     return respond(target, () -> read(target.isolation(), offset, Math.min(maxBytes, fetchLimit)));
   }
 
@@ -156,9 +162,9 @@ public final class FakeBrokers implements Brokers {
             .filter(batch -> offset < end(isolation) && batch.nextOffset() > offset)
             .toList();
     long size = Math.min(maxBytes, rest.stream().mapToLong(RecordBatch::sizeInBytes).sum());
-    if (!rest.isEmpty() && !responseHasRecords) {
+    if (!rest.isEmpty() && leadingBatchBytes == 0) {
       size = Math.max(size, rest.get(0).sizeInBytes());
-      responseHasRecords = true;
+      leadingBatchBytes = (int) rest.get(0).sizeInBytes();
     }
     ByteBuffer out = ByteBuffer.allocate((int) size);
     rest.forEach(
@@ -171,7 +177,7 @@ public final class FakeBrokers implements Brokers {
                 txn ->
                     isolation == IsolationLevel.READ_COMMITTED && abortMarkers.get(txn) >= offset)
             .toList();
-    return new FetchedBatches(offset, start, out.flip(), aborted, responseHasRecords);
+    return new FetchedBatches(offset, start, out.flip(), aborted, leadingBatchBytes);
   }
 
   private <T> CompletableFuture<T> respond(Brokers.Target target, Supplier<T> response) {
@@ -187,11 +193,11 @@ public final class FakeBrokers implements Brokers {
   @Override
   public void flush() {
     rounds++;
-    responseHasRecords = false;
+    leadingBatchBytes = 0;
   }
 
   @Override
   public Limits limits() {
-    return new Limits(timeout, ScanLimits.DEFAULT_BYTES, memory);
+    return new Limits(timeout, scanBytes, memory);
   }
 }

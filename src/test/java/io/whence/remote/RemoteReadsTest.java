@@ -7,17 +7,20 @@ import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetRange;
+import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.TimeWindow;
 import io.whence.model.TopicPartition;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
 import io.whence.model.WindowResolution;
+import io.whence.record.SourceRecord;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
+import io.whence.testkit.BatchBuilder;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -122,6 +125,37 @@ class RemoteReadsTest {
 
     assertThat(result.gap()).isNull();
     assertThat(result.value().recordCount()).isEqualTo(1000);
+  }
+
+  @Test
+  void earliest_worksWhileItsRecordIsUnavailable() {
+    broker.unreadableBelow = 100;
+    var found =
+        run(0, false, log -> log.resolve(new Position.Earliest()).value()).apply(ALL.get(0));
+
+    assertThat(found.outcome()).isEqualTo(Outcome.FOUND);
+    assertThat(found.record()).isNull();
+  }
+
+  @Test
+  void largeBatches_areFetchedOnce_inFewRounds() {
+    byte[] batch =
+        BatchBuilder.batch(0)
+            .record(new SourceRecord(T, null, new byte[1_000_000], List.of()))
+            .build();
+    FakeBrokers large = new FakeBrokers(List.of(List.of(batch)), 0);
+
+    var offsets =
+        ViewOracle.run(
+            new UnindexedSource(large, ALL.size(), null),
+            ALL,
+            LEVEL,
+            ScanLimits.DEFAULT,
+            log -> log.recordAt(0).orElseThrow().timestampMs());
+
+    assertThat(ALL.stream().map(offsets)).containsOnly(T);
+    assertThat(large.fetchedBytes).isLessThan(17_000_000);
+    assertThat(large.rounds).isLessThanOrEqualTo(2 + ALL.size());
   }
 
   @Test

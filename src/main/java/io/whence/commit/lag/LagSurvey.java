@@ -11,6 +11,7 @@ import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
+import io.whence.remote.RemoteSearch;
 import io.whence.remote.ScanLimits;
 import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
@@ -80,20 +81,34 @@ public final class LagSurvey {
 
   /** Polling never scans unindexed records, so a large lag there has no record count. */
   private Uni<Function<Lookup, PartitionLag>> readAll(List<Lookup> lookups, BrokerWait wait) {
-    LogViews views = new LogViews(new PartitionReads(source), ScanLimits.PROBES_ONLY, wait);
+    // The committed offsets are as old as the start of the poll.
+    long nowMs = clock.millis();
+    LogViews views = new LogViews(new PartitionReads(source), ScanLimits.POLL, wait);
     return views
         .reads()
         .confirm(() -> lookups.stream().map(Lookup::partition).distinct().toList(), wait)
-        .chain(() -> views.resolveAll(lookups, lookup -> read(views, lookup)));
+        .chain(() -> views.resolveAll(lookups, lookup -> read(views, lookup, nowMs)));
   }
 
-  private PartitionLag read(LogViews views, Lookup lookup) {
+  private PartitionLag read(LogViews views, Lookup lookup, long nowMs) {
     // A long poll can outlive the segment files of an older snapshot.
     views.reads().discard(lookup.partition());
     LogView log = views.confirmed(lookup.partition(), IsolationLevel.READ_UNCOMMITTED);
     // Read the id after the log, because the topic may have been recreated.
     Optional<TopicId> id = source.topic(lookup.partition().topic()).topicId();
-    return reader.lag(Optional.of(lookup.offset()), id, log, clock.millis());
+    try {
+      return reader.lag(Optional.of(lookup.offset()), id, log, nowMs);
+    } catch (WhenceException e) {
+      if (!RemoteSearch.isIncomplete(e)) {
+        throw e;
+      }
+      return new PartitionLag(
+          LagStatus.BEHIND,
+          lookup.offset().nextOffset(),
+          log.bounds(),
+          UnreadRecords.UNKNOWN,
+          nowMs);
+    }
   }
 
   private record Lookup(TopicPartition partition, CommittedOffset offset) {}
@@ -134,24 +149,29 @@ public final class LagSurvey {
     /** Returns nothing of a partition that isn't there, or that fails: which is counted. */
     private Optional<PartitionLag> lag(TopicPartition partition, CommittedOffset offset) {
       try {
-        return Optional.of(results.apply(new Lookup(partition, offset)));
+        PartitionLag lag = results.apply(new Lookup(partition, offset));
+        if (lag.unread().equals(UnreadRecords.UNKNOWN)) {
+          failed(
+              "fetching the next unread records exceeds the poll's scan-budget; raise it or poll fewer groups");
+        }
+        return Optional.of(lag);
       } catch (WhenceException e) {
         cancellation.check();
         if (e.reason() != ErrorReason.UNKNOWN_TOPIC
             && e.reason() != ErrorReason.UNKNOWN_PARTITION) {
-          failed(e);
+          failed(String.valueOf(e.getMessage()));
         }
         return Optional.empty();
       } catch (RuntimeException e) {
-        failed(e);
+        failed(String.valueOf(e.getMessage()));
         return Optional.empty();
       }
     }
 
-    private void failed(RuntimeException failure) {
+    private void failed(String cause) {
       unknown++;
       if (problem.isEmpty()) {
-        problem = String.valueOf(failure.getMessage());
+        problem = cause;
       }
     }
   }

@@ -84,7 +84,7 @@ public record PartitionLag(
   public OptionalLong stalenessMs() {
     RecordStamp next = unread.first();
     if (next == null) {
-      return known(0);
+      return unread.recordCount() == 0 ? known(0) : none();
     }
     return next.hasTimestamp() ? known(Math.max(0, nowMs - next.timestampMs())) : none();
   }
@@ -97,7 +97,7 @@ public record PartitionLag(
   public OptionalLong spanMs() {
     RecordStamp next = unread.first();
     if (next == null) {
-      return known(0);
+      return unread.recordCount() == 0 ? known(0) : none();
     }
     return next.hasTimestamp() && unread.maxTimestampMs() >= 0
         ? known(unread.maxTimestampMs() - next.timestampMs())

@@ -6,6 +6,7 @@ import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.RemoteSearch;
 import io.whence.remote.ResponsePending;
 import io.whence.resolve.LogView;
 import io.whence.source.ExcludedTopic;
@@ -117,17 +118,28 @@ final class PartitionPlanner {
           .map(error -> PlannedReset.failed(start, error))
           .orElseGet(() -> PlannedReset.skip(start, bounds, aim.reason(), warnings));
     }
-    RecordStamp record = log.recordAt(aim.offset()).orElse(null);
+    RecordStamp record = null;
+    ResetEffect effect = null;
+    try {
+      record = log.recordAt(aim.offset()).orElse(null);
+      effect =
+          start
+              .committed()
+              .map(committed -> ResetEffect.of(log, committed.nextOffset(), aim.offset()))
+              .orElse(null);
+    } catch (WhenceException e) {
+      if (!RemoteSearch.isUnavailable(e)) {
+        throw e;
+      }
+      warnings.add("the effect of this move is unknown: " + e.getMessage());
+    }
     futureWarning(record).ifPresent(warnings::add);
     return new PlannedReset(
         start,
         outcome(aim, start),
         bounds,
         new PlannedOffset(aim.offset(), record),
-        start
-            .committed()
-            .map(committed -> ResetEffect.of(log, committed.nextOffset(), aim.offset()))
-            .orElse(null),
+        effect,
         aim.reason(),
         warnings,
         null);

@@ -58,9 +58,13 @@ final class BrokerFallback {
   private TimestampAnswer resolve(Lookup lookup) {
     TopicPartition partition = lookup.partition();
     Bounded<Resolution> result =
-        views.confirmed(partition, isolation).resolve(lookup.target().position());
+        views.view(partition, isolation).resolve(lookup.target().position());
+    long stalenessMs = views.stalenessMs(partition, isolation);
+    views
+        .reads()
+        .requireFresh(partition, lookup.target().position(), result.value().outcome(), stalenessMs);
     TimestampAnswer answer =
-        new TimestampAnswers(serverTimeMs, views.stalenessMs(partition, isolation))
+        new TimestampAnswers(serverTimeMs, stalenessMs)
             .answer(partition.partition(), lookup.target(), result.value());
     return ScanProtos.bounded(result)
         .map(bounded -> answer.toBuilder().setBounded(bounded).build())

@@ -43,7 +43,8 @@ class UnindexedGroupsTest {
   private static final Group GROUP =
       Commits.group("g", Map.of("t", Map.of(0, Commits.offset(400))));
 
-  private final UnindexedSource source = new UnindexedSource(FakeBrokers.ordered(T, 100), 1, null);
+  private final FakeBrokers broker = FakeBrokers.ordered(T, 100);
+  private final UnindexedSource source = new UnindexedSource(broker, 1, null);
 
   private GroupLag lag(ScanOptions.Builder scan) {
     KnownGroups groups = new KnownGroups();
@@ -127,7 +128,7 @@ class UnindexedGroupsTest {
   @Test
   void reset_hasItsTargetWithoutABudget_andItsCountWithOne() {
     ResetTarget target = new ResetTarget.AtOrAfter(T + 100);
-    var uncounted = plan(target, ScanLimits.PROBES_ONLY);
+    var uncounted = plan(target, ScanLimits.POLL);
 
     assertThat(uncounted.getPlannedOffset()).isEqualTo(100);
     assertThat(uncounted.getTimeDistanceMs()).isEqualTo(-300);
@@ -137,11 +138,35 @@ class UnindexedGroupsTest {
   }
 
   @Test
+  void lagMetricsBeyondTheBudget_keepTheOffsetLag() {
+    broker.scanBytes = 0;
+    var found =
+        new LagSurvey(
+                source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagReader(), CLOCK)
+            .look(Cancellation.NONE);
+
+    assertThat(found.lags())
+        .containsExactly(new TopicLag("g", "t", 600, UnreadRecords.UNCOUNTED, -1));
+    assertThat(found.unknownPartitions()).isEqualTo(1);
+    assertThat(broker.fetchedBytes).isZero();
+  }
+
+  @Test
+  void resetToLatest_worksWhileOldRecordsAreUnavailable() {
+    broker.unreadableBelow = 900;
+    var plan = plan(new ResetTarget.Latest(), ScanLimits.DEFAULT);
+
+    assertThat(plan.getPlannedOffset()).isEqualTo(1000);
+    assertThat(plan.hasRecordsSkipped()).isFalse();
+    assertThat(plan.getWarnings(0)).contains("timed out");
+  }
+
+  @Test
   void moveBetweenSources_scansTheUnreadRecordsOrFails() {
     UnindexedSource origin = new UnindexedSource(FakeBrokers.ordered(T - 150, 100), 1, null);
     ResetTarget target = new ResetTarget.OfSourceGroup(origin, GROUP);
 
-    assertThat(plan(target, ScanLimits.PROBES_ONLY).getError().getMessage()).contains("budget");
+    assertThat(plan(target, ScanLimits.POLL).getError().getMessage()).contains("budget");
     assertThat(origin.requestedIndexes).isEqualTo(Map.of("t", T + 250));
     assertThat(plan(target, ScanLimits.DEFAULT).getPlannedOffset()).isEqualTo(250);
   }

@@ -1,6 +1,8 @@
 package io.whence.source.kafka.fetch.direct;
 
 import io.whence.model.ErrorReason;
+import io.whence.record.BatchFormat;
+import io.whence.record.RecordBatch;
 import io.whence.remote.Brokers;
 import io.whence.remote.FetchedBatches;
 import io.whence.source.kafka.fetch.FetchFault;
@@ -158,6 +160,13 @@ final class LeaderRequest {
     Map<TopicPartition, FetchResponseData.PartitionData> partitions =
         response.responseData(topicNames, version);
     long bytes = partitions.values().stream().mapToLong(FetchResponse::recordsSize).sum();
+    int batchBytes =
+        partitions.values().stream()
+            .map(LeaderRequest::records)
+            .filter(buffer -> buffer.remaining() >= BatchFormat.UNCOUNTED_BYTES)
+            .mapToInt(buffer -> (int) new RecordBatch().wrap(buffer, 0).sizeInBytes())
+            .max()
+            .orElse(0);
     requests.forEach(
         (name, request) -> {
           FetchResponseData.PartitionData data = partitions.get(name);
@@ -173,22 +182,25 @@ final class LeaderRequest {
                     ErrorReason.LEADER_UNAVAILABLE,
                     broker + " omitted the partition (" + response.error() + ")"));
           } else if (succeeded(request, Errors.forCode(data.errorCode()))) {
-            request.fetched().complete(batches(request.value(), data, bytes > 0));
+            request.fetched().complete(batches(request.value(), data, batchBytes));
           }
         });
     return bytes;
   }
 
   private static FetchedBatches batches(
-      long offset, FetchResponseData.PartitionData data, boolean responseHadRecords) {
+      long offset, FetchResponseData.PartitionData data, int batchBytes) {
     List<FetchedBatches.Aborted> aborted =
         data.abortedTransactions() == null
             ? List.of()
             : data.abortedTransactions().stream()
                 .map(txn -> new FetchedBatches.Aborted(txn.producerId(), txn.firstOffset()))
                 .toList();
-    ByteBuffer bytes = ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer().slice();
-    return new FetchedBatches(offset, data.logStartOffset(), bytes, aborted, responseHadRecords);
+    return new FetchedBatches(offset, data.logStartOffset(), records(data), aborted, batchBytes);
+  }
+
+  private static ByteBuffer records(FetchResponseData.PartitionData data) {
+    return ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer().slice();
   }
 
   private boolean succeeded(PartitionRequest request, Errors error) {

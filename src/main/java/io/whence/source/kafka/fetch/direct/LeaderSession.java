@@ -5,7 +5,6 @@ import io.whence.source.kafka.fetch.BrokerClient;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.LaneMetadata;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +21,13 @@ import org.apache.kafka.common.errors.AuthenticationException;
 final class LeaderSession {
   private static final long BUSY_POLL_MS = 20;
 
+  /** The client keeps refreshing metadata while it tracks a deleted topic. */
+  private static final long TOPIC_IDLE_MS = 120_000;
+
   private final BrokerClient client;
   private final int timeoutMs;
   private final LongConsumer onBytes;
-  private final Set<String> topics = new HashSet<>();
+  private final Map<String, Long> topicLastUsedMs = new HashMap<>();
   private final Map<Node, LeaderRequest> inFlight = new HashMap<>();
   private final Set<PartitionRequest> waiting = new LinkedHashSet<>();
 
@@ -37,8 +39,14 @@ final class LeaderSession {
 
   void add(List<PartitionRequest> requests) {
     waiting.addAll(requests);
-    if (topics.addAll(requests.stream().map(request -> request.partition().topic()).toList())) {
-      client.metadata().follow(List.copyOf(topics));
+    long nowMs = BrokerClient.nowMs();
+    boolean changed =
+        topicLastUsedMs.values().removeIf(usedMs -> nowMs - usedMs > TOPIC_IDLE_MS + timeoutMs);
+    for (PartitionRequest request : requests) {
+      changed |= topicLastUsedMs.put(request.partition().topic(), nowMs) == null;
+    }
+    if (changed) {
+      client.metadata().follow(List.copyOf(topicLastUsedMs.keySet()));
     }
   }
 
