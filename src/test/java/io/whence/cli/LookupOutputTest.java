@@ -78,7 +78,7 @@ class LookupOutputTest extends CommandFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"no leader", "t-%d has no leader"})
+  @ValueSource(strings = {"no leader", "t-%d has no leader", "no leader since epoch %d"})
   void sharedError_isPrintedOnceAndSparkGetsNothing(String message) {
     respond(
         IntStream.range(0, 64)
@@ -96,6 +96,27 @@ class LookupOutputTest extends CommandFixture {
     assertThat(window("--format spark")).isEqualTo(1);
     assertThat(out.toString()).isEmpty();
     assertThat(err.toString()).containsOnlyOnce("no leader").contains("t partitions 0-4,6-63:");
+  }
+
+  @Test
+  void budgetFailures_areMergedAndSuggestExact() {
+    respond(
+        IntStream.range(0, 2)
+            .mapToObj(
+                p ->
+                    WindowAnswer.newBuilder()
+                        .setPartition(p)
+                        .setError(
+                            PartitionError.newBuilder()
+                                .setMessage(
+                                    "partition " + p + " needs a scan; set scan.allow_bounded"))
+                        .build())
+            .toArray(WindowAnswer[]::new));
+
+    assertThat(window("--format kafka --timeout 30000")).isEqualTo(1);
+    assertThat(err.toString())
+        .containsOnlyOnce("needs a scan")
+        .contains("t partitions 0-1: the partition needs a scan; set --exact or --allow-bounded");
   }
 
   @Test

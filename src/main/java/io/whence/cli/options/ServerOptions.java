@@ -66,7 +66,8 @@ public final class ServerOptions {
   }
 
   private Duration timeout() {
-    return DurationText.parse(timeout)
+    // Kafka's tools take milliseconds. A smaller bare number could be meant as seconds.
+    return DurationText.parse(timeout.matches("\\d{4,}") ? timeout + "ms" : timeout)
         .filter(span -> !span.isZero() && span.compareTo(LONGEST) <= 0)
         .orElseThrow(
             () ->

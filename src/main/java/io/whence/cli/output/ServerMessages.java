@@ -82,6 +82,9 @@ record ServerMessages(CommandSpec command) {
     if (isArgument(token) || (!token.equals(field) && metadata.containsValue(token))) {
       return token;
     }
+    if (token.endsWith("allow_bounded") && command.findOption("--exact") != null) {
+      return "--exact or --allow-bounded";
+    }
     if (DURATION.matcher(token).matches()) {
       return token.substring(2).toLowerCase(Locale.ROOT);
     }

@@ -3,6 +3,7 @@ package io.whence.cli.output;
 import io.whence.cli.output.TextTable.Cell;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
@@ -85,10 +86,27 @@ final class TableLayout {
     for (TableColumn column : below) {
       Cell cell = column.cells().get(row);
       if (!cell.text().isEmpty() && !cell.equals(Cells.none())) {
-        String label = PROSE.contains(column.header()) ? "" : column.header() + ": ";
-        addWrapped(INDENT + INDENT + "└ " + label + cell.text(), cell.ink());
+        label(column, row)
+            .ifPresent(
+                label -> addWrapped(INDENT + INDENT + "└ " + label + cell.text(), cell.ink()));
       }
     }
+  }
+
+  /** A note that consecutive rows share appears only below the last of them. */
+  private static Optional<String> label(TableColumn column, int row) {
+    if (!PROSE.contains(column.header())) {
+      return Optional.of(column.header() + ": ");
+    }
+    List<Cell> cells = column.cells();
+    if (row + 1 < cells.size() && cells.get(row + 1).equals(cells.get(row))) {
+      return Optional.empty();
+    }
+    int count = 1;
+    while (count <= row && cells.get(row - count).equals(cells.get(row))) {
+      count++;
+    }
+    return Optional.of(count == 1 ? "" : count + " rows above: ");
   }
 
   private void addWrapped(String text, Ink ink) {

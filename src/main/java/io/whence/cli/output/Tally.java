@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Counts outcomes, keeps failures, and says which exit code follows. Single-writer. */
@@ -90,29 +91,32 @@ public final class Tally {
           group.stream()
               .collect(
                   Collectors.groupingBy(
-                      failed -> failed.error().getMessage(),
-                      LinkedHashMap::new,
-                      Collectors.toList()));
+                      Failed::sharedMessage, LinkedHashMap::new, Collectors.toList()));
       if (equal.size() > MAX_SIMILAR_LINES) {
         lines.add(
-            line(group, output)
+            line(group, group.get(0).error().getMessage(), output)
                 + " [first of "
                 + group.size()
                 + " similar errors; --format json lists all]");
       } else {
-        equal.values().forEach(same -> lines.add(line(same, output)));
+        equal.forEach(
+            (shared, same) ->
+                lines.add(
+                    line(
+                        same,
+                        same.size() == 1 ? same.get(0).error().getMessage() : shared,
+                        output)));
       }
     }
     return lines;
   }
 
-  private static String line(List<Failed> group, OutputOptions output) {
+  private static String line(List<Failed> group, String text, OutputOptions output) {
     PartitionSet where = new PartitionSet();
     group.forEach(failed -> where.add(failed.where(), failed.partition()));
     PartitionError error = group.get(0).error();
     String message =
-        new ServerMessages(output.commandSpec())
-            .translate(error.getMessage(), error.getMetadataMap());
+        new ServerMessages(output.commandSpec()).translate(text, error.getMetadataMap());
     String reason = error.getReason().name().replaceFirst("^ERROR_REASON_", "");
     return "  "
         + where
@@ -124,6 +128,22 @@ public final class Tally {
   }
 
   private record Failed(String where, OptionalInt partition, PartitionError error) {
+    /** Returns the message without the partition's own number. */
+    String sharedMessage() {
+      return partition.isEmpty()
+          ? error.getMessage()
+          : error
+              .getMessage()
+              .replaceAll("\\bpartition " + partition.getAsInt() + "\\b", "the partition")
+              .replaceAll(
+                  "("
+                      + Pattern.quote(error.getMetadataOrDefault("topic", where))
+                      + ")(?<=\\w)-"
+                      + partition.getAsInt()
+                      + "\\b(?![.-]\\w)",
+                  "$1-*");
+    }
+
     List<Object> kind() {
       String message = error.getMessage().replace(error.getMetadataOrDefault("topic", ""), "");
       return List.of(error.getReason(), error.getRetriable(), message.replaceAll("\\d+", "0"));

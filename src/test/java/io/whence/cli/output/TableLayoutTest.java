@@ -66,4 +66,15 @@ class TableLayoutTest {
       assertThat(String.join("", lines).replace(" ", "")).containsSubsequence(values);
     }
   }
+
+  @Test
+  void repeatedNote_isPrintedOnce() {
+    TextTable table = new TextTable(TextTable.right("partition"), TextTable.left("notes"));
+    IntStream.range(0, 4)
+        .forEach(row -> table.add(row, row == 0 ? "" : "from ListOffsets, resume at log end"));
+
+    assertThat(String.join("\n", table.lines(false, 40)))
+        .containsOnlyOnce("ListOffsets")
+        .contains("3\n    └ 3 rows above: from");
+  }
 }
