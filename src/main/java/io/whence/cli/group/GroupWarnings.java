@@ -13,7 +13,7 @@ import java.util.List;
 final class GroupWarnings {
   private GroupWarnings() {}
 
-  /** Prints to standard error, so that the warnings are visible with every output format. */
+  /** Prints to standard error, which keeps exports parsable. JSON output has a field instead. */
   static void print(String group, List<String> warnings, OutputOptions output) {
     warnings.forEach(warning -> output.warn("warning: group " + group + ": " + warning));
   }

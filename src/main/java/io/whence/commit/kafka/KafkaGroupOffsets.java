@@ -117,7 +117,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   @Override
   public List<String> warnings() {
-    return commitWarnings();
+    // An operator who disabled transactions needs no reminder, but callers do.
+    return options.transactionPrefix().isEmpty() ? List.of() : commitWarnings();
   }
 
   @Override

@@ -47,4 +47,13 @@ class GroupWarningsTest extends CommandFixture {
     assertThat(target.getTopicPrefix()).isEqualTo("east.");
     assertThat(target.getTopicNamesMap()).isEqualTo(Map.of("a", "b", "c", "d"));
   }
+
+  @Test
+  void jsonOutput_hasWarningsOnlyInTheDocument() {
+    server.answer(plan("g", move(0, 1, 2)).addWarnings("active members: m1").build());
+
+    assertThat(run("reset", "g", "--to-latest", "--format", "json")).isZero();
+    assertThat(out.toString()).contains("active members: m1");
+    assertThat(err.toString()).isEmpty();
+  }
 }

@@ -349,17 +349,6 @@ class KafkaGroupOffsetsIT {
     assertThat(offsets.commitWarnings()).isEmpty();
   }
 
-  @Test
-  void transactionsDisabled_keepsGuardsAndWarns() {
-    KafkaGroupOffsets plain = cluster.open(GroupCluster.TIME_OUT, "");
-
-    commit(plain, request("disabled", write(0, 5)));
-    commit(plain, request("disabled", write(0, 4)));
-
-    assertThat(committed(plain, "disabled", 0)).isEqualTo(5);
-    assertThat(plain.commitWarnings()).singleElement().asString().contains("are disabled");
-  }
-
   private static Membership membership(String group) {
     return BrokerWait.block(Cancellation.NONE, wait -> offsets.describe(List.of(group), wait))
         .membership(group)

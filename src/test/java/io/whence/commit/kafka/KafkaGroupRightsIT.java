@@ -93,12 +93,13 @@ class KafkaGroupRightsIT {
   }
 
   @Test
-  void transactionsNotWanted_guardsHoldWithoutWarning() {
+  void transactionsNotWanted_guardsHoldAndOnlyCallersAreWarned() {
     KafkaGroupOffsets offsets = cluster.open(GroupCluster.TIME_OUT, "");
     commit(offsets, request("unwanted", write(0, 5)));
     CommitResult refused = commit(offsets, request("unwanted", write(0, 4))).get(0);
     assertThat(refused.failure().orElseThrow().reason()).isEqualTo(ErrorReason.REGRESSION);
     assertThat(offsets.warnings()).isEmpty();
+    assertThat(offsets.commitWarnings()).singleElement().asString().contains("are disabled");
   }
 
   @Test
