@@ -15,6 +15,9 @@ final class GroupWarnings {
 
   /** Prints to standard error, which keeps exports parsable. JSON output has a field instead. */
   static void print(String group, List<String> warnings, OutputOptions output) {
+    if (output.json()) {
+      return;
+    }
     warnings.forEach(warning -> output.warn("warning: group " + group + ": " + warning));
   }
 
