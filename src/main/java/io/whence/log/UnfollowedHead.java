@@ -33,10 +33,10 @@ public record UnfollowedHead(String source, long startOffset, long endOffset, lo
             + startOffset
             + ", "
             + endOffset
-            + "), which this server does not follow. Set whence.kafka."
+            + "), which this server does not follow. To backfill them, set whence.kafka."
             + source
-            + ".start earlier or to on-demand, and check its index-retention. After a restart, the server"
-            + " backfills the range in the background; whence describe shows the progress",
+            + ".start earlier and restart, or with on-demand, query that time. index-retention limits"
+            + " the backfill, and whence describe shows its progress",
         "first_offset",
         endOffset);
   }

@@ -75,11 +75,7 @@ class FollowedHeadOracleTest {
 
   private void check(long seed) throws IOException {
     Random random = new Random(seed ^ 0x2545F4914F6CDD1DL);
-    List<List<byte[]>> segments =
-        new RandomLogGenerator(seed)
-            .generate().segments().stream()
-                .map(segment -> segment.batches().stream().map(RandomLog.Batch::bytes).toList())
-                .toList();
+    List<List<byte[]>> segments = segments(seed);
     List<byte[]> batches = segments.stream().flatMap(List::stream).toList();
     if (batches.isEmpty()) {
       return;
@@ -114,6 +110,13 @@ class FollowedHeadOracleTest {
     } finally {
       Directories.delete(directory);
     }
+  }
+
+  private static List<List<byte[]>> segments(long seed) {
+    return new RandomLogGenerator(seed)
+        .generate().segments().stream()
+            .map(segment -> segment.batches().stream().map(RandomLog.Batch::bytes).toList())
+            .toList();
   }
 
   private static FollowedEnds ends(LeaderHistory leader, long start) {

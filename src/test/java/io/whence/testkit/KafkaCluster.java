@@ -66,6 +66,7 @@ public final class KafkaCluster implements AutoCloseable {
             settings -> {
               Map<String, String> all = new HashMap<>(overrides);
               all.put("process.roles", "broker");
+              all.put("broker.rack", "rack-" + id);
               all.put("controller.quorum.voters", voter);
               all.put("listeners", "PLAINTEXT://127.0.0.1:" + settings.clientPort());
               return all;

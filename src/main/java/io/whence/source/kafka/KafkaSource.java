@@ -90,10 +90,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final TopicFilter filter;
   private final TopicIdSupport topicIds;
   private final TopicRefresh refresh;
-  private final HeadProofs proofs;
+
   private final Compactions compactions;
-  private final FollowingProgress progress;
-  private final DamageRepair repair;
+
   private final DelayedDeleter deleter;
   private final FollowingHealth health;
   private final Bandwidth bandwidth;
@@ -136,19 +135,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
             name, options.directory(), environment(), this::partition, starts, demand::includes);
     this.filter = new TopicFilter(name, options.topics());
     this.topicIds = new TopicIdSupport(name, topics, lanes::fetchesByName);
-    this.refresh =
-        new TopicRefresh(
-            name,
-            options,
-            () -> admin.topics(filter),
-            topics,
-            starts,
-            new ForgottenTopics(options.directory(), admin::ids, options.timing().request()));
-    this.proofs = new HeadProofs(admin, topics::partitions, tasks, options.timing().request());
-    this.progress = new FollowingProgress(name, topics::partitions, options.resources().events());
-    this.repair = new DamageRepair(name, topics::partitions, lanes, options.resources().events());
+    this.refresh = newRefresh();
     this.compactions = new Compactions(name, topics::partitions, admin, options, bandwidth);
     this.indexer = newIndexer();
+  }
+
+  private TopicRefresh newRefresh() {
+    ForgottenTopics forgotten =
+        new ForgottenTopics(options.directory(), admin::ids, options.timing().request());
+    return new TopicRefresh(name, options, () -> admin.topics(filter), topics, starts, forgotten);
   }
 
   private Indexer newIndexer() {
@@ -224,6 +219,11 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private void start() {
+    KafkaEvents events = options.resources().events();
+    HeadProofs proofs =
+        new HeadProofs(admin, topics::partitions, tasks, options.timing().request());
+    FollowingProgress progress = new FollowingProgress(name, topics::partitions, events);
+    DamageRepair repair = new DamageRepair(name, topics::partitions, lanes, events);
     refresh.start();
     tasks.every(TELL_INTERVAL, TELL_INTERVAL, progress::tell);
     tasks.every(START_INTERVAL, START_INTERVAL, starts::ask);
@@ -404,10 +404,6 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public Optional<Brokers> brokers() {
     return Optional.of(leaders);
-  }
-
-  private FollowedPartition existing(TopicPartition partition) {
-    return existing(partition.topic()).partition(partition.partition());
   }
 
   @Override

@@ -32,9 +32,13 @@ final class AnswerReader {
   private final BatchWalk walk = new BatchWalk();
   private final List<Runnable> deliveries = new ArrayList<>();
   private final Map<TopicPartition, LeaderIdAndEpoch> movedLeaders = new HashMap<>();
+  private final List<Redirect> redirects = new ArrayList<>();
   private boolean leaderWanted;
   private long bytes;
   private long records;
+
+  /** A leader's choice of a follower to fetch from, with its own bounds. */
+  record Redirect(Followed partition, int brokerId, FetchedBounds bounds) {}
 
   /**
    * Makes a reader.
@@ -56,6 +60,13 @@ final class AnswerReader {
   /** Reads what is said of a partition. */
   void read(Ticket ticket, PartitionData data) {
     Errors error = Errors.forCode(data.errorCode());
+    if (ticket.replica() != null
+        && (error != Errors.NONE || FetchResponse.isDivergingEpoch(data))) {
+      if (ticket.isCurrent()) {
+        ticket.followed().rejectReplica(nowMs); // Only the leader may truncate or move a replica.
+      }
+      return;
+    }
     if (error != Errors.NONE) {
       if (ticket.isCurrent()) {
         failed(ticket.followed(), error, data);
@@ -76,9 +87,29 @@ final class AnswerReader {
             ticket.leaderEpoch(),
             sentNanos);
     sessionBounds.put(ticket.followed().partition(), bounds);
-    if (ticket.isCurrent()) {
-      fetched(ticket, buffer(data), bounds);
+    if (FetchResponse.isPreferredReplica(data)) {
+      redirects.add(new Redirect(ticket.followed(), data.preferredReadReplica(), bounds));
+    } else if (ticket.isCurrent()) {
+      fetched(ticket, buffer(data), leaderBounds(ticket, bounds));
+    } else if (ticket.replica() == null) {
+      ticket.followed().useLeader();
     }
+  }
+
+  /**
+   * Replaces a follower's bounds with the leader's. A leader that serves a fetch ends its redirect.
+   */
+  private FetchedBounds leaderBounds(Ticket ticket, FetchedBounds reported) {
+    ReadReplica replica = ticket.replica();
+    if (replica != null) {
+      return replica.responded(reported.highWatermark(), nowMs);
+    }
+    ticket.followed().useLeader();
+    return reported;
+  }
+
+  List<Redirect> redirects() {
+    return redirects;
   }
 
   /** Nothing is said of a partition, so that nothing has changed. */
@@ -87,8 +118,10 @@ final class AnswerReader {
     if (known == null || !ticket.isCurrent()) {
       return;
     }
-    FetchedBounds confirmed = known.asOf(sentNanos);
-    ticket.followed().advance(ticket.position());
+    FetchedBounds confirmed =
+        leaderBounds(
+            ticket, known.asOf(Math.max(known.leaderEpoch(), ticket.leaderEpoch()), sentNanos));
+    ticket.followed().advance(ticket.position(), confirmed.highWatermark());
     deliver(ticket.followed(), feed -> feed.unchanged(confirmed));
   }
 
@@ -109,11 +142,15 @@ final class AnswerReader {
     walk.walk(buffer, ticket.position());
     records += walk.records();
     if (walk.end() == 0 && buffer.hasRemaining()) {
-      unreadable(ticket.followed());
+      if (ticket.replica() != null && walk.fault().isPresent()) {
+        ticket.followed().rejectReplica(nowMs);
+      } else {
+        unreadable(ticket.followed());
+      }
       return;
     }
     ByteBuffer batches = buffer.slice(0, walk.end());
-    ticket.followed().advance(walk.next());
+    ticket.followed().advance(walk.next(), bounds.highWatermark());
     deliver(ticket.followed(), feed -> feed.fetched(batches, bounds));
   }
 

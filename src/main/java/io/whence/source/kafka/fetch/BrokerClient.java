@@ -29,6 +29,7 @@ import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.MetadataRecoveryStrategy;
 import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -59,9 +60,11 @@ public final class BrokerClient implements AutoCloseable {
   private final List<Runnable> arrived = new ArrayList<>();
   private final LaneMetadata metadata;
   private final NetworkClient client;
+  private final String rack;
 
   private BrokerClient(AbstractConfig config, FetchLimits limits, Runnable onMetadataAsked) {
     String clientId = config.getString(CLIENT_ID_CONFIG);
+    rack = config.getString(ConsumerConfig.CLIENT_RACK_CONFIG);
     LogContext log = new LogContext("[" + clientId + "] ");
     List<String> bootstrap = config.getList(BOOTSTRAP_SERVERS_CONFIG);
     metadata =
@@ -135,6 +138,11 @@ public final class BrokerClient implements AutoCloseable {
   /** Returns the time that all the waits here are counted in, in ms. */
   public static long nowMs() {
     return TIME.milliseconds();
+  }
+
+  /** Returns {@code client.rack}; empty if it is not set. */
+  String rack() {
+    return rack;
   }
 
   /** Returns whether a broker can be asked; begins to connect to it if not. */

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.FetchSessionHandler;
 import org.apache.kafka.common.Node;
@@ -20,13 +21,14 @@ import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetches from one broker, in one session, of the partitions that it leads. Invariant: one
- * question is with the broker at most, and none is sent while two answers of it are not handed over
- * yet. Thread safety: single-writer, the I/O thread.
+ * The fetches from one broker, in one session, of the partitions that it leads or serves as a
+ * {@link ReadReplica}. Invariant: one question is with the broker at most, and none is sent while
+ * two answers of it are not handed over yet. Thread safety: single-writer, the I/O thread.
  */
 final class BrokerFetches {
   private static final long FOREVER = Long.MAX_VALUE;
   private static final long CONNECTING_MS = 20;
+  private static final long RACK_SUSPENSION_MS = 30_000;
 
   private final LaneParts parts;
   private final BrokerClient client;
@@ -35,7 +37,9 @@ final class BrokerFetches {
   private final FetchPacer pacer = new FetchPacer();
   private final List<Followed> partitions = new ArrayList<>();
   private final Map<TopicPartition, FetchedBounds> sessionBounds = new HashMap<>();
+  private final Function<Node, BrokerFetches> brokers;
   private Node node;
+  private long rackSuspendedUntilMs;
   private @Nullable Sent inFlight;
   private int handOvers;
   private int rotation;
@@ -48,7 +52,9 @@ final class BrokerFetches {
   /** A question that was sent. */
   private record Sent(Map<TopicPartition, Ticket> tickets, long nanos) {}
 
-  BrokerFetches(LaneParts parts, BrokerClient client, Node node) {
+  BrokerFetches(
+      LaneParts parts, BrokerClient client, Node node, Function<Node, BrokerFetches> brokers) {
+    this.brokers = brokers;
     this.parts = parts;
     this.client = client;
     this.node = node;
@@ -101,7 +107,29 @@ final class BrokerFetches {
   }
 
   private long dueInMs(Followed followed, long nowMs) {
-    return Math.max(followed.fetchableIn(nowMs), pacer.pauseMs(followed, nowMs));
+    long pauseMs = Math.max(pacer.pauseMs(followed, nowMs), followed.pollInMs(this, nowMs));
+    return Math.max(followed.fetchableIn(nowMs), pauseMs);
+  }
+
+  boolean isPaused(Followed followed, long nowMs) {
+    return pacer.pauseMs(followed, nowMs) > 0;
+  }
+
+  /**
+   * Omits the rack from requests for a while, so that this broker serves the partitions that it
+   * leads.
+   */
+  void suspendRack(long nowMs) {
+    rackSuspendedUntilMs = nowMs + RACK_SUSPENSION_MS;
+  }
+
+  private void redirect(AnswerReader.Redirect redirect, long nowMs) {
+    Node follower = client.metadata().fetch().nodeById(redirect.brokerId());
+    if (follower == null || follower.id() == node.id()) {
+      suspendRack(nowMs);
+    } else if (redirect.partition().isLedBy(this)) {
+      redirect.partition().redirect(brokers.apply(follower), redirect.bounds(), nowMs);
+    }
   }
 
   private boolean connect(long nowMs) {
@@ -138,7 +166,14 @@ final class BrokerFetches {
   private void fail(ErrorReason reason, String message) {
     parts.events().brokerFailed(parts.name(), node.id(), message);
     FetchFault fault = new FetchFault(reason, message);
-    partitions.forEach(followed -> followed.report(fault));
+    for (Followed followed : List.copyOf(partitions)) {
+      if (followed.isLedBy(this)) {
+        followed.useLeader();
+        followed.report(fault);
+      } else {
+        followed.rejectReplica(BrokerClient.nowMs());
+      }
+    }
   }
 
   private void send(long nowMs) {
@@ -149,7 +184,7 @@ final class BrokerFetches {
     for (int i = 0; i < partitions.size(); i++) {
       Followed followed = partitions.get((rotation + i) % partitions.size());
       if (dueInMs(followed, nowMs) == 0) {
-        Ticket ticket = followed.ticket();
+        Ticket ticket = followed.ticket(this);
         tickets.put(followed.partition(), ticket);
         builder.add(
             followed.partition(), followed.question(ticket, parts.limits().partitionMaxBytes()));
@@ -157,18 +192,29 @@ final class BrokerFetches {
     }
     // What is not asked for leaves the session.
     sessionBounds.keySet().retainAll(tickets.keySet());
-    // The bounds of what is new here are wanted at once, whether there are records or not.
-    int waitMs =
-        sessionBounds.keySet().containsAll(tickets.keySet()) ? parts.limits().maxWaitMillis() : 0;
+
     Sent sent = new Sent(tickets, System.nanoTime());
     inFlight = sent;
     parts.events().asked(parts.name(), node.id());
     client.send(
         node,
         FetchQuestion.of(
-            builder.build(), FetchPacer.maxBytes(tickets.values(), budget.maxBytes()), waitMs),
+                builder.build(),
+                FetchPacer.maxBytes(tickets.values(), budget.maxBytes()),
+                waitMs(tickets))
+            .rackId(nowMs < rackSuspendedUntilMs ? "" : client.rack()),
         budget.timeoutMs(),
         response -> answered(response, sent));
+  }
+
+  private int waitMs(Map<TopicPartition, Ticket> tickets) {
+    if (tickets.values().stream().anyMatch(ticket -> ticket.followed().isStalled())) {
+      return parts.limits().stalledWaitMillis();
+    }
+    // The bounds of a new partition are needed immediately, even without records.
+    return sessionBounds.keySet().containsAll(tickets.keySet())
+        ? parts.limits().maxWaitMillis()
+        : 0;
   }
 
   private void answered(ClientResponse response, Sent sent) {
@@ -254,6 +300,7 @@ final class BrokerFetches {
     parts
         .events()
         .answered(parts.name(), node.id(), reader.records(), reader.bytes(), latencyNanos);
+    reader.redirects().forEach(redirect -> redirect(redirect, nowMs));
     client.metadata().take(reader.movedLeaders(), answer.data().nodeEndpoints());
     if (reader.isLeaderWanted()) {
       client.metadata().requestUpdate(false);

@@ -42,6 +42,7 @@ public record FetchLimits(
           FetchBackoff.DEFAULT);
 
   private static final int SMALL_BYTES = 64 << 10;
+  private static final int MAX_STALLED_WAIT_MS = 5_000;
 
   /** Rejects sizes below 1 and out of order, and negative times. */
   public FetchLimits {
@@ -67,6 +68,15 @@ public record FetchLimits(
 
   int maxWaitMillis() {
     return Math.toIntExact(maxWait.toMillis());
+  }
+
+  /**
+   * Returns the wait for records that exist but did not arrive. Kafka 3.7 cancels a read from
+   * tiered storage when the fetch's wait ends, so a short wait would never make progress.
+   */
+  int stalledWaitMillis() {
+    return (int)
+        Math.max(maxWait.toMillis(), Math.min(timeout.toMillis() * 3 / 4, MAX_STALLED_WAIT_MS));
   }
 
   int requestTimeoutMillis() {

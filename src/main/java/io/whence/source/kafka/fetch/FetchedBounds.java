@@ -20,8 +20,8 @@ public record FetchedBounds(
     int leaderEpoch,
     long asOfNanos) {
 
-  /** Returns the same bounds, confirmed at another time. */
-  FetchedBounds asOf(long nanos) {
-    return new FetchedBounds(logStartOffset, highWatermark, lastStableOffset, leaderEpoch, nanos);
+  /** Returns the same bounds, confirmed by a later request. */
+  FetchedBounds asOf(int epoch, long nanos) {
+    return new FetchedBounds(logStartOffset, highWatermark, lastStableOffset, epoch, nanos);
   }
 }

@@ -32,14 +32,22 @@ final class Followed {
   private long notBeforeMs;
   private int failures;
   private @Nullable FetchFault fault;
+  private @Nullable ReadReplica replica;
+  private boolean stalled;
 
-  /** The question for this partition that was sent to a broker. */
-  record Ticket(Followed followed, int generation, FetchPosition position, int leaderEpoch) {
+  /** This partition's part of a Fetch request; {@code replica} is null if it went to the leader. */
+  record Ticket(
+      Followed followed,
+      int generation,
+      FetchPosition position,
+      int leaderEpoch,
+      @Nullable ReadReplica replica) {
 
     /** Returns whether an answer still counts. */
     boolean isCurrent() {
       return !followed.feed.isRemoved()
           && generation == followed.generation
+          && (replica == null || replica == followed.replica)
           && position.equals(followed.position);
     }
   }
@@ -79,7 +87,60 @@ final class Followed {
     notBeforeMs = Math.min(notBeforeMs, nowMs);
   }
 
+  boolean isLedBy(BrokerFetches candidate) {
+    return candidate == broker;
+  }
+
+  /** Follows the leader's redirect, unless the follower has stopped keeping up. */
+  void redirect(BrokerFetches follower, FetchedBounds leader, long nowMs) {
+    if (leader.leaderEpoch() != epoch.orElse(-1)) {
+      return;
+    }
+    ReadReplica current = replica;
+    if (current == null || current.follower() != follower) {
+      useLeader();
+      current = new ReadReplica(follower, leader, nowMs);
+      replica = current;
+      follower.add(this);
+    }
+    current.redirected(leader, follower.isPaused(this, nowMs), nowMs);
+    if (current.lagMs(nowMs) > parts.limits().requestTimeoutMillis()) {
+      rejectReplica(nowMs);
+    }
+  }
+
+  void useLeader() {
+    if (replica != null) {
+      replica.follower().remove(this);
+      replica = null;
+    }
+  }
+
+  /** Returns to the leader after a follower's failure, and keeps it from redirecting again. */
+  void rejectReplica(long nowMs) {
+    useLeader();
+    if (broker != null) {
+      broker.suspendRack(nowMs);
+    }
+  }
+
+  /**
+   * Returns the milliseconds until a leader that only supplies bounds should be polled; otherwise
+   * 0.
+   */
+  long pollInMs(BrokerFetches target, long nowMs) {
+    return replica != null && isLedBy(target) ? replica.leaderPollInMs(nowMs) : 0;
+  }
+
+  /**
+   * Returns whether a fetch below the high watermark was empty, and the partition is still behind.
+   */
+  boolean isStalled() {
+    return stalled;
+  }
+
   void leave() {
+    useLeader();
     if (broker != null) {
       broker.remove(this);
       broker = null;
@@ -144,10 +205,15 @@ final class Followed {
 
   /** Makes a ticket for a question that is sent now. */
   Ticket ticket() {
+    return ticket(broker);
+  }
+
+  Ticket ticket(@Nullable BrokerFetches target) {
     if (position == null) {
       throw new IllegalStateException(partition + " has no position");
     }
-    return new Ticket(this, generation, position, epoch.orElse(-1));
+    return new Ticket(
+        this, generation, position, epoch.orElse(-1), target == broker ? null : replica);
   }
 
   PartitionData question(Ticket ticket, int maxBytes) {
@@ -162,7 +228,8 @@ final class Followed {
   }
 
   /** All is well, and fetching goes on from there. */
-  void advance(FetchPosition next) {
+  void advance(FetchPosition next, long highWatermark) {
+    stalled = next.nextOffset() < highWatermark && (stalled || next.equals(position));
     position = next;
     failures = 0;
     notBeforeMs = 0;
@@ -179,6 +246,7 @@ final class Followed {
 
   /** Delays the next fetch, or the next question for the position. */
   void delay(Pace pace, long nowMs) {
+    useLeader();
     failures++;
     int salt = partition.hashCode();
     FetchBackoff backoff = parts.limits().backoff();

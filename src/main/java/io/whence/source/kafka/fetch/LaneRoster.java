@@ -11,12 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Which partitions a lane follows, and which broker it asks for each. Invariant: a partition is
- * asked for at the one broker that led it when the cluster was last asked. Thread safety:
- * single-writer, the I/O thread.
+ * asked for at the one broker that led it when the cluster was last asked, and at its {@link
+ * ReadReplica}. Thread safety: single-writer, the I/O thread.
  */
 final class LaneRoster {
   private static final long SESSION_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
@@ -98,11 +99,7 @@ final class LaneRoster {
   private void place(Followed one, BrokerClient client, long nowMs) {
     Place place = client.metadata().place(one.partition(), one.topicId());
     if (place instanceof Leader leader) {
-      BrokerFetches broker =
-          brokers.computeIfAbsent(
-              leader.node().id(), id -> new BrokerFetches(parts, client, leader.node()));
-      broker.moveTo(leader.node());
-      one.moveTo(broker, leader.epoch(), nowMs);
+      one.moveTo(broker(client, leader.node()), leader.epoch(), nowMs);
     } else {
       one.leave();
       if (place instanceof Missing missing) {
@@ -113,6 +110,15 @@ final class LaneRoster {
         unknown.add(one);
       }
     }
+  }
+
+  private BrokerFetches broker(BrokerClient client, Node node) {
+    BrokerFetches broker =
+        brokers.computeIfAbsent(
+            node.id(),
+            id -> new BrokerFetches(parts, client, node, other -> broker(client, other)));
+    broker.moveTo(node);
+    return broker;
   }
 
   /** Asks all brokers that it is time to ask. Returns in how many ms to look again. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
@@ -234,5 +235,53 @@ class AnswerReaderTest {
 
     assertThat(isFailing()).isTrue();
     assertThat(followed.fetchableIn(NOW_MS)).isEqualTo(60_000);
+  }
+
+  @Test
+  void emptyFetchBelowTheHighWatermark_stalledUntilCaughtUp() {
+    reader.read(followed.ticket(), data(Errors.NONE).setRecords(records(2)));
+    assertThat(followed.isStalled()).isFalse();
+    reader.unchanged(followed.ticket());
+    reader.read(followed.ticket(), data(Errors.NONE).setRecords(records(4)));
+    assertThat(followed.isStalled()).isTrue();
+    reader.read(followed.ticket(), data(Errors.NONE).setRecords(records(10)));
+    assertThat(followed.isStalled()).isFalse();
+  }
+
+  private BrokerFetches redirectToFollower() {
+    BrokerFetches follower = new BrokerFetches(parts, null, new Node(2, "127.0.0.1", 1), null);
+    reader.read(followed.ticket(), data(Errors.NONE).setPreferredReadReplica(2));
+    assertThat(reader.deliveries()).as("a redirect confirms nothing").isEmpty();
+    followed.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS);
+    return follower;
+  }
+
+  @Test
+  void followerRecords_comeWithTheLeadersBoundsAndTime() {
+    BrokerFetches follower = redirectToFollower();
+    AnswerReader later = new AnswerReader("broker 2", new HashMap<>(), 99, NOW_MS);
+    later.read(
+        followed.ticket(follower), data(Errors.NONE).setHighWatermark(4).setRecords(records(4)));
+    later.deliveries().forEach(Runnable::run);
+    assertThat(feed.nextOffset()).isEqualTo(4);
+    assertThat(feed.bounds()).isEqualTo(new FetchedBounds(1, 10, 9, -1, 77));
+  }
+
+  @Test
+  void followerError_returnsToTheLeaderWithoutMovingTheReplica() {
+    Ticket ticket = followed.ticket(redirectToFollower());
+    reader.read(ticket, data(Errors.OFFSET_OUT_OF_RANGE));
+    assertThat(reader.deliveries()).isEmpty();
+    assertThat(ticket.isCurrent()).isFalse();
+  }
+
+  @Test
+  void silentFollower_abandonedAfterTheFetchTimeout() {
+    BrokerFetches follower = redirectToFollower();
+    Ticket ticket = followed.ticket(follower);
+    followed.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS + 5_000);
+    assertThat(ticket.isCurrent()).isTrue();
+    followed.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS + 6_000);
+    assertThat(ticket.isCurrent()).isFalse();
   }
 }
