@@ -242,6 +242,11 @@
       <artifactId>snakeyaml</artifactId>
     </dependency>
 
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+
     <!-- Kafka's OAUTHBEARER login needs these two without declaring them. jose4j also verifies clients' JWTs. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

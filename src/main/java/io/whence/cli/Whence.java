@@ -1,5 +1,6 @@
 package io.whence.cli;
 
+import io.whence.cli.export.ExportCommand;
 import io.whence.cli.group.CommitCommand;
 import io.whence.cli.group.GroupsCommand;
 import io.whence.cli.group.LagCommand;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Spec;
       DescribeCommand.class,
       ResolveCommand.class,
       WindowCommand.class,
+      ExportCommand.class,
       OffsetTimeCommand.class,
       WatchCommand.class,
       CreateCommand.class,
@@ -52,7 +54,7 @@ import picocli.CommandLine.Spec;
       "0:Success",
       "1:Some partitions or queries failed; the other results are printed",
       "2:Invalid arguments or rejected request; do not retry unchanged",
-      "3:Cannot connect to the server",
+      "3:Cannot connect to the server or to Kafka",
       "4:No match in any partition",
       "5:Server error, overload or timeout; a retry may succeed",
       "6:Cannot start: Java 17 or newer is missing, or the source build failed"
@@ -112,7 +114,7 @@ public final class Whence implements Runnable {
     GRPC_LOG.setLevel(Level.OFF);
     FailureHandler failures = new FailureHandler();
     int exitCode =
-        new CommandLine(command)
+        parser(command, args)
             .setOut(out)
             .setErr(err)
             .setExpandAtFiles(false)
@@ -125,6 +127,18 @@ public final class Whence implements Runnable {
     err.flush();
     // An export that is cut off must not look like one that is whole.
     return out.checkError() && exitCode == ExitCode.ANSWERED ? ExitCode.SOME_FAILED : exitCode;
+  }
+
+  /** Registers only the requested subcommand, because inspecting all of them slows startup. */
+  private static CommandLine parser(Object command, String[] args) {
+    for (Class<?> subcommand : command.getClass().getAnnotation(Command.class).subcommands()) {
+      if (args.length > 0
+          && subcommand != CompletionCommand.class
+          && subcommand.getAnnotation(Command.class).name().equals(args[0])) {
+        return new CommandLine(CommandSpec.create().name("whence")).addSubcommand(subcommand);
+      }
+    }
+    return new CommandLine(command);
   }
 
   /** Whatever the locale: tables have characters that ASCII doesn't. */

@@ -70,7 +70,7 @@ public final class GrpcErrors {
   }
 
   /** Returns the failure of a whole call, with its details. */
-  static StatusRuntimeException status(WhenceException failure) {
+  public static StatusRuntimeException status(WhenceException failure) {
     String message = CallErrors.truncate(failure.getMessage(), CallErrors.MAX_MESSAGE_BYTES);
     com.google.rpc.Status.Builder status =
         com.google.rpc.Status.newBuilder()

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.CommitOffsetRequest;
+import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
@@ -42,6 +43,7 @@ public final class ProtoWarmUp {
               read.getDescriptorForType().getFile(),
               response.getDescriptorForType().getFile(),
               AppendRequest.getDescriptor().getFile(),
+              ExportRecordsRequest.getDescriptor().getFile(),
               CommitOffsetRequest.getDescriptor().getFile());
       return files.stream().mapToInt(file -> file.getMessageTypes().size()).sum();
     } catch (InvalidProtocolBufferException e) {

@@ -29,6 +29,7 @@ import io.whence.service.lookup.TimestampLookup;
 import io.whence.service.lookup.WindowHandler;
 import io.whence.service.lookup.Workspaces;
 import io.whence.service.topic.AppendHandler;
+import io.whence.service.topic.ExportHandler;
 import io.whence.service.topic.ReadHandler;
 import io.whence.service.topic.TopicDescriptions;
 import io.whence.service.topic.TopicHandlers;
@@ -50,6 +51,8 @@ import io.whence.v1.DeleteTopicRequest;
 import io.whence.v1.DeleteTopicResponse;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.FetchOffsetRequest;
 import io.whence.v1.FetchOffsetResponse;
 import io.whence.v1.GetGroupLagRequest;
@@ -93,6 +96,7 @@ public final class Operations {
   public final Operation<ListTopicsRequest, ListTopicsResponse> listTopics;
   public final Operation<DescribeTopicRequest, DescribeTopicResponse> describeTopic;
   public final Operation<ReadRequest, ReadResponse> read;
+  public final Operation.Streaming<ExportRecordsRequest, ExportRecordsResponse> exportRecords;
   public final Operation<CommitOffsetRequest, CommitOffsetResponse> commitOffset =
       write("CommitOffset", COMMIT, CommitHandler::commit, CommitOffsetResponse::getResultsCount);
   public final Operation<ApplyResetRequest, ApplyResetResponse> applyReset;
@@ -138,6 +142,8 @@ public final class Operations {
     listTopics = lookup("ListTopics", LOOKUP, sync(TopicHandlers::list));
     describeTopic = lookup("DescribeTopic", LOOKUP, sync(TopicDescriptions::describe));
     read = lookup("Read", READ_RECORDS, sync(ReadHandler::read));
+    exportRecords =
+        new Operation.Streaming<>("ExportRecords", READ_RECORDS, new ExportHandler()::export);
     applyReset =
         write(
             "ApplyReset",

@@ -6,6 +6,7 @@ import io.whence.log.LogWatch;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.remote.Brokers;
@@ -58,9 +59,20 @@ public interface LogSource {
         range.offset(), range.maxRecords(), range.maxBytes(), range.isolation(), cancellation);
   }
 
+  /** Returns a snapshot for {@link #read}, even without an index. This may wait for brokers. */
+  default LogSnapshot snapshotForRead(TopicPartition partition, Cancellation cancellation) {
+    return snapshot(partition);
+  }
+
+  /** Starts a scan of at most one range per partition. Nothing is read before its first chunk. */
+  default RecordScan scan(
+      List<RecordScan.Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
+    return new LocalScan(this, ranges, isolation, cancellation);
+  }
+
   /**
-   * Returns logs for DescribeTopic and Read, which need only the bounds. An unindexed partition
-   * gets a snapshot without segments. This may wait for brokers, so call it on a worker.
+   * Returns logs for DescribeTopic, which needs only the bounds. An unindexed partition gets a
+   * snapshot without segments. This may wait for brokers, so call it on a worker.
    */
   default PartitionLogs logsOrBounds(
       String topic, List<Integer> partitions, Cancellation cancellation) {

@@ -79,10 +79,12 @@ class LayersTest {
       app: app.server source.embedded source.archive commit.kafka
       launch:
       cli.output: v1
-      cli.options: cli.output time
+      cli.serverless: cli.output grpc source.kafka source.archive commit.kafka commit.local
+      cli.options: cli.serverless cli.output time
       cli.csv: cli.output text
       cli.group: cli.options cli.csv
-      cli: cli.group
+      cli.export: cli.options
+      cli: cli.export cli.group
       cli.demo: cli
       """;
 
@@ -106,6 +108,17 @@ class LayersTest {
                     .contains(use.getTargetClass().getPackageName()))
         .isEmpty();
   }
+
+  @ArchTest
+  static final ArchRule commands_reachTheServiceOnlyThroughTheApi =
+      noClasses()
+          .that()
+          .resideInAPackage("io.whence.cli..")
+          .and()
+          .resideOutsideOfPackage("io.whence.cli.serverless")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching("io[.]whence[.](?!(cli|v1|time|text)[.]).*");
 
   @ArchTest
   static final ArchRule timelines_areUsedOnlyByLogsAndTheResolver =

@@ -31,6 +31,7 @@ class AuditTest {
                   "event:read",
                   "request_id:trace-1",
                   "topic:orders,partition:0,offset:0,records:3"),
+              has("event:export", "topic:orders,ranges:{orders-0:[1,3]}"),
               has("event:delete-offsets", "before:{orders-0:3},after:{}"),
               has("event:delete-group", "before:{payroll-0:2},after:{}"),
               has("event:trim", "before:{orders-0:0},after:{orders-0:1}"),
@@ -53,6 +54,7 @@ class AuditTest {
     for (String rpc :
         List.of(
             "Read",
+            "ExportRecords",
             "Append",
             "CommitOffset",
             "DeleteOffset",

@@ -74,6 +74,10 @@ public final class GrpcCalls {
         CallListener.NOOP);
   }
 
+  public static RequestContext context() {
+    return GrpcContexts.current();
+  }
+
   public static Operations operations(PartitionResolver resolver) {
     InstantSource clock = InstantSource.system();
     return new Operations(

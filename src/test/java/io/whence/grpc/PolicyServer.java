@@ -123,6 +123,7 @@ final class PolicyServer implements EventLoop, CallWorkers, AutoCloseable {
         .intercept(GrpcContexts::recordCaller)
         .addService(
             SafeParsing.of(new ResolverGrpcService(dispatcher, operations, streams).bindService()))
+        .addService(SafeParsing.of(new ExportGrpcService(dispatcher, operations).bindService()))
         .addService(SafeParsing.of(new LogGrpcService(dispatcher, operations).bindService()))
         .addService(
             SafeParsing.of(new GroupOffsetsGrpcService(dispatcher, operations).bindService()))

@@ -18,6 +18,7 @@ record SampleCall(String permission, boolean mutates, String request) {
       FetchOffset lookup query queries {group: 'billing'} history: 1
       GetGroupLag lookup query queries {group: 'billing'}
       Read read-records query topic: 'orders'
+      ExportRecords read-records query ranges {topic: 'orders' start_offset: 1 end_offset: 3}
       CommitOffset commit mutation group: 'billing' entries {topic: 'orders' next_offset: 3}
       PlanReset reset query group: 'billing' topics {topic: 'orders'} target {earliest {}}
       ApplyReset reset mutation plan_id: 'unknown'

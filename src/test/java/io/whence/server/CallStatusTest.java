@@ -15,6 +15,7 @@ import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
 import io.whence.testkit.BytesMarshaller;
 import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.ResolverServiceGrpc;
@@ -63,6 +64,7 @@ class CallStatusTest {
     return Stream.of(
             ResolverServiceGrpc.getServiceDescriptor(),
             LogServiceGrpc.getServiceDescriptor(),
+            ExportServiceGrpc.getServiceDescriptor(),
             GroupOffsetsServiceGrpc.getServiceDescriptor())
         .flatMap(service -> service.getMethods().stream());
   }

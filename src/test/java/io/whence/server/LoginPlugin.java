@@ -17,7 +17,7 @@ import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 /** Stands in for a vendor's SASL plugin: supplies the credentials of the test user "reader". */
 public final class LoginPlugin implements AuthenticateCallbackHandler {
   /** Writes a jar that contains only this class. */
-  static Path writeJar(Path jar) throws IOException {
+  public static Path writeJar(Path jar) throws IOException {
     String name = LoginPlugin.class.getName().replace('.', '/') + ".class";
     try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar));
         InputStream in = LoginPlugin.class.getResourceAsStream("/" + name)) {

@@ -25,6 +25,7 @@ import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.State;
 import io.whence.source.kafka.KafkaEvents;
 import io.whence.source.kafka.fetch.FetchFault;
+import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.ResolverServiceGrpc;
@@ -89,6 +90,7 @@ class OperationsTest {
         "",
         ResolverServiceGrpc.SERVICE_NAME,
         LogServiceGrpc.SERVICE_NAME,
+        ExportServiceGrpc.SERVICE_NAME,
         GroupOffsetsServiceGrpc.SERVICE_NAME
       })
   void health_servingPerName(String name) {
@@ -115,6 +117,7 @@ class OperationsTest {
         .contains(
             ResolverServiceGrpc.SERVICE_NAME,
             LogServiceGrpc.SERVICE_NAME,
+            ExportServiceGrpc.SERVICE_NAME,
             GroupOffsetsServiceGrpc.SERVICE_NAME,
             "grpc.health.v1.Health");
   }

@@ -26,6 +26,7 @@ import io.whence.testkit.GivenSource;
 import io.whence.testkit.ProbedSource;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.CommitOffsetRequest;
+import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.LatestPosition;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
@@ -103,6 +104,7 @@ class StandaloneServiceTest {
             Stream.of(
                     ResolveWindowRequest.getDescriptor(),
                     AppendRequest.getDescriptor(),
+                    ExportRecordsRequest.getDescriptor(),
                     CommitOffsetRequest.getDescriptor())
                 .flatMap(type -> type.getFile().getServices().stream())
                 .flatMap(service -> service.getMethods().stream())

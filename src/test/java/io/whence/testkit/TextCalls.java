@@ -15,6 +15,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.CommitOffsetRequest;
+import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ResolveWindowRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ public record TextCalls(Channel channel, String token) {
       Stream.of(
               ResolveWindowRequest.getDescriptor(),
               AppendRequest.getDescriptor(),
+              ExportRecordsRequest.getDescriptor(),
               CommitOffsetRequest.getDescriptor())
           .flatMap(type -> type.getFile().getServices().stream())
           .flatMap(service -> service.getMethods().stream())

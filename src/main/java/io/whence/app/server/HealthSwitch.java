@@ -2,6 +2,7 @@ package io.whence.app.server;
 
 import grpc.health.v1.HealthOuterClass.HealthCheckResponse.ServingStatus;
 import io.quarkus.grpc.runtime.health.GrpcHealthStorage;
+import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.ResolverServiceGrpc;
@@ -17,6 +18,7 @@ class HealthSwitch {
           GrpcHealthStorage.DEFAULT_SERVICE_NAME,
           ResolverServiceGrpc.SERVICE_NAME,
           LogServiceGrpc.SERVICE_NAME,
+          ExportServiceGrpc.SERVICE_NAME,
           GroupOffsetsServiceGrpc.SERVICE_NAME);
 
   private final GrpcHealthStorage storage;

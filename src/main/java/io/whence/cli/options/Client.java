@@ -1,10 +1,14 @@
 package io.whence.cli.options;
 
 import grpc.health.v1.HealthGrpc;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.okhttp.OkHttpChannelBuilder;
 import io.whence.cli.output.CallFailedException;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.ExportRecordsResponse;
+import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc.GroupOffsetsServiceBlockingStub;
 import io.whence.v1.LogServiceGrpc;
@@ -16,6 +20,7 @@ import io.whence.v1.WatchTimestampResponse;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -24,14 +29,19 @@ public final class Client implements AutoCloseable {
   // Answers for 10,000 partitions take about 1 MiB; 10,000 records read may take more.
   private static final int MAX_ANSWER_BYTES = 128 << 20;
 
+  /** The default of 64 KiB would limit an export to that much per round trip. */
+  private static final int RECEIVE_WINDOW_BYTES = 4 << 20;
+
   private final String server;
   private final Duration timeout;
-  private final ManagedChannel channel;
+  private final Channel channel;
+  private final Runnable onClose;
 
-  private Client(String server, Duration timeout, ManagedChannel channel) {
+  Client(String server, Duration timeout, Channel channel, Runnable onClose) {
     this.server = server;
     this.timeout = timeout;
     this.channel = channel;
+    this.onClose = onClose;
   }
 
   /** Opens a connection in the clear; nothing is sent before the first call. */
@@ -43,11 +53,13 @@ public final class Client implements AutoCloseable {
   public static Client open(String server, Duration timeout, Transport transport) {
     OkHttpChannelBuilder channel =
         OkHttpChannelBuilder.forTarget("dns:///" + escaped(server), transport.credentials())
+            .flowControlWindow(RECEIVE_WINDOW_BYTES)
             .maxInboundMessageSize(MAX_ANSWER_BYTES);
     if (!transport.serverName().isEmpty()) {
       channel.overrideAuthority(transport.serverName());
     }
-    return new Client(server, timeout, channel.build());
+    ManagedChannel opened = channel.build();
+    return new Client(server, timeout, opened, opened::shutdownNow);
   }
 
   /** Returns the server as it stands in a URI: the brackets of IPv6 addresses may not. */
@@ -130,9 +142,29 @@ public final class Client implements AutoCloseable {
         call, HealthGrpc.newBlockingStub(channel).withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
   }
 
+  /**
+   * Streams records. The server sends no faster than {@code onResponse} returns.
+   *
+   * @throws CallFailedException if the call fails or times out, even after some responses
+   */
+  public void export(ExportRecordsRequest request, Consumer<ExportRecordsResponse> onResponse) {
+    try {
+      ExportServiceGrpc.newBlockingStub(channel)
+          .withDeadlineAfter(timeout)
+          .exportRecords(request)
+          .forEachRemaining(onResponse);
+    } catch (StatusRuntimeException e) {
+      throw new CallFailedException(server, e);
+    }
+  }
+
+  public Duration timeout() {
+    return timeout;
+  }
+
   @Override
   public void close() {
-    channel.shutdownNow();
+    onClose.run();
   }
 
   private long nanos() {

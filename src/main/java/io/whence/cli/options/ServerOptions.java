@@ -3,8 +3,11 @@ package io.whence.cli.options;
 import com.google.common.net.HostAndPort;
 import io.whence.cli.output.BadInputException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that say which server and source are asked. Single-writer: filled by the parser. */
 public final class ServerOptions {
@@ -31,6 +34,11 @@ public final class ServerOptions {
       description = "Request timeout, such as 500ms or 2m. Default: 30s.")
   private String timeout = "30s";
 
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
+
+  @Mixin private ServerlessOptions serverless = new ServerlessOptions();
+
   @Mixin private TlsOptions tls = new TlsOptions();
 
   @Mixin private TokenOptions token = new TokenOptions();
@@ -42,7 +50,9 @@ public final class ServerOptions {
 
   /** Opens a connection; nothing is sent before the first call. */
   public Client connect() {
-    return Client.open(address(), timeout(), token.addTo(tls.transport()));
+    return serverless
+        .connect(source, timeout(), command)
+        .orElseGet(() -> Client.open(address(), timeout(), token.addTo(tls.transport())));
   }
 
   private String address() {

@@ -48,6 +48,9 @@ public final class FailureHandler
     if (e instanceof CallFailedException failed) {
       return print(Failure.of(failed), command, wantsJson(command));
     }
+    if (e instanceof BrokerUnreachableException unreachable) {
+      return print(unreachable.failure(), command, wantsJson(command));
+    }
     if (e instanceof OutcomeUnknownException unknown) {
       return print(Failure.of(unknown), command, wantsJson(command));
     }

@@ -31,6 +31,13 @@ public final class OutputOptions {
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
 
+  /** Returns the defaults, for a command that has its own format option. */
+  public static OutputOptions defaults(CommandSpec command) {
+    OutputOptions options = new OutputOptions();
+    options.command = command;
+    return options;
+  }
+
   @Option(
       names = "--format",
       paramLabel = "FORMAT",

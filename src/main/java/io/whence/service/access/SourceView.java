@@ -8,6 +8,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
+import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.remote.Brokers;
@@ -16,6 +17,7 @@ import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
 import io.whence.source.ReadRange;
+import io.whence.source.RecordScan;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceKind;
 import io.whence.source.TopicInfo;
@@ -96,6 +98,19 @@ sealed class SourceView implements LogSource permits WritableSourceView {
   public LogSnapshot snapshot(TopicPartition partition) {
     require(partition.topic());
     return source.snapshot(partition);
+  }
+
+  @Override
+  public LogSnapshot snapshotForRead(TopicPartition partition, Cancellation cancellation) {
+    requireRecords(partition.topic());
+    return source.snapshotForRead(partition, cancellation);
+  }
+
+  @Override
+  public RecordScan scan(
+      List<RecordScan.Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
+    ranges.forEach(range -> requireRecords(range.partition().topic()));
+    return source.scan(ranges, isolation, cancellation);
   }
 
   @Override

@@ -25,7 +25,7 @@ public final class Overload {
   }
 
   /** Rejects a whole call. The dispatcher counts it and adds the retry delay. */
-  static final class Rejection extends RuntimeException {
+  public static final class Rejection extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     Rejection(String reason) {

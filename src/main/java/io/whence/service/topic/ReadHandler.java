@@ -50,10 +50,7 @@ public final class ReadHandler {
     LogSource source = scope.source(request.getSource());
     TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
     Optional<TopicId> topicId = source.topic(request.getTopic()).topicId();
-    LogSnapshot log =
-        source
-            .logsOrBounds(partition.topic(), List.of(partition.partition()), scope.cancellation())
-            .snapshot(partition.partition());
+    LogSnapshot log = source.snapshotForRead(partition, scope.cancellation());
     LogBounds bounds = log.bounds(isolation);
     long offset = offset(request, bounds);
     ReadRange range = new ReadRange(partition, offset, maxRecords, maxBytes, isolation);
@@ -106,7 +103,7 @@ public final class ReadHandler {
   }
 
   /** Wraps the arrays without copying, because they are never modified. */
-  private static ReadRecord record(StoredRecord stored) {
+  static ReadRecord record(StoredRecord stored) {
     ReadRecord.Builder record = ReadRecord.newBuilder().setInfo(Protos.record(stored.stamp()));
     byte[] key = stored.key();
     if (key != null) {

@@ -175,7 +175,7 @@ final class ClusterReader {
         range.offset());
   }
 
-  private static StoredRecord stored(ConsumerRecord<byte[], byte[]> record) {
+  static StoredRecord stored(ConsumerRecord<byte[], byte[]> record) {
     TimestampType type =
         record.timestampType() == org.apache.kafka.common.record.TimestampType.LOG_APPEND_TIME
             ? TimestampType.LOG_APPEND_TIME
@@ -191,7 +191,7 @@ final class ClusterReader {
         headers);
   }
 
-  private static long sizeOf(ConsumerRecord<byte[], byte[]> record) {
+  static long sizeOf(ConsumerRecord<byte[], byte[]> record) {
     long bytes = sizeOf(record.key()) + sizeOf(record.value());
     for (Header header : record.headers()) {
       bytes += header.key().length() + sizeOf(header.value());

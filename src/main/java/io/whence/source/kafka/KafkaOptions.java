@@ -64,7 +64,7 @@ public record KafkaOptions(
   /**
    * How often and how long.
    *
-   * @param refresh how often the cluster is asked for its topics
+   * @param refresh how often the cluster is asked for its topics; zero for only once
    * @param request how long one question to the cluster may take
    * @param maxStaleness how old an answer may be; what the cluster has not confirmed for longer is
    *     refused

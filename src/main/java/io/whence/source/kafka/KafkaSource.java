@@ -15,6 +15,7 @@ import io.whence.log.segment.LogEnvironment;
 import io.whence.model.Cancellation;
 import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -24,6 +25,7 @@ import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
 import io.whence.source.ReadRange;
+import io.whence.source.RecordScan;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceKind;
 import io.whence.source.TopicInfo;
@@ -51,6 +53,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -350,6 +353,31 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
+  public LogSnapshot snapshotForRead(TopicPartition partition, Cancellation cancellation) {
+    int number = partition.partition();
+    Deadline deadline = Deadline.in(limit(cancellation));
+    return LeaderBounds.list(
+            admin, existing(partition.topic()), List.of(number), deadline, cancellation)
+        .snapshot(number);
+  }
+
+  @Override
+  public RecordScan scan(
+      List<RecordScan.Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
+    Map<String, ClusterPartition> byTopic = new HashMap<>();
+    for (RecordScan.Range range : ranges) {
+      String topic = range.partition().topic();
+      byTopic.put(topic, existing(topic).identify(range.partition().partition()));
+    }
+    return new ConsumerScan(
+        options,
+        ranges,
+        isolation,
+        () -> requireSameTopics(byTopic.values(), cancellation),
+        cancellation);
+  }
+
+  @Override
   public List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
     ClusterPartition partition =
         existing(range.partition().topic()).identify(range.partition().partition());
@@ -357,25 +385,25 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       try {
         List<StoredRecord> records =
             reader.read(range, log.endOffset(range.isolation()), cancellation);
-        requireSameTopic(partition, cancellation);
+        requireSameTopics(List.of(partition), cancellation);
         return records;
       } catch (WhenceException e) {
         if (e.reason() == ErrorReason.OFFSET_OUT_OF_RANGE) {
-          requireSameTopic(partition, cancellation);
+          requireSameTopics(List.of(partition), cancellation);
         }
         throw e;
       }
     }
   }
 
-  private void requireSameTopic(ClusterPartition partition, Cancellation cancellation) {
-    String topic = partition.partition().topic();
+  private void requireSameTopics(
+      Collection<ClusterPartition> partitions, Cancellation cancellation) {
+    List<String> names = partitions.stream().map(each -> each.partition().topic()).toList();
     Duration timeout = limit(cancellation);
-    LeaderResponses.requireSameTopic(
-        partition,
+    var ids =
         BrokerWait.block(
-            cancellation,
-            wait -> wait.await(timeout, () -> admin.ids(List.of(topic)), Map::values)));
+            cancellation, wait -> wait.await(timeout, () -> admin.ids(names), Map::values));
+    partitions.forEach(partition -> LeaderResponses.requireSameTopic(partition, ids));
   }
 
   @Override

@@ -98,11 +98,19 @@ final class TopicRefresh implements AutoCloseable {
     try {
       while (!closed) {
         run();
+        if (listsOnce()) {
+          return;
+        }
         Thread.sleep(pause().toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // It is closed.
     }
+  }
+
+  /** A serverless command lists the topics once, and has no settings to mention in errors. */
+  private boolean listsOnce() {
+    return options.timing().refresh().isZero();
   }
 
   /** As long as nothing is known, sooner than usual; but not where the cluster refuses. */
@@ -214,7 +222,7 @@ final class TopicRefresh implements AutoCloseable {
     if (now != null && !all.contains(now)) {
       all.add(0, now);
     }
-    if (listed && all.isEmpty() && topics.all().isEmpty()) {
+    if (listed && !listsOnce() && all.isEmpty() && topics.all().isEmpty()) {
       all.add(
           "no topic is followed; check whence.kafka."
               + source
@@ -229,6 +237,11 @@ final class TopicRefresh implements AutoCloseable {
     WhenceException failure = topics.failures().get(topic);
     if (failure != null) {
       return failure;
+    }
+    if (listsOnce()) {
+      String message = "topic '" + topic + "' does not exist, or you lack the DESCRIBE ACL on it";
+      return WhenceException.of(
+          ErrorReason.UNKNOWN_TOPIC, message, "source", source, "topic", topic);
     }
     return WhenceException.of(
         ErrorReason.UNKNOWN_TOPIC,

@@ -1,0 +1,41 @@
+package io.whence.cli.export;
+
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TopicWords;
+import java.util.concurrent.TimeUnit;
+
+/** A progress line that is updated a few times per second. Thread safety: single-writer. */
+final class ExportProgress {
+  private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private final OutputOptions output;
+  private final boolean sharesTerminal;
+  private long shownNanos = System.nanoTime() - INTERVAL_NANOS;
+  private boolean visible;
+
+  ExportProgress(OutputOptions output) {
+    this.output = output;
+    this.sharesTerminal = output.terminal();
+  }
+
+  void show(long records, double fraction) {
+    if (System.nanoTime() - shownNanos >= INTERVAL_NANOS) {
+      output.progress((int) (fraction * 100) + "% read, " + TopicWords.count(records, "record"));
+      shownNanos = System.nanoTime();
+      visible = true;
+    }
+  }
+
+  void beforeOutput() {
+    if (sharesTerminal) {
+      erase();
+    }
+  }
+
+  void erase() {
+    if (visible) {
+      output.progress("");
+      visible = false;
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package io.whence.cli.export;
+
+import io.grpc.Status;
+import io.whence.cli.options.Client;
+import io.whence.cli.output.CallFailedException;
+import io.whence.v1.ExportChunk;
+import io.whence.v1.ExportRange;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.ExportRecordsResponse;
+import io.whence.v1.ReadRecord;
+import java.io.Flushable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Reads ranges through ExportRecords. An export can outlast a call's deadline, a connection's
+ * maximum age or a server, so an interrupted call resumes at the next unread offsets. Thread
+ * safety: single-writer.
+ */
+final class ExportReader {
+  private static final Set<Status.Code> RESUMABLE =
+      EnumSet.of(
+          Status.Code.DEADLINE_EXCEEDED,
+          Status.Code.UNAVAILABLE,
+          Status.Code.CANCELLED,
+          Status.Code.RESOURCE_EXHAUSTED);
+  private static final long BACKOFF_MS = 500;
+
+  private final Client client;
+  private final RecordSink sink;
+  private final Flushable output;
+  private final ExportProgress progress;
+  private final long limit;
+  private final List<ExportRange> unread = new ArrayList<>();
+  private long records;
+  private long responses;
+  private long lastResponseNanos;
+  private double offsets;
+  private double offsetsRead;
+
+  ExportReader(
+      Client client, RecordSink sink, Flushable output, ExportProgress progress, long limit) {
+    this.client = client;
+    this.sink = sink;
+    this.output = output;
+    this.progress = progress;
+    this.limit = limit;
+  }
+
+  long records() {
+    return records;
+  }
+
+  boolean reachedLimit() {
+    return records >= limit;
+  }
+
+  /** Passes each matching record of the ranges to the sink exactly once, up to the limit. */
+  void read(ExportRecordsRequest filters, List<ExportRange> ranges)
+      throws IOException, InterruptedException {
+    unread.addAll(ranges);
+    offsets =
+        ranges.stream()
+            .mapToDouble(range -> (double) (range.getEndOffset() - range.getStartOffset()))
+            .sum();
+    offsetsRead = 0;
+    try {
+      while (!unread.isEmpty() && !reachedLimit()) {
+        call(filters.toBuilder().addAllRanges(unread).setLimit(limit - records).build());
+        unread.removeIf(range -> range.getStartOffset() == range.getEndOffset());
+      }
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    } finally {
+      progress.erase();
+    }
+  }
+
+  private void call(ExportRecordsRequest request) throws IOException, InterruptedException {
+    long before = responses;
+    try {
+      client.export(request, this::receive);
+      if (responses == before) {
+        throw new IOException("the server ended the stream early; retry the export");
+      }
+    } catch (CallFailedException e) {
+      boolean stalled =
+          responses == 0 || System.nanoTime() - lastResponseNanos >= client.timeout().toNanos();
+      if (stalled || !RESUMABLE.contains(e.failure().getStatus().getCode())) {
+        throw e;
+      }
+      if (responses == before) {
+        Thread.sleep(BACKOFF_MS);
+      }
+    }
+  }
+
+  private void receive(ExportRecordsResponse response) {
+    try {
+      for (ExportChunk chunk : response.getChunksList()) {
+        ExportRange range = unread.get(chunk.getRangeIndex());
+        for (ReadRecord record : chunk.getRecordsList()) {
+          sink.accept(range, record);
+        }
+        records += chunk.getRecordsCount();
+        offsetsRead += (double) (chunk.getNextOffset() - range.getStartOffset());
+        unread.set(
+            chunk.getRangeIndex(), range.toBuilder().setStartOffset(chunk.getNextOffset()).build());
+      }
+      output.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    responses++;
+    lastResponseNanos = System.nanoTime();
+    progress.show(records, offsetsRead / offsets);
+  }
+}

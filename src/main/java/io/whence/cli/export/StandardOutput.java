@@ -1,0 +1,38 @@
+package io.whence.cli.export;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+
+/** Standard output that reports write errors, unlike {@code System.out}. */
+final class StandardOutput extends FileOutputStream {
+  /** The reading process, such as {@code head}, has exited. */
+  static final class ClosedPipeException extends IOException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  StandardOutput() {
+    super(FileDescriptor.out);
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) throws IOException {
+    try {
+      super.write(bytes, offset, length);
+    } catch (IOException e) {
+      throw isPipe()
+          ? new ClosedPipeException()
+          : new IOException("cannot write to standard output: " + e.getMessage(), e);
+    }
+  }
+
+  /** Java does not expose EPIPE, and its message is localized. Only files are seekable. */
+  private boolean isPipe() {
+    try {
+      getChannel().position();
+      return false;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+}

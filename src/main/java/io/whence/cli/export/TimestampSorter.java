@@ -1,0 +1,125 @@
+package io.whence.cli.export;
+
+import io.whence.v1.ExportRange;
+import io.whence.v1.ReadRecord;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+
+/**
+ * Orders records by timestamp, topic, partition and offset. Partitions can contain late records, so
+ * this is an external merge sort. Its temporary files are unlinked as soon as they are open. Thread
+ * safety: single-writer.
+ */
+final class TimestampSorter implements RecordSink, Closeable {
+  /** The heap that a record or header takes in addition to its bytes. */
+  private static final int OBJECT_BYTES = 256;
+
+  private static final Comparator<Entry> ORDER =
+      Comparator.<Entry>comparingLong(entry -> entry.record().getInfo().getTimestampMs())
+          .thenComparing(entry -> entry.range().getTopic())
+          .thenComparingInt(entry -> entry.range().getPartition())
+          .thenComparingLong(entry -> entry.record().getInfo().getOffset());
+
+  private final long memoryBytes;
+  private final long limit;
+  private final List<Entry> buffer = new ArrayList<>();
+  private final List<FileChannel> runs = new ArrayList<>();
+  private long bufferedBytes;
+
+  private record Entry(ExportRange range, ReadRecord record) {}
+
+  private record RunHead(Entry entry, InputStream rest) {}
+
+  /** Creates a sorter that keeps the first {@code limit} records. */
+  TimestampSorter(long memoryBytes, long limit) {
+    this.memoryBytes = memoryBytes;
+    this.limit = limit;
+  }
+
+  @Override
+  public void accept(ExportRange range, ReadRecord record) throws IOException {
+    buffer.add(new Entry(range, record));
+    bufferedBytes += record.getSerializedSize() + (1L + record.getHeadersCount()) * OBJECT_BYTES;
+    if (bufferedBytes >= memoryBytes) {
+      spill();
+    }
+  }
+
+  void drainTo(RecordSink sink) throws IOException {
+    if (runs.isEmpty()) {
+      drainBuffer(sink);
+      return;
+    }
+    spill();
+    Queue<RunHead> heads = new PriorityQueue<>(Comparator.comparing(RunHead::entry, ORDER));
+    for (FileChannel run : runs) {
+      advance(new BufferedInputStream(Channels.newInputStream(run.position(0))), heads);
+    }
+    for (long count = 0; count < limit && !heads.isEmpty(); count++) {
+      RunHead head = heads.remove();
+      sink.accept(head.entry().range(), head.entry().record());
+      advance(head.rest(), heads);
+    }
+  }
+
+  private static void advance(InputStream run, Queue<RunHead> heads) throws IOException {
+    ExportRange range = ExportRange.parseDelimitedFrom(run);
+    if (range != null) {
+      heads.add(new RunHead(new Entry(range, ReadRecord.parseDelimitedFrom(run)), run));
+    }
+  }
+
+  private void drainBuffer(RecordSink sink) throws IOException {
+    buffer.sort(ORDER);
+    for (Entry entry : buffer.subList(0, (int) Math.min(limit, buffer.size()))) {
+      sink.accept(entry.range(), entry.record());
+    }
+    buffer.clear();
+    bufferedBytes = 0;
+  }
+
+  private void spill() throws IOException {
+    try {
+      FileChannel run =
+          FileChannel.open(
+              Files.createTempFile("whence-sort", ""),
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.DELETE_ON_CLOSE);
+      runs.add(run);
+      OutputStream out = new BufferedOutputStream(Channels.newOutputStream(run), 64 << 10);
+      drainBuffer(
+          (range, record) -> {
+            range.writeDelimitedTo(out);
+            record.writeDelimitedTo(out);
+          });
+      out.flush();
+    } catch (IOException e) {
+      throw new IOException(
+          "--merge cannot write a temporary file ("
+              + e.getMessage()
+              + "); set TMPDIR to a directory with enough space",
+          e);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (FileChannel run : runs) {
+      run.close();
+    }
+  }
+}

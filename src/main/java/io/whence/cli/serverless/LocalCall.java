@@ -1,0 +1,113 @@
+package io.whence.cli.serverless;
+
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.helpers.Subscriptions;
+import io.whence.grpc.GrpcErrors;
+import io.whence.model.WhenceException;
+import io.whence.service.call.RequestContext;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a blocking stub to the dispatcher without serializing messages. Thread safety: listener
+ * callbacks are issued in order under a lock; those of blocking stubs only queue.
+ */
+final class LocalCall<Q, R> extends ClientCall<Q, R> implements RequestContext.Signal {
+  private final BiFunction<Q, RequestContext.Signal, Multi<R>> operation;
+  private final Executor callbacks;
+  private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+  private final DeferredDemand subscriber = new DeferredDemand();
+  private @Nullable Listener<R> listener;
+  private boolean closed;
+
+  LocalCall(BiFunction<Q, RequestContext.Signal, Multi<R>> operation, Executor callbacks) {
+    this.operation = operation;
+    this.callbacks = callbacks;
+  }
+
+  @Override
+  public void start(Listener<R> responses, Metadata headers) {
+    listener = responses;
+  }
+
+  @Override
+  public void sendMessage(Q request) {
+    operation.apply(request, this).subscribe(subscriber);
+  }
+
+  @Override
+  public void halfClose() {}
+
+  @Override
+  public void request(int count) {
+    subscriber.demand.request(count);
+  }
+
+  @Override
+  public void cancel(@Nullable String message, @Nullable Throwable cause) {
+    cancelled.complete(true);
+    subscriber.demand.cancel();
+    close(Status.CANCELLED.withDescription(message).withCause(cause), new Metadata());
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return cancelled.isDone();
+  }
+
+  @Override
+  public Runnable onCancel(Runnable action) {
+    CompletableFuture<Void> registration = cancelled.thenRun(action);
+    return () -> registration.cancel(false);
+  }
+
+  private synchronized void deliver(R response) {
+    if (!closed) {
+      callbacks.execute(() -> Objects.requireNonNull(listener).onMessage(response));
+    }
+  }
+
+  private synchronized void close(Status status, Metadata trailers) {
+    if (!closed) {
+      closed = true;
+      callbacks.execute(() -> Objects.requireNonNull(listener).onClose(status, trailers));
+    }
+  }
+
+  /** Stubs request responses before they send the request. */
+  private final class DeferredDemand implements Flow.Subscriber<R> {
+    private final Subscriptions.DeferredSubscription demand =
+        new Subscriptions.DeferredSubscription();
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      demand.set(subscription);
+    }
+
+    @Override
+    public void onNext(R response) {
+      deliver(response);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      Throwable error =
+          failure instanceof WhenceException known ? GrpcErrors.status(known) : failure;
+      close(
+          Status.fromThrowable(error),
+          Objects.requireNonNullElseGet(Status.trailersFromThrowable(error), Metadata::new));
+    }
+
+    @Override
+    public void onComplete() {
+      close(Status.OK, new Metadata());
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package io.whence.cli.serverless;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
+import io.smallrye.mutiny.Multi;
+import io.whence.cli.output.BadInputException;
+import io.whence.commit.reset.PlanLimits;
+import io.whence.commit.reset.ResetPlans;
+import io.whence.resolve.LogResolver;
+import io.whence.service.Operations;
+import io.whence.service.call.CallLimits;
+import io.whence.service.call.CallListener;
+import io.whence.service.call.CallThreads;
+import io.whence.service.call.Caller;
+import io.whence.service.call.Connection;
+import io.whence.service.call.Dispatcher;
+import io.whence.service.call.Operation;
+import io.whence.service.call.RequestContext;
+import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.watch.WatchLimits;
+import io.whence.service.watch.Watches;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** A channel for blocking stubs that leads straight to the service layer. Single-writer. */
+public final class LocalChannel extends Channel implements AutoCloseable {
+  private static final int MAX_PARTITIONS = 100_000;
+  private static final int MAX_CALLS = 100;
+  private static final Duration PLAN_TTL = Duration.ofMinutes(10);
+
+  private final LocalThreads threads = new LocalThreads();
+  private final Caller caller = new Caller(null, new Connection());
+  private final SourceOpener sources;
+  private final Operations operations;
+  private final Dispatcher dispatcher;
+  private final Duration timeout;
+  private @Nullable LocalCall<?, ?> lastCall;
+
+  private LocalChannel(LocalSource source, Duration timeout) {
+    this.timeout = timeout;
+    Clock clock = Clock.systemUTC();
+    LogResolver resolver = new LogResolver();
+    sources = new SourceOpener(source, threads);
+    operations =
+        new Operations(
+            resolver,
+            new Watches(threads.workers, resolver, clock, new WatchLimits(1, 1, timeout)),
+            new ResetPlans(
+                new PlanLimits(PLAN_TTL, MAX_CALLS, MAX_PARTITIONS), clock, new SecureRandom()),
+            clock);
+    dispatcher =
+        new Dispatcher(
+            new CallThreads(threads, () -> threads, System::nanoTime),
+            clock,
+            new CallLimits(MAX_PARTITIONS, MAX_PARTITIONS, 1, MAX_CALLS, MAX_CALLS, timeout),
+            sources,
+            CallListener.NOOP);
+  }
+
+  /** Returns a channel to a cluster, which it contacts on the first call. */
+  public static LocalChannel toCluster(
+      String source, String bootstrap, @Nullable Path commandConfig, Duration timeout) {
+    return new LocalChannel(
+        new LocalCluster(source, BootstrapServers.parse(bootstrap), commandConfig, timeout),
+        timeout);
+  }
+
+  /** Returns a channel to a broker's log directories, which it reads on the first call. */
+  public static LocalChannel toDirectories(
+      String source, List<Path> directories, Duration timeout) {
+    return new LocalChannel(new LocalArchive(source, directories), timeout);
+  }
+
+  @Override
+  public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+    LocalCall<Q, R> call =
+        new LocalCall<>(
+            (request, signal) -> dispatch(method, request, signal),
+            Objects.requireNonNullElse(options.getExecutor(), Runnable::run));
+    lastCall = call;
+    return call;
+  }
+
+  @SuppressWarnings("unchecked") // An RPC and its operation have the same message types.
+  private <Q, R> Multi<R> dispatch(
+      MethodDescriptor<Q, R> method, Q request, RequestContext.Signal signal) {
+    Object operation = operation(Objects.requireNonNull(method.getBareMethodName()));
+    if (operation == operations.watchTimestamp) {
+      throw new BadInputException(
+          "--server", "watch needs a server; start one with 'whence serve'");
+    }
+    sources.openFor(request);
+    // The timeout starts here, because scanning a large directory can take minutes.
+    RequestContext context =
+        new RequestContext(caller, OptionalLong.empty(), signal).within(timeout);
+    if (operation instanceof Operation.Streaming<?, ?> stream) {
+      return dispatcher.stream((Operation.Streaming<Q, R>) stream, request, context);
+    }
+    return dispatcher
+        .call((Operation<Q, Object>) operation, request, context)
+        .map(
+            response ->
+                response instanceof EncodedMessage encoded ? decode(method, encoded) : (R) response)
+        .toMulti();
+  }
+
+  private Object operation(String rpc) {
+    try {
+      return Operations.class
+          .getField(Character.toLowerCase(rpc.charAt(0)) + rpc.substring(1))
+          .get(operations);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("Operations has no field for " + rpc, e);
+    }
+  }
+
+  private static <R> R decode(MethodDescriptor<?, R> method, EncodedMessage encoded) {
+    try (encoded) {
+      return method.parseResponse(ByteString.copyFrom(encoded.buffer()).newInput());
+    }
+  }
+
+  @Override
+  public String authority() {
+    return "local";
+  }
+
+  @Override
+  public void close() {
+    if (lastCall != null) {
+      lastCall.cancel("the command ended", null);
+    }
+    sources.close();
+    threads.close();
+  }
+}

@@ -1,0 +1,87 @@
+package io.whence.cli.serverless;
+
+import io.grpc.Status;
+import io.whence.service.call.OpenSources;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.ExportRange;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.OffsetQuery;
+import io.whence.v1.ReadRequest;
+import io.whence.v1.ResolveOffsetRequest;
+import io.whence.v1.ResolveTimestampRequest;
+import io.whence.v1.ResolveWindowRequest;
+import io.whence.v1.TimestampQuery;
+import io.whence.v1.WindowQuery;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the source for only the topics that the command's requests name, which avoids scanning or
+ * describing the others. Thread safety: one thread opens and closes; any thread may get the
+ * sources.
+ */
+final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
+  private final LocalSource source;
+  private final LocalThreads threads;
+  private final Set<String> topics = new HashSet<>();
+  private boolean everything;
+  private volatile @Nullable OpenSources open;
+
+  SourceOpener(LocalSource source, LocalThreads threads) {
+    this.source = source;
+    this.threads = threads;
+  }
+
+  void openFor(Object request) {
+    List<String> named = topicsOf(request).toList();
+    if (open != null && (everything || (!named.isEmpty() && topics.containsAll(named)))) {
+      return;
+    }
+    // Reopen at most once, however many topics a command names one by one.
+    everything = open != null || named.isEmpty();
+    close();
+    topics.addAll(named);
+    String pattern =
+        everything ? ".*" : topics.stream().map(Pattern::quote).collect(Collectors.joining("|"));
+    try {
+      open = source.open(Pattern.compile(pattern), everything, threads);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.CANCELLED.withCause(e).asRuntimeException();
+    }
+  }
+
+  /** Returns no topics if the request may need any topic or consumer group. */
+  private static Stream<String> topicsOf(Object request) {
+    if (request instanceof ResolveTimestampRequest lookup) {
+      return lookup.getQueriesList().stream().map(TimestampQuery::getTopic);
+    } else if (request instanceof ResolveWindowRequest window) {
+      return window.getQueriesList().stream().map(WindowQuery::getTopic);
+    } else if (request instanceof ResolveOffsetRequest offsets) {
+      return offsets.getQueriesList().stream().map(OffsetQuery::getTopic);
+    } else if (request instanceof ExportRecordsRequest export) {
+      return export.getRangesList().stream().map(ExportRange::getTopic);
+    } else if (request instanceof DescribeTopicRequest describe) {
+      return Stream.of(describe.getTopic());
+    }
+    return request instanceof ReadRequest read ? Stream.of(read.getTopic()) : Stream.empty();
+  }
+
+  @Override
+  public OpenSources get() {
+    return Objects.requireNonNull(open);
+  }
+
+  @Override
+  public void close() {
+    open = null;
+    source.close();
+  }
+}

@@ -1,0 +1,86 @@
+package io.whence.service.topic;
+
+import io.whence.log.StoredRecord;
+import io.whence.source.RecordScan;
+import io.whence.source.RecordScan.Chunk;
+import io.whence.v1.ExportChunk;
+import io.whence.v1.ExportRecordsResponse;
+import io.whence.v1.ReadRecord;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Packs the matching records of a scan into responses. Thread safety: one thread at a time. */
+final class ExportResponses implements AutoCloseable {
+  private static final int RESPONSE_BYTES = 256 << 10;
+
+  /** A selective filter still reports progress and yields its worker this often. */
+  private static final long RESPONSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final RecordScan scan;
+  private final Predicate<StoredRecord> filter;
+  private final Runnable topicCheck;
+  private long remaining;
+  private long responseBytes;
+
+  /** The part of a chunk that did not fit into the previous response. */
+  private @Nullable Chunk pending;
+
+  ExportResponses(
+      RecordScan scan, Predicate<StoredRecord> filter, long limit, Runnable topicCheck) {
+    this.scan = scan;
+    this.filter = filter;
+    this.remaining = limit;
+    this.topicCheck = topicCheck;
+  }
+
+  boolean hasNext() {
+    return remaining > 0 && (pending != null || scan.hasNext());
+  }
+
+  ExportRecordsResponse next() {
+    ExportRecordsResponse.Builder response = ExportRecordsResponse.newBuilder();
+    long startNanos = System.nanoTime();
+    responseBytes = 0;
+    try {
+      do {
+        response.addChunks(take(pending == null ? scan.next() : pending));
+      } while (hasNext()
+          && responseBytes < RESPONSE_BYTES
+          && System.nanoTime() - startNanos < RESPONSE_NANOS);
+    } finally {
+      topicCheck.run(); // A recreated topic also explains a failed read.
+    }
+    if (!hasNext()) {
+      scan.verifyTopics();
+    }
+    return response.build();
+  }
+
+  private ExportChunk take(Chunk chunk) {
+    ExportChunk.Builder result = ExportChunk.newBuilder().setRangeIndex(chunk.rangeIndex());
+    List<StoredRecord> records = chunk.records();
+    for (int i = 0; i < records.size(); i++) {
+      StoredRecord record = records.get(i);
+      if (remaining == 0 || responseBytes >= RESPONSE_BYTES) {
+        pending =
+            new Chunk(chunk.rangeIndex(), records.subList(i, records.size()), chunk.nextOffset());
+        return result.setNextOffset(record.stamp().offset()).build();
+      }
+      if (filter.test(record)) {
+        ReadRecord match = ReadHandler.record(record);
+        result.addRecords(match);
+        responseBytes += match.getSerializedSize();
+        remaining--;
+      }
+    }
+    pending = null;
+    return result.setNextOffset(chunk.nextOffset()).build();
+  }
+
+  @Override
+  public void close() {
+    scan.close();
+  }
+}

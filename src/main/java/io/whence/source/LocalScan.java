@@ -1,0 +1,63 @@
+package io.whence.source;
+
+import io.whence.log.LogSnapshot;
+import io.whence.log.StoredRecord;
+import io.whence.model.Cancellation;
+import io.whence.model.IsolationLevel;
+import java.util.List;
+
+/**
+ * Scans ranges of local logs, one after another. Each chunk uses a new snapshot, because a slow
+ * client can outlast the files of an old one. Thread safety: one thread at a time.
+ */
+final class LocalScan implements RecordScan {
+  private static final int CHUNK_RECORDS = 10_000;
+  private static final int CHUNK_BYTES = 1 << 20;
+
+  private final LogSource source;
+  private final List<Range> ranges;
+  private final IsolationLevel isolation;
+  private final Cancellation cancellation;
+  private int index;
+  private long offsetsRead;
+
+  LocalScan(
+      LogSource source, List<Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
+    this.source = source;
+    this.ranges = ranges;
+    this.isolation = isolation;
+    this.cancellation = cancellation;
+  }
+
+  @Override
+  public boolean hasNext() {
+    return index < ranges.size();
+  }
+
+  @Override
+  public Chunk next() {
+    Range range = ranges.get(index);
+    long offset = range.startOffset() + offsetsRead;
+    long end = range.endOffset();
+    LogSnapshot log = source.snapshot(range.partition());
+    if (offset < log.logStartOffset()) {
+      throw range.missing(offset);
+    }
+    if (end > log.endOffset(isolation)) {
+      throw range.missing(Math.max(offset, log.endOffset(isolation)));
+    }
+    int count = (int) Math.min(CHUNK_RECORDS, end - offset);
+    List<StoredRecord> read = log.read(offset, count, CHUNK_BYTES, isolation, cancellation);
+    long next =
+        read.isEmpty() ? end : Math.min(end, read.get(read.size() - 1).stamp().offset() + 1);
+    Chunk chunk =
+        new Chunk(
+            index, read.stream().filter(record -> record.stamp().offset() < end).toList(), next);
+    offsetsRead = next - range.startOffset();
+    if (next == end) {
+      index++;
+      offsetsRead = 0;
+    }
+    return chunk;
+  }
+}

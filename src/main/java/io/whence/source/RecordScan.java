@@ -1,0 +1,41 @@
+package io.whence.source;
+
+import io.whence.log.StoredRecord;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import java.util.List;
+
+/** Reads the visible records of offset ranges without gaps. Thread safety: one thread at a time. */
+public interface RecordScan extends AutoCloseable {
+  /** The nonempty range {@code [startOffset, endOffset)} of a partition. */
+  record Range(TopicPartition partition, long startOffset, long endOffset) {
+    /** Returns the error for unread offsets that the log does not have. */
+    public WhenceException missing(long offset) {
+      return WhenceException.of(
+          ErrorReason.OFFSET_OUT_OF_RANGE,
+          "offset %s of %s is outside the log, for example after retention or truncation; resolve the window again"
+              .formatted(offset, partition),
+          "topic",
+          partition.topic(),
+          "partition",
+          partition.partition(),
+          "offset",
+          offset);
+    }
+  }
+
+  /** All visible records of a range from its previous chunk up to {@code nextOffset}. */
+  record Chunk(int rangeIndex, List<StoredRecord> records, long nextOffset) {}
+
+  boolean hasNext();
+
+  /** Blocks until some range advances. */
+  Chunk next();
+
+  /** Throws if a broker reports that a topic was recreated. Call it after the last chunk. */
+  default void verifyTopics() {}
+
+  @Override
+  default void close() {}
+}

@@ -1,0 +1,205 @@
+package io.whence.source.kafka;
+
+import io.whence.kafka.GrouplessConsumer;
+import io.whence.log.StoredRecord;
+import io.whence.model.Cancellation;
+import io.whence.model.ClusterWait;
+import io.whence.model.Durations;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.WhenceException;
+import io.whence.source.RecordScan;
+import io.whence.source.RecordScan.Chunk;
+import io.whence.source.kafka.fetch.FetchFault;
+import io.whence.source.kafka.replica.LeaderFailures;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scans ranges with one groupless consumer. It never resets an offset, so retention and truncation
+ * fail the scan. Thread safety: one thread at a time.
+ */
+final class ConsumerScan implements RecordScan {
+  /** Bounds the fetch buffers, however many partitions and brokers there are. */
+  private static final int MAX_ASSIGNED = 8;
+
+  /** A poll decompresses its records. At 1 MiB each, they take a quarter of the heap. */
+  private static final int MAX_POLL_RECORDS =
+      (int) Math.min(250, Runtime.getRuntime().maxMemory() >> 22);
+
+  /** Long enough for a leader election or a fetch from tiered storage. */
+  private static final Duration MIN_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration TOPIC_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  private final Map<String, Object> settings;
+  private final Duration timeout;
+  private final List<Range> ranges;
+  private final Runnable topicCheck;
+  private final Cancellation cancellation;
+  private final Map<TopicPartition, Cursor> assigned = new LinkedHashMap<>();
+  private final Queue<Chunk> chunks = new ArrayDeque<>();
+  private @Nullable KafkaConsumer<byte[], byte[]> consumer;
+  private int started;
+  private long checkedNanos;
+
+  private record Cursor(int rangeIndex, long offset) {}
+
+  ConsumerScan(
+      KafkaOptions options,
+      List<Range> ranges,
+      IsolationLevel isolation,
+      Runnable topicCheck,
+      Cancellation cancellation) {
+    this.ranges = ranges;
+    this.topicCheck = topicCheck;
+    this.cancellation = cancellation;
+    timeout = Collections.max(List.of(MIN_TIMEOUT, options.timing().request()));
+    settings = GrouplessConsumer.settings(options.client(), isolation, MAX_POLL_RECORDS, timeout);
+    // A prefetch at the end of one log must not delay the next partition.
+    settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
+    settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 4 << 20);
+    // Lets the operating system size the socket buffer. Kafka's 64 KiB limits throughput.
+    settings.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, -1);
+  }
+
+  @Override
+  public boolean hasNext() {
+    return started < ranges.size() || !assigned.isEmpty() || !chunks.isEmpty();
+  }
+
+  @Override
+  public Chunk next() {
+    try (ClusterWait unused = ClusterWait.begin()) {
+      long deadline = System.nanoTime() + timeout.toNanos();
+      while (chunks.isEmpty()) {
+        cancellation.check();
+        if (System.nanoTime() - deadline > 0) {
+          throw WhenceException.of(
+              ErrorReason.LEADER_UNAVAILABLE,
+              "received no records of %s for %s; check the brokers and retry"
+                  .formatted(assigned.keySet(), Durations.format(timeout)));
+        }
+        poll(consumer == null ? open() : consumer);
+      }
+      return chunks.remove();
+    } catch (InterruptException e) {
+      throw WhenceException.of(ErrorReason.DRAINING, "the server is shutting down");
+    } catch (OffsetOutOfRangeException e) {
+      verifyTopics();
+      Cursor cursor = Objects.requireNonNull(assigned.get(e.partitions().iterator().next()));
+      throw ranges.get(cursor.rangeIndex()).missing(cursor.offset());
+    } catch (KafkaException e) {
+      FetchFault fault = LeaderFailures.of(e);
+      throw WhenceException.of(fault.reason(), "cannot read from the cluster: " + fault.message());
+    }
+  }
+
+  private KafkaConsumer<byte[], byte[]> open() {
+    verifyTopics();
+    var opened =
+        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    consumer = opened;
+    Map<TopicPartition, Long> ends =
+        opened.endOffsets(ranges.stream().map(ConsumerScan::partition).toList());
+    for (Range range : ranges) {
+      long end = Objects.requireNonNull(ends.get(partition(range)));
+      if (end < range.endOffset()) {
+        throw range.missing(Math.max(end, range.startOffset()));
+      }
+    }
+    assign(opened);
+    return opened;
+  }
+
+  private void assign(KafkaConsumer<byte[], byte[]> open) {
+    int first = started;
+    for (; started < ranges.size() && assigned.size() < MAX_ASSIGNED; started++) {
+      Range range = ranges.get(started);
+      assigned.put(partition(range), new Cursor(started, range.startOffset()));
+    }
+    open.assign(assigned.keySet());
+    ranges
+        .subList(first, started)
+        .forEach(range -> open.seek(partition(range), range.startOffset()));
+  }
+
+  private void poll(KafkaConsumer<byte[], byte[]> open) {
+    ConsumerRecords<byte[], byte[]> polled = open.poll(POLL);
+    int before = assigned.size();
+    // The next offsets also advance past markers, aborted transactions and compacted batches.
+    polled
+        .nextOffsets()
+        .forEach((partition, next) -> advance(partition, polled.records(partition), next.offset()));
+    if (assigned.size() < before) {
+      assign(open);
+    }
+    if (System.nanoTime() - checkedNanos > TOPIC_CHECK_INTERVAL.toNanos()) {
+      verifyTopics();
+    }
+  }
+
+  private void advance(
+      TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> polled, long position) {
+    Cursor cursor = Objects.requireNonNull(assigned.get(partition));
+    if (position <= cursor.offset()) {
+      return;
+    }
+    long end = ranges.get(cursor.rangeIndex()).endOffset();
+    List<StoredRecord> records = new ArrayList<>(polled.size());
+    for (ConsumerRecord<byte[], byte[]> record : polled) {
+      if (record.offset() >= end) {
+        break;
+      }
+      long size = ClusterReader.sizeOf(record);
+      if (size > StoredRecord.LARGEST_BYTES) {
+        throw StoredRecord.tooLarge(record.offset(), size, StoredRecord.LARGEST_BYTES);
+      }
+      records.add(ClusterReader.stored(record));
+    }
+    chunks.add(new Chunk(cursor.rangeIndex(), records, Math.min(position, end)));
+    if (position < end) {
+      assigned.put(partition, new Cursor(cursor.rangeIndex(), position));
+    } else {
+      assigned.remove(partition);
+    }
+  }
+
+  private static TopicPartition partition(Range range) {
+    return new TopicPartition(range.partition().topic(), range.partition().partition());
+  }
+
+  @Override
+  public void verifyTopics() {
+    try (ClusterWait unused = ClusterWait.begin()) {
+      topicCheck.run();
+    }
+    checkedNanos = System.nanoTime();
+  }
+
+  @Override
+  public void close() {
+    if (consumer != null) {
+      consumer.close(CloseOptions.timeout(POLL));
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.whence.cli.export;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.whence.cli.Whence;
+import io.whence.cli.output.FailureHandler;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import picocli.CommandLine;
+
+/** The result of a command that ran in this process. */
+record CliRun(int exitCode, String out, String err) {
+  static CliRun of(String line) {
+    return of(line, new ByteArrayOutputStream());
+  }
+
+  static CliRun of(String line, OutputStream out) {
+    StringWriter err = new StringWriter();
+    CommandLine command =
+        line.startsWith("export ")
+            ? new CommandLine(new ExportCommand(out))
+            : new CommandLine(new Whence());
+    int exitCode =
+        command
+            .setOut(new PrintWriter(out, true, UTF_8))
+            .setErr(new PrintWriter(err))
+            .setExecutionExceptionHandler(new FailureHandler())
+            .execute(line.replaceFirst("^export ", "").split(" +", -1));
+    return new CliRun(
+        exitCode,
+        out instanceof ByteArrayOutputStream bytes ? bytes.toString(UTF_8) : "",
+        err.toString());
+  }
+
+  List<String> lines() {
+    assertThat(exitCode).as("%s", this).isEqualTo(out.isEmpty() ? 4 : 0);
+    return out.lines().toList();
+  }
+
+  List<Long> offsets() {
+    return lines().stream()
+        .map(line -> JsonParser.parseString(line).getAsJsonObject().get("offset").getAsLong())
+        .toList();
+  }
+
+  void assertFailed(int code, String... messages) {
+    assertThat(err).contains(messages);
+    assertThat(exitCode).as(err).isEqualTo(code);
+  }
+}

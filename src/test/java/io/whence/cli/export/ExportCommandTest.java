@@ -1,0 +1,179 @@
+package io.whence.cli.export;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.InsecureServerCredentials;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.okhttp.OkHttpServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.whence.cli.options.Client;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.OutputOptions;
+import io.whence.model.IsolationLevel;
+import io.whence.testkit.Fixture;
+import io.whence.testkit.Fixtures;
+import io.whence.testkit.OracleRecord;
+import io.whence.v1.ExportChunk;
+import io.whence.v1.ExportRange;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.ExportRecordsResponse;
+import io.whence.v1.ExportServiceGrpc;
+import io.whence.v1.ReadRecord;
+import io.whence.v1.RecordInfo;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Exports from broker directories, and from a scripted server. */
+class ExportCommandTest {
+  private static final String WINDOW = "export --topic t --from 1h --to now ";
+  private final long seed = Long.getLong("seed", System.nanoTime());
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"disordered", "transactions", "compacted", "delete-records"})
+  void randomWindows_equalBruteForce(String name) {
+    System.out.println("seed: " + seed);
+    Random random = new Random(seed);
+    Path logs = Fixtures.unpack(name, directory);
+    Fixture.Partition partition = Fixtures.load(name).partitions().get(0);
+    for (IsolationLevel isolation : IsolationLevel.values()) {
+      List<OracleRecord> visible =
+          Fixtures.oracle(name, partition).visible(isolation).stream()
+              .filter(OracleRecord::isTimed)
+              .toList();
+      long[] times =
+          random
+              .ints(2, 0, visible.size())
+              .mapToLong(i -> visible.get(i).timestampMs())
+              .sorted()
+              .toArray();
+      List<OracleRecord> expected =
+          visible.stream()
+              .filter(r -> r.timestampMs() >= times[0] && r.timestampMs() < times[1])
+              .toList();
+      String export =
+          "export --dir %s --topic %s:%s --from %s --to %s%s"
+              .formatted(
+                  logs,
+                  partition.topicPartition().topic(),
+                  partition.topicPartition().partition(),
+                  Instant.ofEpochMilli(times[0]),
+                  Instant.ofEpochMilli(times[1]),
+                  isolation == IsolationLevel.READ_COMMITTED ? " --read-committed" : "");
+
+      assertThat(CliRun.of(export).offsets())
+          .isEqualTo(expected.stream().map(OracleRecord::offset).toList());
+      assertThat(CliRun.of(export + " --merge --limit 50").offsets())
+          .isEqualTo(
+              expected.stream()
+                  .sorted(Comparator.comparingLong(OracleRecord::timestampMs))
+                  .limit(50)
+                  .map(OracleRecord::offset)
+                  .toList());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--dir a --bootstrap-server b:1, cannot be combined",
+    "--dir a --server b:1, cannot be combined",
+    "--bootstrap-server localhost:1 --tls, configure TLS for Kafka",
+    "--command-config a, requires --bootstrap-server",
+    "--bootstrap-server a:port, is not HOST:PORT",
+    "--bootstrap-server localhost:1 --command-config missing, does not exist",
+    "--dir missing, missing",
+    "--limit 0, at least 1"
+  })
+  void badOptions_areRejected(String options, String message) {
+    CliRun.of(WINDOW + options).assertFailed(2, message);
+  }
+
+  @Test
+  void spilledRuns_areMergedInOrderUpToTheLimit() throws IOException {
+    List<ReadRecord> records =
+        LongStream.range(0, 500).mapToObj(i -> record(i, i * 37 % 101)).toList();
+    List<ReadRecord> sorted = new ArrayList<>();
+    try (TimestampSorter sorter = new TimestampSorter(10_000, 480)) {
+      for (ReadRecord record : records) {
+        sorter.accept(ExportRange.getDefaultInstance(), record);
+      }
+      sorter.drainTo((range, record) -> sorted.add(record));
+    }
+    assertThat(sorted)
+        .isEqualTo(
+            records.stream()
+                .sorted(Comparator.comparingLong(r -> r.getInfo().getTimestampMs()))
+                .limit(480)
+                .toList());
+  }
+
+  @Test
+  void interruptedStreams_resumeWithoutGapsOrDuplicates() throws Exception {
+    assertThat(readWithFailures(Status.UNAVAILABLE)).containsExactly(0L, 1L, 2L, 0L, 1L);
+    assertThatThrownBy(() -> readWithFailures(Status.OUT_OF_RANGE))
+        .isInstanceOf(CallFailedException.class);
+  }
+
+  /** Reads five of six records from a server that fails after each one. */
+  private static List<Long> readWithFailures(Status failure) throws Exception {
+    var service =
+        new ExportServiceGrpc.ExportServiceImplBase() {
+          @Override
+          public void exportRecords(
+              ExportRecordsRequest request, StreamObserver<ExportRecordsResponse> responses) {
+            long offset = request.getRanges(0).getStartOffset();
+            responses.onNext(
+                ExportRecordsResponse.newBuilder()
+                    .addChunks(
+                        ExportChunk.newBuilder()
+                            .addRecords(record(offset, 0))
+                            .setNextOffset(offset + 1))
+                    .build());
+            responses.onError(failure.asException());
+          }
+        };
+    Server server =
+        OkHttpServerBuilder.forPort(
+                new InetSocketAddress("127.0.0.1", 0), InsecureServerCredentials.create())
+            .addService(service)
+            .build()
+            .start();
+    List<Long> offsets = new ArrayList<>();
+    try (Client client = Client.open("127.0.0.1:" + server.getPort(), Duration.ofMinutes(1))) {
+      ExportRange.Builder range = ExportRange.newBuilder().setEndOffset(3);
+      new ExportReader(
+              client,
+              (from, record) -> offsets.add(record.getInfo().getOffset()),
+              () -> {},
+              new ExportProgress(new OutputOptions()),
+              5)
+          .read(
+              ExportRecordsRequest.getDefaultInstance(),
+              List.of(range.build(), range.setPartition(1).build()));
+    } finally {
+      server.shutdownNow();
+    }
+    return offsets;
+  }
+
+  private static ReadRecord record(long offset, long timestampMs) {
+    return ReadRecord.newBuilder()
+        .setInfo(RecordInfo.newBuilder().setOffset(offset).setTimestampMs(timestampMs))
+        .build();
+  }
+}
