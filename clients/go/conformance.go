@@ -18,7 +18,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	pb "whence-example/gen/whencev1"
+	pb "whence/whencev1"
 )
 
 // errDifferent says that some case came to something else than it should.

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	pb "whence-example/gen/whencev1"
+	pb "whence/whencev1"
 )
 
 // Jobs are what a client of Whence does: a window and its records, a guarded commit, lag in time, a watch.

@@ -17,7 +17,8 @@ import (
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/protobuf/proto"
 
-	pb "whence-example/gen/whencev1"
+	"whence"
+	pb "whence/whencev1"
 )
 
 // errRefused says that some partition failed; what was printed says which and why.
@@ -28,7 +29,7 @@ var errUsage = errors.New("usage: whence-example window|commit|lag|watch|health|
 
 type command struct {
 	flags     *flag.FlagSet
-	target    Target
+	target    whence.Target
 	source    string
 	timeout   time.Duration
 	records   int
@@ -40,7 +41,7 @@ func main() {
 	err := run(context.Background(), os.Args[1:])
 	switch {
 	case err == nil:
-	case errors.Is(err, errUsage), errors.Is(err, errHalfCertificate):
+	case errors.Is(err, errUsage), errors.Is(err, whence.ErrHalfCertificate):
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
 	case errors.Is(err, errRefused), errors.Is(err, errDifferent):

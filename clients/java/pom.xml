@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.whence</groupId>
-  <artifactId>whence-example</artifactId>
+  <artifactId>whence-client</artifactId>
   <version>0.1.0</version>
-  <name>A client of Whence</name>
+  <name>Whence client</name>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -59,6 +59,7 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-services</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -66,7 +67,12 @@
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
@@ -82,7 +88,7 @@
   </dependencies>
 
   <build>
-    <finalName>whence-example</finalName>
+    <finalName>whence</finalName>
     <extensions>
       <!-- Tells which protoc is the one of this machine. -->
       <extension>
@@ -99,6 +105,7 @@
         <configuration>
           <protoSourceRoot>${project.basedir}/../../proto</protoSourceRoot>
           <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
+          <checkStaleness>true</checkStaleness>
           <pluginId>grpc-java</pluginId>
           <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${os.detected.classifier}</pluginArtifact>
           <pluginParameter>@generated=omit</pluginParameter>
@@ -136,15 +143,32 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <version>${jar-plugin.version}</version>
-        <configuration>
-          <archive>
-            <manifest>
-              <mainClass>io.whence.example.Main</mainClass>
-              <addClasspath>true</addClasspath>
-              <classpathPrefix>lib/</classpathPrefix>
-            </manifest>
-          </archive>
-        </configuration>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <excludes>
+                <exclude>io/whence/example/**</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>example</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>example</classifier>
+              <archive>
+                <manifest>
+                  <mainClass>io.whence.example.Main</mainClass>
+                  <addClasspath>true</addClasspath>
+                  <classpathPrefix>lib/</classpathPrefix>
+                </manifest>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

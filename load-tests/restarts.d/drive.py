@@ -75,12 +75,12 @@ class Programs:
 
     def __init__(self, clients, directory):
         self.clients = clients
-        for language, made in (("python", ".venv/bin/python"), ("go", "gen"), ("node", "dist/src/connection.js")):
+        for language, made in (("python", ".venv/bin/python"), ("go", "bin"), ("node", "dist/src/connection.js")):
             if not (clients / language / made).exists():
                 say(f"-- building the client in {language}")
                 self._run([clients / language / "build"], clients)
         self.python = clients / "python/.venv/bin/python"
-        self.python_path = {"PYTHONPATH": f"{clients / 'python/gen'}:{clients / 'python'}"}
+        self.python_path = {"PYTHONPATH": str(clients / "python")}
         self.commands = {
             "go": ([self._go(directory / "go")], {}),
             "node": (["node", HERE / "load.mjs"], {"CLIENT": str(clients / "node")}),
@@ -91,9 +91,9 @@ class Programs:
         """Our load and the client's connection, errors and retries are one program."""
         client = self.clients / "go"
         build.mkdir()
-        for name in ("connection.go", "errors.go", "retry.go", "go.mod", "go.sum"):
+        for name in ("errors.go", "retry.go", "go.mod", "go.sum"):
             shutil.copy(client / name, build)
-        shutil.copytree(client / "gen", build / "gen")
+        shutil.copytree(client / "whence", build / "whence")
         shutil.copy(HERE / "load.go", build)
         self._run(["go", "build", "-o", "load", "."], build)
         return build / "load"

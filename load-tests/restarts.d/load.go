@@ -1,5 +1,5 @@
 // Load by the client in Go: calls until standard input ends, then prints what became of them, as JSON. Built together
-// with connection.go, errors.go and retry.go of clients/go.
+// with the library, errors.go and retry.go of clients/go.
 package main
 
 import (
@@ -23,13 +23,14 @@ import (
 	"google.golang.org/grpc/resolver/manual"
 	"google.golang.org/grpc/stats"
 
-	pb "whence-example/gen/whencev1"
+	"whence"
+	pb "whence/whencev1"
 )
 
 const shown = 20
 
 // checked is the service config of the client, for those addresses only whose health says SERVING.
-var checked = strings.Replace(serviceConfig, `"methodConfig": [{`,
+var checked = strings.Replace(whence.ServiceConfig, `"methodConfig": [{`,
 	`"healthCheckConfig": {"serviceName": "whence.v1.ResolverService"}, "methodConfig": [{`, 1)
 
 // load is what to do; drive.py writes it.

@@ -28,7 +28,7 @@ final class Retry {
 
   /**
    * The same for what changes nothing, but only where the server was too busy: what is unavailable
-   * gRPC has repeated itself (see {@link Connection}), and once is enough.
+   * gRPC has repeated itself (see {@code Connection}), and once is enough.
    */
   static <S extends AbstractStub<S>, T> T lookup(S stub, Function<S, T> call)
       throws InterruptedException {

@@ -1,27 +1,23 @@
-package io.whence.example;
+package io.whence.client;
 
 import com.google.gson.Gson;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
 import java.io.File;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Where the server is, and how TLS is spoken: the CA of the server if it is none that everybody
- * knows, and a certificate of our own for mutual TLS, all PEM files. Any of them turns TLS on.
- * Those that are not given are null. Immutable.
- */
-record Connection(String server, boolean tls, String tlsCa, String tlsCert, String tlsKey) {
+/** A server address and TLS settings. PEM files may be null; any of them enables TLS. Immutable. */
+public record Connection(String server, boolean tls, String tlsCa, String tlsCert, String tlsKey) {
   /**
-   * Lookups change nothing, so gRPC itself repeats them on UNAVAILABLE; of several addresses, each
-   * gets its share. In an outage that ends after 50 repetitions, until there are answers again.
-   * Commits and watches only wait for a server: we repeat them, since gRPC doesn't look for a
-   * request id, nor does it know what a watch has told (see {@link Retry}).
+   * gRPC retries lookups on UNAVAILABLE. Commits and watches only wait for a connection; the caller
+   * must retry them.
    */
   private static final String SERVICE_CONFIG =
       """
@@ -56,18 +52,29 @@ record Connection(String server, boolean tls, String tlsCa, String tlsCert, Stri
       }
       """;
 
-  Connection {
+  public Connection {
     if ((tlsCert == null) != (tlsKey == null)) {
-      throw new IllegalArgumentException("--tls-cert and --tls-key must be used together");
+      throw new IllegalArgumentException("the TLS certificate and key must be used together");
     }
   }
 
-  /** Makes a channel; it connects with the first call, and again when the connection was lost. */
-  ManagedChannel open() throws IOException {
+  /** Returns a channel that sends the bearer token in {@code WHENCE_TOKEN}, if it is set. */
+  public ManagedChannel open() throws IOException {
+    return open(System.getenv().getOrDefault("WHENCE_TOKEN", ""));
+  }
+
+  /** Returns a channel that connects on its first call. An empty token is not sent. */
+  public ManagedChannel open(String token) throws IOException {
+    Metadata headers = new Metadata();
+    if (!token.isBlank()) {
+      var key = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+      headers.put(key, "Bearer " + token.strip());
+    }
     @SuppressWarnings("unchecked") // An object of JSON is a map.
     Map<String, ?> serviceConfig = new Gson().fromJson(SERVICE_CONFIG, Map.class);
     return Grpc.newChannelBuilder(server, credentials())
         .defaultServiceConfig(serviceConfig)
+        .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
         .enableRetry()
         .keepAliveTime(30, TimeUnit.SECONDS)
         .maxInboundMessageSize(16 << 20)

@@ -1,11 +1,14 @@
-package main
+package whence
 
 import (
+	"cmp"
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -14,10 +17,9 @@ import (
 	"google.golang.org/grpc/keepalive"
 )
 
-// Lookups change nothing, so gRPC itself repeats them on UNAVAILABLE; of several addresses, each gets its share. In an
-// outage that ends after 50 repetitions, until there are answers again. Commits and watches only wait for a server: we
-// repeat them, since gRPC doesn't look for a request id, nor does it know what a watch has told (see retry.go).
-const serviceConfig = `{
+// ServiceConfig lets gRPC retry lookups on UNAVAILABLE. Commits and watches only wait for a connection; the caller
+// must retry them.
+const ServiceConfig = `{
   "loadBalancingConfig": [{"round_robin": {}}],
   "retryThrottling": {"maxTokens": 100, "tokenRatio": 0.1},
   "methodConfig": [{
@@ -47,18 +49,18 @@ const serviceConfig = `{
   }]
 }`
 
-// Target says where the server is, and how TLS is spoken: the CA of the server if it is none that the system knows, and
-// a certificate of our own for mutual TLS, all PEM files. Any of them turns TLS on.
+// Target is a server address and credentials. Any PEM file enables TLS. Token defaults to WHENCE_TOKEN.
 type Target struct {
 	Server                 string
 	TLS                    bool
 	TLSCA, TLSCert, TLSKey string
+	Token                  string
 }
 
-// errHalfCertificate says that a certificate came without its key, or a key without its certificate.
-var errHalfCertificate = errors.New("--tls-cert and --tls-key must be used together")
+// ErrHalfCertificate reports that only one of TLSCert and TLSKey is set.
+var ErrHalfCertificate = errors.New("the TLS certificate and key must be used together")
 
-// Open makes a connection; it connects with the first call, and again when it was lost.
+// Open returns a connection that connects on its first call.
 func (t Target) Open() (*grpc.ClientConn, error) {
 	creds, err := t.credentials()
 	if err != nil {
@@ -66,14 +68,15 @@ func (t Target) Open() (*grpc.ClientConn, error) {
 	}
 	return grpc.NewClient(t.Server,
 		grpc.WithTransportCredentials(creds),
-		grpc.WithDefaultServiceConfig(serviceConfig),
+		grpc.WithPerRPCCredentials(bearerToken(strings.TrimSpace(cmp.Or(t.Token, os.Getenv("WHENCE_TOKEN"))))),
+		grpc.WithDefaultServiceConfig(ServiceConfig),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(16<<20)),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second}))
 }
 
 func (t Target) credentials() (credentials.TransportCredentials, error) {
 	if (t.TLSCert == "") != (t.TLSKey == "") {
-		return nil, errHalfCertificate
+		return nil, ErrHalfCertificate
 	}
 	if !t.TLS && t.TLSCA == "" && t.TLSCert == "" {
 		return insecure.NewCredentials(), nil
@@ -98,3 +101,15 @@ func (t Target) credentials() (credentials.TransportCredentials, error) {
 	}
 	return credentials.NewTLS(config), nil
 }
+
+type bearerToken string
+
+func (t bearerToken) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+	if t == "" {
+		return nil, nil
+	}
+	return map[string]string{"authorization": "Bearer " + string(t)}, nil
+}
+
+// RequireTransportSecurity is false because a sidecar may provide TLS.
+func (bearerToken) RequireTransportSecurity() bool { return false }

@@ -1,0 +1,93 @@
+"""Installs each library into a copy of its seek example, and runs that against a real broker."""
+
+import contextlib
+import hashlib
+import os
+import re
+import secrets
+import shutil
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+PROJECTS = ROOT / "target/client-projects"
+JAVA = [f"{os.environ['JAVA_HOME']}/bin/java" if "JAVA_HOME" in os.environ else "java", "-XX:TieredStopAtLevel=1"]
+TOKEN = secrets.token_hex(24)
+
+INSTALL = {
+    "python": 'python3 -m venv venv && venv/bin/pip install -q --no-compile "$LIBRARY" -r requirements.txt',
+    "go": 'go mod edit -replace "whence=$LIBRARY/whence" && go build && go vet',
+    "java": 'mvn -q -B -DskipTests -f "$LIBRARY" install && mvn -q -B compile'
+    " org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies",
+}
+RUN = {
+    "python": ["venv/bin/python", "seek.py"],
+    "go": ["./seek"],
+    "java": [*JAVA, "-cp", "target/classes:target/dependency/*", "Seek"],
+}
+LANGUAGES = set(INSTALL)
+
+
+def install(language: str) -> list[str]:
+    """Returns the problems. An installation that is newer than all its sources is reused."""
+    library, project = ROOT / "clients" / language, PROJECTS / language
+    stamp = project / "installed"
+    files = subprocess.check_output(["git", "ls-files", "-co", "--exclude-standard", library, "proto"], cwd=ROOT)
+    sources = [ROOT / name for name in files.decode().splitlines()]
+    if stamp.exists() and all(file.exists() and file.stat().st_mtime < stamp.stat().st_mtime for file in sources):
+        return []
+    shutil.rmtree(project, ignore_errors=True)
+    shutil.copytree(library / "seek", project)
+    environment = {"MAVEN_OPTS": "-XX:TieredStopAtLevel=1", **os.environ, "LIBRARY": str(library)}
+    result = subprocess.run(INSTALL[language], shell=True, cwd=project, env=environment, capture_output=True, text=True)
+    if result.returncode:
+        return [f"{language}: installing the library failed:\n{(result.stdout + result.stderr)[-4000:]}"]
+    stamp.touch()
+    return []
+
+
+@contextlib.contextmanager
+def broker() -> Iterator[str]:
+    """Yields the address of a broker whose topic has two partitions of 100 records, one per second."""
+    class_path = "target/test-classes:target/classes:target/quarkus-app/lib/main/*:target/quarkus-app/lib/boot/*"
+    command = [*JAVA, "-cp", class_path, "io.whence.testkit.SampleCluster", "2", "100"]
+    with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        line = process.stdout.readline() if process.stdout else ""
+        if not line:
+            raise SystemExit("clients/check: the broker did not start; run 'mvn -DskipTests package' first")
+        yield line.split()[0]
+
+
+def server_options(directory: Path, bootstrap: str) -> list[str]:
+    policy = directory / "policy.yaml"
+    policy.write_text(
+        f"tokens: [{{name: seek, sha256: '{hashlib.sha256(TOKEN.encode()).hexdigest()}'}}]\n"
+        "grants: [{principals: ['token:seek'], permissions: [lookup], sources: ['*'], topics: ['*']}]\n"
+    )
+    return ["--no-embedded", "--kafka", f"kafka={bootstrap}", "--policy", str(policy)]
+
+
+def check(language: str, port: int, bootstrap: str) -> list[list[str]]:
+    """Returns the problems of each case."""
+
+    def case(topic: str, time: str, token: str, expected: str) -> list[str]:
+        command = [*RUN[language], f"localhost:{port}", bootstrap, topic, f"2024-03-09T{time}+00:00"]
+        environment = dict(os.environ, WHENCE_TOKEN=token, PYTHONUNBUFFERED="1")
+        output = ""
+        with subprocess.Popen(
+            command, cwd=PROJECTS / language, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+        ) as process:
+            for line in process.stdout or ():
+                output += line.decode()
+                if re.search(expected, output):
+                    process.kill()  # At the end of the log, the example would wait for a record.
+                    return []
+        return [f"{topic} at {time}: expected {expected!r} in:\n{output}"]
+
+    return [
+        case("orders", "02:00:41.500", TOKEN, r"(?s)offsets: \D*0\D+42\D+1\D+42\D.*first record: 42\n"),
+        case("orders", "03:00:00", TOKEN, r"offsets: \D*0\D+100\D+1\D+100\D"),
+        case("missing", "02:00:00", TOKEN, "missing: topic 'missing'"),
+        case("orders", "02:00:00", "", "(?i)unauthenticated"),
+    ]
