@@ -144,6 +144,19 @@ class FrameworksTest {
           .because("everything else may change with each version of kafka-clients")
           .allowEmptyShould(true);
 
+  /** Public only because both fetch packages use them. */
+  private static final String SHARED_BY_FETCH =
+      "io.whence.source.kafka.fetch.(BrokerClient|ClientSettings|LaneMetadata|PartitionErrors).*";
+
+  @ArchTest
+  static final ArchRule sharedFetchClasses_stayInsideFetch =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(FETCH)
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(SHARED_BY_FETCH);
+
   @ArchTest
   static final ArchRule fetch_letsNothingOfKafkaOut =
       methods()
@@ -152,6 +165,9 @@ class FrameworksTest {
           .and()
           .areDeclaredInClassesThat()
           .resideInAPackage(FETCH)
+          .and()
+          .areDeclaredInClassesThat()
+          .haveNameNotMatching(SHARED_BY_FETCH)
           .and()
           .areDeclaredInClassesThat()
           .arePublic()
