@@ -85,7 +85,10 @@ class TracesProcessIT {
     try (OtlpReceiver receiver = new OtlpReceiver();
         ServerProcess server =
             ServerProcess.start(
-                home.resolve("data"), receiver.setting(), "whence.traces.ratio=0.0");
+                Map.of("OTEL_TRACES_SAMPLER", "always_on"),
+                home.resolve("data"),
+                receiver.setting(),
+                "whence.traces.ratio=0.0");
         Client client = server.client()) {
       client.topic("orders", 3, TIME_MS);
       client.log.listTopics(ListTopicsRequest.getDefaultInstance());

@@ -114,8 +114,9 @@ final class ConfigChecks {
                     "whence.traces.endpoint: '"
                         + endpoint
                         + "' must be a URL such as http://localhost:4317"));
-    if (!(traces.ratio() >= 0 && traces.ratio() <= 1)) {
-      problems.add("whence.traces.ratio: " + traces.ratio() + " is not between 0 and 1");
+    double ratio = traces.ratio().orElse(1.0);
+    if (!(ratio >= 0 && ratio <= 1)) {
+      problems.add("whence.traces.ratio: " + ratio + " is not between 0 and 1");
     }
   }
 

@@ -1,6 +1,5 @@
 package io.whence.app.config;
 
-import io.smallrye.config.WithDefault;
 import java.net.URI;
 import java.util.Optional;
 
@@ -9,7 +8,9 @@ public interface TracesConfig {
   /** OTLP/gRPC receiver, such as {@code http://localhost:4317}. Enables tracing. */
   Optional<URI> endpoint();
 
-  /** Sampling ratio, 0 to 1. A client's {@code traceparent} overrides it. */
-  @WithDefault("1.0")
-  double ratio();
+  /**
+   * Sampling ratio, 0 to 1. Defaults to {@code OTEL_TRACES_SAMPLER}, or else 1. A client's {@code
+   * traceparent} overrides it.
+   */
+  Optional<Double> ratio();
 }

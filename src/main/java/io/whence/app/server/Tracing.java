@@ -51,13 +51,7 @@ class Tracing {
       SdkTracerProvider provider =
           AutoConfiguredOpenTelemetrySdk.builder()
               .disableShutdownHook()
-              .addPropertiesSupplier(
-                  () ->
-                      Map.of(
-                          "otel.traces.sampler",
-                          "parentbased_traceidratio",
-                          "otel.traces.sampler.arg",
-                          String.valueOf(traces.ratio())))
+              .addPropertiesSupplier(() -> sampler(1))
               .addPropertiesCustomizer(given -> overrides(traces))
               .addResourceCustomizer((resource, given) -> withDefaults(resource))
               .build()
@@ -76,11 +70,20 @@ class Tracing {
     }
   }
 
+  private static Map<String, String> sampler(double ratio) {
+    return Map.of(
+        "otel.traces.sampler",
+        "parentbased_traceidratio",
+        "otel.traces.sampler.arg",
+        String.valueOf(ratio));
+  }
+
   private static Map<String, String> overrides(TracesConfig traces) {
     Map<String, String> settings = new HashMap<>();
     settings.put("otel.metrics.exporter", "none");
     settings.put("otel.logs.exporter", "none");
     settings.put("otel.propagators", "tracecontext");
+    traces.ratio().map(Tracing::sampler).ifPresent(settings::putAll);
     traces
         .endpoint()
         .ifPresent(

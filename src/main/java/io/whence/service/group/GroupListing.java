@@ -48,12 +48,23 @@ public final class GroupListing {
               ListGroupsResponse response = response(page, size, source, scope);
               return request.getIncludeMembers()
                   ? withMembers(response, page, source, scope)
-                  : Uni.createFrom().item(response);
+                  : Uni.createFrom().item(withoutStreamsKind(response));
             });
   }
 
   private static Collection<Group> withoutShareGroups(Collection<Group> groups) {
     return groups.stream().filter(group -> kind(group) != GroupKind.GROUP_KIND_SHARE).toList();
+  }
+
+  /** Clients that predate include_members know Streams groups as consumer groups. */
+  private static ListGroupsResponse withoutStreamsKind(ListGroupsResponse response) {
+    ListGroupsResponse.Builder result = response.toBuilder();
+    for (int i = 0; i < response.getGroupsCount(); i++) {
+      if (response.getGroups(i).getKind() == GroupKind.GROUP_KIND_STREAMS) {
+        result.getGroupsBuilder(i).setKind(GroupKind.GROUP_KIND_CONSUMER);
+      }
+    }
+    return result.build();
   }
 
   private static Uni<ListGroupsResponse> withMembers(

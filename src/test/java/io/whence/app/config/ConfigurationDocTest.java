@@ -46,6 +46,7 @@ class ConfigurationDocTest {
           entry(int.class, "int"),
           entry(OptionalInt.class, "int"),
           entry(double.class, "number"),
+          entry(Double.class, "number"),
           entry(String.class, "string"),
           entry(Path.class, "path"),
           entry(URI.class, "URL"),

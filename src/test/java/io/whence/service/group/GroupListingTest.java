@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.commit.Group;
+import io.whence.commit.GroupKind;
+import io.whence.commit.GroupState;
 import io.whence.service.call.CallListener;
 import io.whence.v1.GroupSummary;
 import io.whence.v1.ListGroupsRequest;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +66,17 @@ class GroupListingTest {
         list(groups(3), ListGroupsRequest.newBuilder().setPageSize(3).build());
     assertThat(page.getGroupsCount()).isEqualTo(3);
     assertThat(page.getNextPageToken()).isEmpty();
+  }
+
+  @Test
+  void streamsGroup_isAConsumerGroupUnlessMembersAreIncluded() {
+    Group group = Group.of("app", new GroupState(GroupKind.STREAMS, 0, -1), new TreeMap<>());
+    ScriptedGroups groups = new ScriptedGroups(Map.of("app", group), request -> null);
+    var request = ListGroupsRequest.newBuilder();
+    assertThat(list(groups, request.build()).getGroups(0).getKind())
+        .hasToString("GROUP_KIND_CONSUMER");
+    assertThat(list(groups, request.setIncludeMembers(true).build()).getGroups(0).getKind())
+        .hasToString("GROUP_KIND_STREAMS");
   }
 
   @ParameterizedTest
