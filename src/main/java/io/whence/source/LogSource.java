@@ -95,6 +95,14 @@ public interface LogSource {
   }
 
   /**
+   * Returns whether the index lacks requested records that no backfill will add. Watches are
+   * notified when this becomes true.
+   */
+  default boolean isBackfillBlocked(TopicPartition partition) {
+    return false;
+  }
+
+  /**
    * Returns the state of a partition's index; empty if the source has no replica to build for it.
    */
   default Optional<IndexProgress> indexProgress(TopicPartition partition) {

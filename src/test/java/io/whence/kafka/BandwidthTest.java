@@ -25,6 +25,23 @@ class BandwidthTest {
 
   @Test
   void unlimited_neverPauses() {
+    Bandwidth.UNLIMITED.throttled();
+    assertThat(Bandwidth.UNLIMITED.bytesPerSecond()).isEqualTo(Long.MAX_VALUE);
     assertThat(Bandwidth.UNLIMITED.charge(Integer.MAX_VALUE)).isZero();
+  }
+
+  @Test
+  void throttling_halvesTheRateOncePerSecondAndRecoversSlowly() {
+    Bandwidth shared = new Bandwidth(1_000_000, nanos::get);
+    shared.throttled();
+    shared.throttled();
+    assertThat(shared.charge(500_000)).isEqualTo(1_000);
+    nanos.set(TimeUnit.SECONDS.toNanos(1));
+    shared.throttled();
+    assertThat(shared.bytesPerSecond()).isBetween(250_000L, 255_000L);
+    nanos.set(TimeUnit.MINUTES.toNanos(2));
+    assertThat(shared.bytesPerSecond()).isBetween(495_000L, 505_000L);
+    nanos.set(TimeUnit.DAYS.toNanos(100));
+    assertThat(shared.bytesPerSecond()).isEqualTo(1_000_000);
   }
 }

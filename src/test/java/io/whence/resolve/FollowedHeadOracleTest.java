@@ -126,7 +126,7 @@ class FollowedHeadOracleTest {
 
   private static boolean backfill(
       FollowedLog log, long from, List<byte[]> batches, FollowedEnds ends) throws IOException {
-    BackfillLog older = BackfillLog.open(log, from);
+    BackfillLog older = BackfillLog.open(log, from, Long.MAX_VALUE);
     for (byte[] batch : batches) {
       older.append(ByteBuffer.wrap(batch), ends);
     }

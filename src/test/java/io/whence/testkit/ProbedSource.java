@@ -30,6 +30,8 @@ import java.util.function.Consumer;
 
 /** A real source that tells when a log is looked at. Thread safety: thread-safe. */
 public final class ProbedSource implements LogSource, AutoCloseable {
+  private volatile boolean unindexed;
+  private volatile boolean backfillBlocked;
   private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(1);
   private final EmbeddedSource real;
   private final Map<String, TopicInfo> narrowByWide = new ConcurrentHashMap<>();
@@ -149,7 +151,9 @@ public final class ProbedSource implements LogSource, AutoCloseable {
       public LogSnapshot snapshot(int partition) {
         TopicPartition asked = new TopicPartition(topic, partition);
         probe.accept(asked);
-        return logs.snapshot(real(asked).partition());
+        return unindexed
+            ? LogSnapshot.unindexed("local", 0, 1, 1)
+            : logs.snapshot(real(asked).partition());
       }
     };
   }
@@ -173,5 +177,16 @@ public final class ProbedSource implements LogSource, AutoCloseable {
   public void close() throws IOException {
     real.close();
     scheduler.shutdownNow();
+  }
+
+  /** Replaces every log with one whose only offset is not indexed. */
+  public void dropIndex(boolean permanently) {
+    unindexed = true;
+    backfillBlocked = permanently;
+  }
+
+  @Override
+  public boolean isBackfillBlocked(TopicPartition partition) {
+    return backfillBlocked;
   }
 }

@@ -56,10 +56,12 @@ public final class BackfillLog {
   }
 
   /**
-   * Stages the offsets from {@code fromOffset} up to the replica. An interrupted backfill that
-   * reached into this range is resumed with its original start offset.
+   * Stages the last {@code maxOffsets} offsets of the range from {@code fromOffset} up to the
+   * replica. An interrupted backfill that reached into this range is resumed with its original
+   * start offset.
    */
-  public static BackfillLog open(FollowedLog replica, long fromOffset) throws IOException {
+  public static BackfillLog open(FollowedLog replica, long fromOffset, long maxOffsets)
+      throws IOException {
     long endOffset = replica.firstOffset();
     if (Files.exists(directory(replica))) {
       FollowedLog previous = openStaged(replica, 0);
@@ -70,7 +72,8 @@ public final class BackfillLog {
       previous.abandon();
       delete(replica);
     }
-    return new BackfillLog(openStaged(replica, fromOffset), endOffset);
+    return new BackfillLog(
+        openStaged(replica, Math.max(fromOffset, endOffset - maxOffsets)), endOffset);
   }
 
   private static FollowedLog openStaged(FollowedLog replica, long fromOffset) throws IOException {

@@ -276,8 +276,11 @@ public final class FollowedLog {
       }
       BackfillLog.Prefix prefix = older.moveInto(context);
       synchronized (lock) {
-        Optional<FollowedContents> merged =
-            adjoins(older) ? contents.prepend(prefix) : Optional.empty();
+        if (!adjoins(older)) {
+          return false;
+        }
+        storeCommittedTimeline();
+        Optional<FollowedContents> merged = contents.prepend(prefix);
         if (merged.isEmpty()) {
           return false;
         }
@@ -288,6 +291,15 @@ public final class FollowedLog {
     }
     watchers.tellAll();
     return true;
+  }
+
+  /** Seals the active segment if a prepend would otherwise rescan it under the lock. */
+  @GuardedBy("lock")
+  private void storeCommittedTimeline() throws IOException {
+    if (snapshot.hidesSome(contents.segments().active().view().index())) {
+      contents.sealAll();
+      publish();
+    }
   }
 
   private boolean adjoins(BackfillLog older) {

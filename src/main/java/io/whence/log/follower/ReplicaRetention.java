@@ -24,14 +24,18 @@ final class ReplicaRetention {
 
   /**
    * Drops the leading expired segments below the last stable offset; returns whether there were
-   * any.
+   * any. The last segment with a record stays, because proving the head after a restart needs one.
    */
   static boolean drop(FollowedContents contents, LeaderHead head, LogSnapshot log, long cutoffMs)
       throws IOException {
     UnfollowedHead unfollowed = log.head();
     long belowMs = unfollowed == null ? 0 : unfollowed.belowMs();
     long first = log.firstOffset();
-    for (int i = 0; i + 1 < log.segmentCount(); i++) {
+    int kept = log.segmentCount() - 1;
+    while (kept > 0 && log.segment(kept).index().timestamps().recordCount() == 0) {
+      kept--;
+    }
+    for (int i = 0; i < kept; i++) {
       long nextBase = log.segment(i + 1).index().baseOffset();
       if (nextBase > log.lastStableOffset() || !isExpired(log.segment(i), cutoffMs)) {
         break;

@@ -161,6 +161,12 @@ sealed class SourceView implements LogSource permits WritableSourceView {
   }
 
   @Override
+  public boolean isBackfillBlocked(TopicPartition partition) {
+    require(partition.topic());
+    return source.isBackfillBlocked(partition);
+  }
+
+  @Override
   public Optional<IndexProgress> indexProgress(TopicPartition partition) {
     require(partition.topic());
     return source.indexProgress(partition);

@@ -109,10 +109,13 @@ final class WatchTarget {
    */
   private boolean isKnown(LogSource source, LogSnapshot log) {
     UnfollowedHead head = log.head();
-    if (head != null && source.indexesOnDemand(target.timestampMs())) {
+    if (head == null || source.isBackfillBlocked(partition)) {
+      return true; // The search fails if it needs the head.
+    }
+    if (source.indexesOnDemand(target.timestampMs())) {
       return !head.mayHave(target.timestampMs());
     }
-    return head == null || head.belowMs() < Long.MAX_VALUE;
+    return head.belowMs() < Long.MAX_VALUE;
   }
 
   /** Registers the listener once, and returns the failure, if any. */

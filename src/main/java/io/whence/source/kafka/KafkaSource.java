@@ -188,13 +188,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private FollowedPartition partition(TopicId id, FollowedLog log) {
     boolean isOld =
         !options.start().isEager() || topics.wasThereAtFirst(id, log.partition().partition());
+    boolean hasLimit = options.limits().bytesPerSecond().isPresent();
     return new FollowedPartition(
         name,
         id,
         log,
         new BoundsQuestion(isOld ? configured : earliest, lanes),
         options.timing().maxStaleness(),
-        options.limits().bytesPerSecond().isPresent() ? bandwidth : Bandwidth.UNLIMITED);
+        hasLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
+        !hasLimit);
   }
 
   /**
@@ -327,10 +329,13 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public PartitionLogs logsOrBounds(
       String topic, List<Integer> partitions, Cancellation cancellation) {
-    return options.start().isEager()
-        ? existing(topic)
-        : LeaderBounds.list(
-            admin, existing(topic), partitions, Deadline.in(limit(cancellation)), cancellation);
+    FollowedTopic found = existing(topic);
+    // A failing replica reports its fault instead.
+    List<Integer> healthy =
+        partitions.stream()
+            .filter(n -> n >= found.partitions().size() || found.partition(n).fault().isEmpty())
+            .toList();
+    return LeaderBounds.list(admin, found, healthy, Deadline.in(limit(cancellation)), cancellation);
   }
 
   @Override
@@ -341,6 +346,14 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public boolean indexesOnDemand(long fromMs) {
     return demand.extendsTo(fromMs);
+  }
+
+  @Override
+  public boolean isBackfillBlocked(TopicPartition partition) {
+    return topicOf(partition)
+        .filter(FollowedTopic::isIndexed)
+        .map(topic -> indexer.isBlocked(topic.partition(partition.partition())))
+        .orElse(false);
   }
 
   @Override

@@ -66,7 +66,7 @@ class BackfillLogTest {
   }
 
   private static BackfillLog stage(Follower replica, byte[]... batches) throws IOException {
-    BackfillLog older = BackfillLog.open(replica.log(), 0);
+    BackfillLog older = BackfillLog.open(replica.log(), 0, SEAM);
     older.append(Follower.joined(batches), ENDS);
     return older;
   }
@@ -124,7 +124,7 @@ class BackfillLogTest {
   void interrupted_resumesAtItsPosition() throws IOException {
     try (Follower replica = partial()) {
       assertThat(replica.log().prepend(stage(replica, Arrays.copyOf(leader(1), 30)))).isFalse();
-      assertThat(BackfillLog.open(replica.reopen().log(), 0).position())
+      assertThat(BackfillLog.open(replica.reopen().log(), 0, 10).position())
           .isEqualTo(new FollowPosition(120, 1));
     }
   }
@@ -163,6 +163,27 @@ class BackfillLogTest {
         deletion.run();
       }
       assertThat(replica.offsets(IsolationLevel.READ_COMMITTED)).isEqualTo(COMMITTED);
+    }
+  }
+
+  @Test
+  void chunksWithinBatchesAndCompactedGaps_addUpToTheLog() throws IOException {
+    byte[][] all = leader(1);
+    try (Follower replica = partial()) {
+      for (long first = SEAM; first > 0; ) {
+        long size = first > 195 ? 1 : 64;
+        BackfillLog chunk = BackfillLog.open(replica.log(), 0, size);
+        chunk.append(Follower.joined(all[0], all[50], all[51]), ENDS);
+        assertThat(replica.log().prepend(chunk)).isTrue();
+        BackfillLog.delete(replica.log());
+        first = Math.max(0, first - size);
+        assertThat(replica.log().firstOffset()).isEqualTo(first);
+      }
+      assertThat(replica.log().directory().resolve("%020d.committed".formatted(SEAM))).exists();
+      assertThat(replica.offsets(IsolationLevel.READ_COMMITTED))
+          .containsExactly(0L, 1L, 2L, 3L, 200L, 205L)
+          .isEqualTo(replica.reopen().offsets(IsolationLevel.READ_COMMITTED));
+      assertThat(replica.warnings).isEmpty();
     }
   }
 }

@@ -205,6 +205,20 @@ class WatchesTest {
   }
 
   @Test
+  void unindexedHead_isWaitedForUntilItsBackfillIsBlocked() {
+    harness.source.dropIndex(false);
+    harness.begin(query(NOW, 0));
+    assertThat(harness.call.messages()).hasSize(1);
+
+    harness.source.dropIndex(true);
+    harness.append(0, NOW);
+
+    assertThat(harness.call.messages().get(1).getPartition().getAnswer().getError().getReason())
+        .isEqualTo(ErrorReason.ERROR_REASON_NOT_FOLLOWED);
+    harness.assertNothingIsLeft();
+  }
+
+  @Test
   void followedLogThatMayNotBeRead_failsItsPartition() {
     harness.source.follow();
     failLooks(io.whence.model.ErrorReason.NOT_AUTHORIZED);

@@ -25,12 +25,14 @@ import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -161,6 +163,16 @@ class IndexCoverageIT {
     return new IndexLimits(Optional.empty(), Optional.of(1L));
   }
 
+  private static IndexLimits retention(Duration age) {
+    return new IndexLimits(Optional.of(age), Optional.empty());
+  }
+
+  private void appendAndAwait(long timestampMs) {
+    long end = source.snapshot(partition).highWatermark();
+    send(0, timestampMs, 1);
+    await().atMost(LIMIT).until(() -> source.snapshot(partition).highWatermark() > end);
+  }
+
   private IndexProgress progress() {
     return source.indexProgress(partition).orElseThrow();
   }
@@ -190,16 +202,20 @@ class IndexCoverageIT {
                 .get(partition)
                 .reason())
         .isEqualTo(ErrorReason.NOT_FOLLOWED);
+    assertReadable();
+    assertThat(fetchedBytes).hasValue(0);
+  }
+
+  private void assertReadable() {
     LogSnapshot log = source.logsOrBounds(topic, List.of(0), Cancellation.NONE).snapshot(0);
     assertThat(log.bounds(IsolationLevel.READ_COMMITTED)).isEqualTo(new LogBounds(0, RECORDS));
     assertThat(
             source.read(
-                log,
+                source.snapshotForRead(partition, Cancellation.NONE),
                 new ReadRange(partition, 7, 1, 1, IsolationLevel.READ_COMMITTED),
                 Cancellation.NONE))
         .extracting(record -> record.stamp().timestampMs())
         .containsExactly(timeOf(7));
-    assertThat(fetchedBytes).hasValue(0);
   }
 
   @Test
@@ -258,6 +274,13 @@ class IndexCoverageIT {
     assertThat(fetchedBytes.get()).isBetween(50L * VALUE_BYTES, 150L * VALUE_BYTES);
     new SnapshotQuestions(nowMs, new Random(nowMs))
         .ask(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 50);
+
+    restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
+    await().atMost(LIMIT).until(source::isReady);
+    assertUnindexed();
+    source.requestIndex(topic, 0);
+    awaitIndexFrom(0);
+    assertThat(fetchedBytes).as("the old replica is reused").hasValue(0);
   }
 
   @Test
@@ -270,8 +293,13 @@ class IndexCoverageIT {
     restart(
         new StartPoint.Earliest(),
         new IndexLimits(Optional.of(Duration.ofMinutes(1)), Optional.empty()));
+    awaitIndexFrom(200); // The last segment stays until there is a newer record.
+    assertThat(source.snapshot(partition).head().mayHave(nowMs)).isFalse();
+    assertThat(fetchedBytes).hasValue(0);
+    appendAndAwait(nowMs);
+    restart(new StartPoint.Earliest(), retention(Duration.ofMinutes(10)));
     awaitIndexFrom(RECORDS);
-    assertThat(source.snapshot(partition).sizeBytes()).isZero();
+    assertThat(source.snapshot(partition).segmentCount()).isOne();
     assertThat(fetchedBytes).hasValue(0);
   }
 
@@ -288,6 +316,7 @@ class IndexCoverageIT {
     await().atMost(LIMIT).until(() -> source.snapshot(live).highWatermark() == 1);
     assertThat(progress().state()).isEqualTo(IndexProgress.State.CATCHING_UP);
     assertThat(progress().remainingOffsets()).isGreaterThan(250);
+    assertReadable();
   }
 
   @Test
@@ -295,5 +324,68 @@ class IndexCoverageIT {
     create("compact");
     restart(new StartPoint.Earliest(), IndexLimits.DEFAULT);
     await().atMost(LIMIT).until(() -> rereadBytes.get() > RECORDS * VALUE_BYTES);
+  }
+
+  @Test
+  void idlePartition_indexesItsTailAndNotifiesAWatch() throws IOException {
+    create("delete");
+    IntStream.range(0, 100).forEach(i -> send(0, timeOf(RECORDS - 1), 1));
+    producer.flush();
+    restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
+    AtomicLong endSeen = new AtomicLong();
+    try (LogWatch unused =
+        source.watch(
+            partition,
+            nowMs,
+            () -> endSeen.set(source.preloadedLogs().get(0).snapshot().highWatermark()))) {
+      awaitIndexFrom(RECORDS - 1);
+      assertThat(source.snapshot(partition).head().mayHave(nowMs)).isFalse();
+      send(0, nowMs, 1);
+      await().atMost(LIMIT).until(() -> endSeen.get() == RECORDS + 101);
+    }
+  }
+
+  @Test
+  void largeBackfill_addsTheNewestChunkFirstAndReportsTheWholeRange() throws IOException {
+    create("delete");
+    IntStream.range(RECORDS, 10_000).forEach(offset -> send(0, nowMs + offset, 1));
+    producer.flush();
+    restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
+    Map<Long, IndexProgress> chunks = new ConcurrentHashMap<>();
+    Runnable listener =
+        () ->
+            chunks.putIfAbsent(source.preloadedLogs().get(0).snapshot().firstOffset(), progress());
+    try (LogWatch unused = source.watch(partition, 0, listener)) {
+      awaitIndexFrom(0);
+    }
+    for (long first : new long[] {5_904, 1_808}) {
+      assertThat(chunks.get(first).fetchedOffsets()).isEqualTo(10_000 - first);
+      assertThat(chunks.get(first).remainingOffsets()).isEqualTo(first);
+    }
+    new SnapshotQuestions(nowMs, new Random(nowMs))
+        .ask(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 20);
+  }
+
+  @Test
+  void expiredFutureTimestamp_isFetchedAgainOnlyWithALongerRetention() throws IOException {
+    create("delete");
+    send(0, nowMs + HOUR_MS / 2, 1);
+    producer.flush();
+    IndexLimits limits = retention(Duration.ofHours(10));
+    restart(new StartPoint.OnDemand(), limits);
+    source.requestIndex(topic, 0);
+    awaitIndexFrom(290);
+    appendAndAwait(nowMs);
+    Files.setLastModifiedTime(
+        source.snapshot(partition).segment(0).file().path(), FileTime.fromMillis(timeOf(0)));
+    for (int i = 0; i < 2; i++) {
+      restart(new StartPoint.OnDemand(), limits);
+      await().atMost(LIMIT).until(() -> source.isBackfillBlocked(partition));
+      awaitIndexFrom(RECORDS + 1);
+      assertThat(fetchedBytes).hasValue(0);
+    }
+    restart(new StartPoint.OnDemand(), retention(Duration.ofHours(20)));
+    awaitIndexFrom(280);
+    assertThat(source.isBackfillBlocked(partition)).isFalse();
   }
 }

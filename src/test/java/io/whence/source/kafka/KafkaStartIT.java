@@ -233,7 +233,11 @@ class KafkaStartIT {
               .mapToLong(OracleRecord::offset)
               .findFirst()
               .orElse(records.size());
-      assertThat(log.firstOffset()).as("partition %d, seed %d", i, seed).isEqualTo(first);
+      if (first > 0 && first == records.size()) {
+        awaitCompleteFrom(orders(i), nowMs - 60 * MINUTE_MS); // It is idle and indexes its tail.
+      } else {
+        assertThat(log.firstOffset()).as("partition %d, seed %d", i, seed).isEqualTo(first);
+      }
     }
     awaitThreshold(orders(0));
     for (int trimmed : new int[] {1, 3}) {
@@ -286,5 +290,13 @@ class KafkaStartIT {
       checked += views.exact;
     }
     return checked;
+  }
+
+  private void awaitCompleteFrom(TopicPartition partition, long fromMs) {
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(
+            () -> cluster.source().snapshot(partition),
+            log -> log.head() == null || !log.head().mayHave(fromMs));
   }
 }

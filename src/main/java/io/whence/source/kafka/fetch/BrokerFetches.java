@@ -267,6 +267,7 @@ final class BrokerFetches {
     short version = response.requestHeader().apiVersion();
     if (answer.throttleTimeMs() > 0) {
       parts.events().throttled(parts.name(), node.id(), answer.throttleTimeMs());
+      FetchPacer.throttled(sent.tickets().values());
     }
     // Over a byte or request quota, the broker omits all partitions, changed or not. It keeps the
     // session and its cached bounds, so the next unthrottled response reports the changes.

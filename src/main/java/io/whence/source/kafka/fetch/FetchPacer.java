@@ -27,4 +27,8 @@ final class FetchPacer {
   void received(Followed partition, int bytes, long nowMs) {
     resumeMs = Math.max(resumeMs, nowMs + partition.feed().bandwidth().charge(bytes));
   }
+
+  static void throttled(Collection<Followed.Ticket> requested) {
+    requested.forEach(ticket -> ticket.followed().feed().bandwidth().throttled());
+  }
 }

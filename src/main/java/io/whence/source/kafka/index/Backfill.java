@@ -8,7 +8,6 @@ import io.whence.log.follower.FollowedEnds;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.IndexProgress;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.FetchPosition;
 import io.whence.source.kafka.fetch.FetchedBounds;
@@ -20,8 +19,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the records before one replica into a {@link BackfillLog}. The fetcher writes; any thread
- * may read its state.
+ * Fetches one chunk of the records before one replica into a {@link BackfillLog}. The fetcher
+ * writes; any thread may read its state.
  */
 final class Backfill implements PartitionFeed {
   private final FollowedPartition replica;
@@ -29,7 +28,6 @@ final class Backfill implements PartitionFeed {
   private final Bandwidth bandwidth;
   private final Runnable onEnd;
   private final int cuts;
-  private final DownloadMeter meter;
 
   /**
    * Set only by a Fetch response, so that the leader has checked a resumed range for divergence.
@@ -45,7 +43,6 @@ final class Backfill implements PartitionFeed {
     this.bandwidth = bandwidth;
     this.onEnd = onEnd;
     this.cuts = replica.cuts();
-    this.meter = new DownloadMeter(log.nextOffset(), System.nanoTime());
   }
 
   BackfillLog log() {
@@ -65,9 +62,8 @@ final class Backfill implements PartitionFeed {
     return Optional.ofNullable(problem);
   }
 
-  IndexProgress progress() {
-    return meter.progress(
-        IndexProgress.State.BACKFILLING, log.startOffset(), log.nextOffset(), log.endOffset());
+  long stagedOffsets() {
+    return log.nextOffset() - log.startOffset();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.whence.source.kafka.index;
 
+import io.whence.log.LogSnapshot;
 import io.whence.log.UnfollowedHead;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
@@ -23,20 +24,33 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the offsets from which replicas need a backfill. A partition is checked again only when its
- * demand grows or its log is truncated, so backfill never restores what retention has just dropped.
- * Thread safety: the indexer thread writes; {@link #isPending} is thread-safe.
+ * Finds the offsets from which replicas need a backfill. A partition is checked again when its
+ * demand grows, its log is truncated or its first offset moves. Thread safety: the indexer thread
+ * writes; any thread may read.
  */
 public final class BackfillPlanner {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
+  /** The offsets first fetched from the end of an idle partition, and the most in total. */
+  private static final long MIN_TAIL = 64;
+
+  private static final long MAX_TAIL = 1 << 14;
+
   private final IndexDemand demand;
   private final Leaders leaders;
   private final Duration timeout;
-  private final Map<FollowedPartition, Goal> reached = new ConcurrentHashMap<>();
+  private final Map<FollowedPartition, Check> checks = new ConcurrentHashMap<>();
   private final Map<FollowedPartition, Retry> retries = new ConcurrentHashMap<>();
 
   private record Goal(long requestedMs, int cuts) {}
+
+  private enum Result {
+    PLANNED,
+    REACHED,
+    BLOCKED
+  }
+
+  private record Check(Goal goal, Result result) {}
 
   private record Retry(long atNanos, String problem) {}
 
@@ -54,12 +68,29 @@ public final class BackfillPlanner {
 
   /** Returns whether the partition may still lack records that should be indexed. */
   boolean isPending(FollowedPartition partition) {
-    return isUnchecked(partition)
+    return (isUnchecked(partition) || isPlanned(partition))
         && mayLack(partition.log().snapshot().head(), demand.fromMs(partition.topicId()));
   }
 
   private boolean isUnchecked(FollowedPartition partition) {
-    return !goal(partition).equals(reached.get(partition));
+    return result(partition) == null;
+  }
+
+  boolean isPlanned(FollowedPartition partition) {
+    return result(partition) == Result.PLANNED;
+  }
+
+  boolean isBlocked(FollowedPartition partition) {
+    return result(partition) == Result.BLOCKED;
+  }
+
+  private @Nullable Result result(FollowedPartition partition) {
+    Check check = checks.get(partition);
+    return check != null && check.goal().equals(goal(partition)) ? check.result() : null;
+  }
+
+  void replan(FollowedPartition partition) {
+    checks.remove(partition);
   }
 
   private static boolean mayLack(@Nullable UnfollowedHead head, long fromMs) {
@@ -81,51 +112,130 @@ public final class BackfillPlanner {
   Map<FollowedPartition, OptionalLong> plan(List<FollowedPartition> due) {
     Map<FollowedPartition, OptionalLong> plan = new HashMap<>();
     List<Lookup> lookups = new ArrayList<>();
-    Map<TopicPartition, Position> positions = new HashMap<>();
+
     for (FollowedPartition partition : due) {
       retries.remove(partition);
       Goal goal = goal(partition);
       long fromMs = demand.fromMs(partition.topicId());
       UnfollowedHead head = partition.log().snapshot().head();
-      if (head == null || !mayLack(head, fromMs) || !partition.log().canPrepend()) {
-        reached.put(partition, goal);
-        plan.put(partition, OptionalLong.empty());
+      if (head == null || !mayLack(head, fromMs)) {
+        plan.put(partition, finished(partition, goal, Result.REACHED));
+      } else if (!partition.log().canPrepend()) {
+        plan.put(partition, finished(partition, goal, Result.BLOCKED));
       } else if (fromMs == 0) {
-        plan.put(partition, OptionalLong.of(head.startOffset()));
+        plan.put(partition, planned(new Lookup(partition, goal, head, 0), 0));
       } else {
         lookups.add(new Lookup(partition, goal, head, fromMs));
-        positions.put(partition.partition(), new Position.AtOrAfter(fromMs));
       }
     }
+    List<Lookup> idle = new ArrayList<>();
+    listOffsets(
+        lookups,
+        (lookup, found) -> {
+          if (found.isFound()) {
+            plan.put(lookup.partition(), offset(lookup, found.offset()));
+          } else {
+            idle.add(lookup);
+          }
+        });
+    planTails(idle, plan);
+    return plan;
+  }
+
+  private OptionalLong offset(Lookup lookup, long found) {
+    if (found >= lookup.head().endOffset()) {
+      return proven(lookup);
+    }
+    FollowedPartition partition = lookup.partition();
+    boolean expired =
+        demand
+            .retention()
+            .filter(age -> RetentionFloor.isReached(partition.log(), age))
+            .isPresent();
+    return expired ? finished(partition, lookup.goal(), Result.BLOCKED) : planned(lookup, found);
+  }
+
+  /**
+   * An empty ListOffsets result proves nothing about the head. An idle partition therefore indexes
+   * its last records, back to the first that has their largest timestamp.
+   */
+  private void planTails(List<Lookup> idle, Map<FollowedPartition, OptionalLong> plan) {
+    List<Lookup> lookups = new ArrayList<>();
+    for (Lookup lookup : idle) {
+      LogSnapshot log = lookup.partition().log().snapshot();
+      long first = lookup.head().endOffset();
+      long largestMs = log.largestTimestampMs(first);
+      if (largestMs >= 0) {
+        lookups.add(
+            new Lookup(
+                lookup.partition(),
+                lookup.goal(),
+                lookup.head(),
+                Math.min(largestMs, lookup.fromMs())));
+      } else {
+        plan.put(
+            lookup.partition(),
+            tail(lookup, first - Math.max(MIN_TAIL, log.highWatermark() - first)));
+      }
+    }
+    listOffsets(
+        lookups,
+        (lookup, found) ->
+            plan.put(
+                lookup.partition(),
+                found.isFound()
+                    ? tail(lookup, found.offset())
+                    : finished(lookup.partition(), lookup.goal(), Result.REACHED)));
+  }
+
+  private OptionalLong tail(Lookup lookup, long offset) {
+    if (offset >= lookup.head().endOffset()) {
+      return proven(lookup);
+    }
+    return lookup.partition().log().snapshot().highWatermark() - offset <= MAX_TAIL
+        ? planned(lookup, offset)
+        : finished(lookup.partition(), lookup.goal(), Result.REACHED);
+  }
+
+  private void listOffsets(List<Lookup> lookups, BiConsumer<Lookup, LeaderOffset> onResponse) {
+    Map<TopicPartition, Position> positions = new HashMap<>();
+    lookups.forEach(
+        lookup ->
+            positions.put(lookup.partition().partition(), new Position.AtOrAfter(lookup.fromMs())));
     var responses = new HashMap<>(leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, timeout));
     responses.replaceAll(
         (name, response) -> response.orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS));
     for (Lookup lookup : lookups) {
       FollowedPartition partition = lookup.partition();
       try {
-        plan.put(
-            partition,
-            offset(lookup, Objects.requireNonNull(responses.get(partition.partition())).join()));
+        onResponse.accept(
+            lookup, Objects.requireNonNull(responses.get(partition.partition())).join());
       } catch (CompletionException e) {
         retryLater(partition, "ListOffsets failed: " + LeaderFailures.of(e).message());
       }
     }
-    return plan;
   }
 
-  private OptionalLong offset(Lookup lookup, LeaderOffset found) {
-    UnfollowedHead head = lookup.head();
-    if (found.isFound() && found.offset() < head.endOffset()) {
-      return OptionalLong.of(Math.max(found.offset(), head.startOffset()));
+  private OptionalLong planned(Lookup lookup, long offset) {
+    checks.put(lookup.partition(), new Check(lookup.goal(), Result.PLANNED));
+    return OptionalLong.of(Math.max(offset, lookup.head().startOffset()));
+  }
+
+  private OptionalLong proven(Lookup lookup) {
+    if (lookup.goal().cuts() == lookup.partition().cuts()) {
+      lookup.partition().log().proveHead(lookup.head().endOffset(), lookup.fromMs());
     }
-    if (found.isFound() && lookup.goal().cuts() == lookup.partition().cuts()) {
-      lookup.partition().log().proveHead(head.endOffset(), lookup.fromMs());
-    }
-    reached.put(lookup.partition(), lookup.goal());
+    return finished(lookup.partition(), lookup.goal(), Result.REACHED);
+  }
+
+  private OptionalLong finished(FollowedPartition partition, Goal goal, Result result) {
+    checks.put(partition, new Check(goal, result));
+    partition.log().tellWatchers();
     return OptionalLong.empty();
   }
 
   void retryLater(FollowedPartition partition, String problem) {
+    replan(partition);
     retries.put(partition, new Retry(System.nanoTime() + RETRY_DELAY.toNanos(), problem));
   }
 
@@ -134,7 +244,7 @@ public final class BackfillPlanner {
   }
 
   void retain(Set<FollowedPartition> current) {
-    reached.keySet().retainAll(current);
+    checks.keySet().retainAll(current);
     retries.keySet().retainAll(current);
   }
 }

@@ -1,6 +1,7 @@
 package io.whence.source.kafka.index;
 
 import io.whence.kafka.Bandwidth;
+import io.whence.log.UnfollowedHead;
 import io.whence.log.follower.BackfillLog;
 import io.whence.model.WhenceException;
 import io.whence.source.IndexProgress;
@@ -9,8 +10,10 @@ import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.Lanes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +35,7 @@ public final class Backfills {
   private final Lanes lanes;
   private final Bandwidth bandwidth;
   private final Map<FollowedPartition, Backfill> running = new ConcurrentHashMap<>();
+  private final Map<FollowedPartition, BackfillRange> ranges = new ConcurrentHashMap<>();
   private @Nullable FetchLane fetcher;
 
   /**
@@ -46,11 +50,12 @@ public final class Backfills {
   }
 
   /**
-   * Installs completed backfills and starts new ones, which call {@code onComplete} when they are
+   * Installs completed chunks and starts new ones, which call {@code onComplete} when they are
    * fetched.
    */
   void update(Set<FollowedPartition> partitions, Runnable onComplete, BooleanSupplier closed) {
     planner.retain(partitions);
+    ranges.keySet().retainAll(partitions);
     running.forEach(
         (partition, backfill) -> {
           if (!closed.getAsBoolean()
@@ -60,37 +65,99 @@ public final class Backfills {
             finish(partition, backfill);
           }
         });
-    List<FollowedPartition> due =
-        partitions.stream()
-            .filter(partition -> !isRunning(partition) && planner.isDue(partition))
-            .limit(MAX_RUNNING - (long) running.size())
-            .toList();
     planner
-        .plan(due)
+        .plan(partitions.stream().filter(planner::isDue).toList())
         .forEach(
             (partition, offset) -> {
               if (!closed.getAsBoolean()) {
-                start(partition, offset, onComplete);
+                setRange(partition, offset);
               }
             });
+    Set<FollowedPartition> selected = select();
+    for (FollowedPartition partition : running.keySet()) {
+      if (!closed.getAsBoolean() && !selected.contains(partition)) {
+        suspend(partition);
+      }
+    }
+    for (FollowedPartition partition : selected) {
+      if (!closed.getAsBoolean() && !running.containsKey(partition)) {
+        start(partition, onComplete);
+      }
+    }
   }
 
-  private void start(FollowedPartition partition, OptionalLong offset, Runnable onComplete) {
+  private void setRange(FollowedPartition partition, OptionalLong offset) {
+    if (offset.isPresent()) {
+      ranges.merge(
+          partition,
+          new BackfillRange(offset.getAsLong(), partition.log().firstOffset()),
+          (known, next) -> known.startingAt(next.startOffset()));
+      return;
+    }
+    ranges.remove(partition);
+    suspend(partition);
     try {
-      if (offset.isEmpty()) {
-        BackfillLog.delete(partition.log());
-        return;
+      BackfillLog.delete(partition.log());
+    } catch (IOException e) {
+      planner.retryLater(partition, e.toString());
+    }
+  }
+
+  /** Prefers running chunks, and then the partitions that have backfilled the least. */
+  private Set<FollowedPartition> select() {
+    Map<FollowedPartition, Long> order = new HashMap<>();
+    ranges.forEach(
+        (partition, range) -> {
+          if (running.containsKey(partition)) {
+            order.put(partition, Long.MIN_VALUE);
+          } else if (planner.isPlanned(partition)) {
+            order.put(partition, range.endOffset() - partition.log().firstOffset());
+          }
+        });
+    return FairSlots.select(
+        order.entrySet().stream()
+            .sorted(Map.Entry.comparingByValue())
+            .map(Map.Entry::getKey)
+            .toList(),
+        FollowedPartition::topicId,
+        MAX_RUNNING);
+  }
+
+  private void start(FollowedPartition partition, Runnable onComplete) {
+    BackfillRange range = Objects.requireNonNull(ranges.get(partition));
+    UnfollowedHead head = partition.log().snapshot().head();
+    if (head == null) {
+      planner.replan(partition); // The leader deleted the range while it was queued.
+      return;
+    }
+    try {
+      BackfillLog log =
+          BackfillLog.open(
+              partition.log(),
+              Math.max(range.startOffset(), head.startOffset()),
+              range.chunkOffsets(head.endOffset()));
+      Backfill backfill = new Backfill(partition, log, bandwidth, onComplete);
+      if (log.endOffset() == range.endOffset()) {
+        ranges.put(partition, range.resumed(backfill.stagedOffsets()));
       }
-      Backfill backfill =
-          new Backfill(
-              partition,
-              BackfillLog.open(partition.log(), offset.getAsLong()),
-              bandwidth,
-              onComplete);
       fetcher().follow(backfill);
       running.put(partition, backfill);
     } catch (IOException | WhenceException e) {
+      ranges.remove(partition);
       planner.retryLater(partition, e.toString());
+    }
+  }
+
+  /** Frees the partition's slot and keeps its staged records. */
+  private void suspend(FollowedPartition partition) {
+    Backfill backfill = running.remove(partition);
+    if (backfill != null) {
+      fetcher().unfollow(backfill).toCompletableFuture().join();
+      try {
+        backfill.log().close();
+      } catch (IOException | WhenceException e) {
+        planner.retryLater(partition, e.toString());
+      }
     }
   }
 
@@ -103,12 +170,14 @@ public final class Backfills {
           && partition.log().prepend(backfill.log())) {
         lanes.reposition(partition); // An empty replica now has an epoch for divergence checks.
       } else {
+        ranges.remove(partition); // Starts again with small chunks, which outrun broker retention.
         planner.retryLater(partition, "the leader's log changed");
       }
       BackfillLog.delete(partition.log());
     } catch (IOException | WhenceException e) {
       planner.retryLater(partition, e.toString());
     } finally {
+      planner.replan(partition);
       running.remove(partition);
     }
   }
@@ -120,14 +189,21 @@ public final class Backfills {
     return fetcher;
   }
 
-  boolean isRunning(FollowedPartition partition) {
-    return running.containsKey(partition);
+  boolean isActive(FollowedPartition partition) {
+    return ranges.containsKey(partition);
+  }
+
+  BackfillPlanner planner() {
+    return planner;
   }
 
   IndexProgress progress(FollowedPartition partition) {
     Backfill backfill = running.get(partition);
-    if (backfill != null) {
-      return backfill.progress();
+    BackfillRange range = ranges.get(partition);
+    if (range != null) {
+      return backfill == null
+          ? range.progress(partition.log().firstOffset(), 0)
+          : range.progress(backfill.log().endOffset(), backfill.stagedOffsets());
     }
     return IndexProgress.of(
         planner.isPending(partition)

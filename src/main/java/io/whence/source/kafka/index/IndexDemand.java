@@ -84,7 +84,7 @@ public final class IndexDemand {
     if (!(start instanceof StartPoint.OnDemand)) {
       return start.isEager();
     }
-    if (Files.isDirectory(directory.resolve(topic.toString()))) {
+    if (Files.exists(path(topic))) {
       requested.merge(topic, storedMs(topic), Math::min);
     }
     return requested.containsKey(topic);
@@ -102,7 +102,11 @@ public final class IndexDemand {
   }
 
   private AtomicFile file(TopicId topic) {
-    return new AtomicFile(directory.resolve(topic.toString()).resolve(FILE_NAME));
+    return new AtomicFile(path(topic));
+  }
+
+  private Path path(TopicId topic) {
+    return directory.resolve(topic.toString()).resolve(FILE_NAME);
   }
 
   long requestedMs(TopicId topic) {

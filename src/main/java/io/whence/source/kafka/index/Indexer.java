@@ -143,9 +143,17 @@ public final class Indexer {
     long elapsedMs = cutoffMs - cutoffs.getOrDefault(partition, 0L);
     if (!closed
         && elapsedMs >= retention.toMillis() / CHECKS_PER_RETENTION
-        && !backfills.isRunning(partition)) {
+        && !backfills.isActive(partition)) {
       cutoffs.put(partition, cutoffMs);
-      attempt(() -> partition.log().expireBefore(cutoffMs));
+      attempt(
+          () -> {
+            long firstOffset = partition.log().firstOffset();
+            partition.log().expireBefore(cutoffMs);
+            if (partition.log().firstOffset() > firstOffset) {
+              RetentionFloor.save(partition.log(), retention);
+              backfills.planner().replan(partition);
+            }
+          });
     }
   }
 
@@ -180,6 +188,11 @@ public final class Indexer {
     return catchUps
         .getOrDefault(partition, new DownloadMeter(log.highWatermark(), System.nanoTime()))
         .progress(IndexProgress.State.CATCHING_UP, log.firstOffset(), log.highWatermark(), end);
+  }
+
+  /** See {@link io.whence.source.LogSource#isBackfillBlocked}. */
+  public boolean isBlocked(FollowedPartition partition) {
+    return backfills.planner().isBlocked(partition);
   }
 
   public List<String> warnings() {

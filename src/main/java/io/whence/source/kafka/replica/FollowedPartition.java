@@ -37,6 +37,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   private final ClusterPartition id;
   private final Bandwidth catchUpLimit;
+  private final boolean backlogOnly;
   private final FollowedLog log;
   private final BoundsQuestion start;
   private final Completeness completeness;
@@ -49,6 +50,10 @@ public final class FollowedPartition implements PartitionFeed {
   private volatile @Nullable FetchFault fault;
   private volatile long failingSinceNanos;
   private volatile boolean throttled;
+
+  /** The first high watermark seen since startup. */
+  private volatile long backlogEnd = Long.MAX_VALUE;
+
   private volatile @Nullable FetchedBounds bounds;
 
   /**
@@ -73,19 +78,26 @@ public final class FollowedPartition implements PartitionFeed {
       FollowedLog log,
       BoundsQuestion start,
       Duration maxStaleness) {
-    this(source, topicId, log, start, maxStaleness, Bandwidth.UNLIMITED);
+    this(source, topicId, log, start, maxStaleness, Bandwidth.UNLIMITED, false);
   }
 
-  /** Creates a partition whose fetches are limited until it has caught up. */
+  /**
+   * Creates a partition whose fetches are limited until it has caught up.
+   *
+   * @param backlogOnly exempts records written since startup, so that any write rate lets it catch
+   *     up
+   */
   public FollowedPartition(
       String source,
       TopicId topicId,
       FollowedLog log,
       BoundsQuestion start,
       Duration maxStaleness,
-      Bandwidth catchUpLimit) {
+      Bandwidth catchUpLimit,
+      boolean backlogOnly) {
     this.id = new ClusterPartition(source, topicId, log.partition());
     this.catchUpLimit = catchUpLimit;
+    this.backlogOnly = backlogOnly;
     this.log = log;
     this.start = start;
     this.completeness = new Completeness(maxStaleness);
@@ -107,7 +119,9 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public Bandwidth bandwidth() {
-    return isCaughtUp() ? Bandwidth.UNLIMITED : catchUpLimit;
+    return isCaughtUp() || (backlogOnly && endOffset() >= backlogEnd)
+        ? Bandwidth.UNLIMITED
+        : catchUpLimit;
   }
 
   public FollowedLog log() {
@@ -308,6 +322,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   private void confirmed(FetchedBounds seen) {
     bounds = seen;
+    backlogEnd = Math.min(backlogEnd, seen.highWatermark());
     throttled = false;
     fault = null;
     if (endOffset() >= seen.highWatermark() && completeness.reached(seen.asOfNanos())) {

@@ -3,6 +3,7 @@ package io.whence.source.kafka.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.model.TopicId;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.SlowLink;
@@ -56,6 +57,7 @@ class LimitedBandwidthIT {
     try (TestLane lane = TestLane.start(client, FetchLimits.DEFAULT)) {
       RecordingFeed busy = lane.follow(quota, 0, id);
       RecordingFeed idle = lane.follow(quota, 1, id);
+      busy.limit(new Bandwidth(64 << 20, System::nanoTime));
       await().atMost(LIMIT).until(() -> busy.nextOffset() == 10 && idle.unchangedCount() > 0);
 
       setQuota(quota + "-test", quota, value);
@@ -64,6 +66,7 @@ class LimitedBandwidthIT {
       long producedNanos = System.nanoTime();
       int before = lane.events.throttled.get();
       await().atMost(LIMIT).until(() -> lane.events.throttled.get() >= before + 3);
+      assertThat(busy.bandwidth().bytesPerSecond()).isLessThan(64 << 20);
 
       FetchedBounds seen = busy.bounds();
       assertThat(seen.highWatermark() == 11 || seen.asOfNanos() - producedNanos < 0)

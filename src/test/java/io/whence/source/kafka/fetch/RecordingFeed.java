@@ -1,5 +1,6 @@
 package io.whence.source.kafka.fetch;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.record.RecordBatch;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * safety: thread-safe.
  */
 class RecordingFeed implements PartitionFeed {
+  private volatile Bandwidth bandwidth = Bandwidth.UNLIMITED;
   private final TopicPartition partition;
   private final TopicId topicId;
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -175,5 +177,14 @@ class RecordingFeed implements PartitionFeed {
 
   synchronized long lastMoment() {
     return moments.get(moments.size() - 1);
+  }
+
+  void limit(Bandwidth limit) {
+    bandwidth = limit;
+  }
+
+  @Override
+  public Bandwidth bandwidth() {
+    return bandwidth;
   }
 }

@@ -3,6 +3,7 @@ package io.whence.source.kafka.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.kafka.Bandwidth;
 import io.whence.log.file.LogEvents;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
@@ -10,7 +11,10 @@ import io.whence.model.WhenceException;
 import io.whence.source.kafka.FollowedCluster;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.FetchedBounds;
+import io.whence.testkit.BatchBuilder;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,5 +196,30 @@ class FollowedPartitionTest {
     } catch (WhenceException e) {
       return false;
     }
+  }
+
+  @Test
+  void backlogLimit_endsAtTheFirstHighWatermark() {
+    Bandwidth limit = new Bandwidth(1, System::nanoTime);
+    StartOffsets rule =
+        new StartOffsets(
+            leaders, new StartPoint.OnDemand(), InstantSource.system(), TestPartitions.LIMIT);
+    FollowedPartition resumed =
+        new FollowedPartition(
+            "cluster",
+            partition.topicId(),
+            partition.log(),
+            new BoundsQuestion(rule, idle),
+            Duration.ofSeconds(30),
+            limit,
+            true);
+    resumed.unchanged(new FetchedBounds(0, 4, 4, 0, System.nanoTime()));
+    assertThat(resumed.bandwidth()).isSameAs(limit);
+
+    resumed.fetched(
+        ByteBuffer.wrap(BatchBuilder.batch(3).record(40).build()),
+        new FetchedBounds(0, 9, 9, 0, System.nanoTime()));
+    assertThat(resumed.isCaughtUp()).isFalse();
+    assertThat(resumed.bandwidth()).isSameAs(Bandwidth.UNLIMITED);
   }
 }

@@ -1,0 +1,38 @@
+package io.whence.source.kafka.index;
+
+import io.whence.log.file.AtomicFile;
+import io.whence.log.file.CheckpointLines;
+import io.whence.log.file.CorruptFileException;
+import io.whence.log.follower.FollowedLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Stores the offset up to which index retention dropped a replica. Without it, one future timestamp
+ * would make backfill download the dropped range again.
+ */
+final class RetentionFloor {
+  private RetentionFloor() {}
+
+  static void save(FollowedLog log, Duration retention) throws IOException {
+    CheckpointLines.write(file(log), List.of(log.firstOffset() + " " + retention.toMillis()));
+  }
+
+  /** Returns whether the log starts where this retention, or a longer one, left it. */
+  static boolean isReached(FollowedLog log, Duration retention) {
+    try {
+      return CheckpointLines.read(file(log), 2).stream()
+          .anyMatch(
+              line ->
+                  line.number(0, Long.MAX_VALUE) == log.firstOffset()
+                      && line.number(1, Long.MAX_VALUE) >= retention.toMillis());
+    } catch (IOException | CorruptFileException e) {
+      return false; // Costs one backfill, after which retention rewrites the file.
+    }
+  }
+
+  private static AtomicFile file(FollowedLog log) {
+    return new AtomicFile(log.directory().resolve("index-floor"));
+  }
+}
