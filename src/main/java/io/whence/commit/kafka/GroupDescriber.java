@@ -1,6 +1,7 @@
 package io.whence.commit.kafka;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.commit.GroupKind;
 import io.whence.commit.Membership;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
@@ -39,7 +40,10 @@ final class GroupDescriber {
 
   /** Emits this object once every group has a result. */
   Uni<GroupDescriber> run(List<String> names) {
-    return describe(names, this::consumerGroups, KafkaMemberships::ofConsumers)
+    // No member can join the group with the empty ID, and ConsumerGroupDescribe rejects that ID.
+    found.put("", new Membership(GroupKind.SIMPLE, Membership.State.EMPTY, List.of()));
+    List<String> named = names.stream().filter(name -> !name.isEmpty()).toList();
+    return describe(named, this::consumerGroups, KafkaMemberships::ofConsumers)
         .chain(rest -> describe(rest, this::streamsGroups, KafkaMemberships::ofStreams))
         .chain(rest -> describe(rest, this::shareGroups, KafkaMemberships::ofShare))
         .replaceWith(this);

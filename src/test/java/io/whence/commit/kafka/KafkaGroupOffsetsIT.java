@@ -307,6 +307,15 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
+  void emptyGroupId_isDescribedReadAndDeleted() {
+    commit(offsets, request("", anywhere(0, 3)));
+
+    assertListedAs("", GroupKind.SIMPLE);
+    assertThat(committed(offsets, "", 0)).isEqualTo(3);
+    assertThat(await(offsets.deleteGroup("", Cancellation.NONE))).isEqualTo(1);
+  }
+
+  @Test
   void streamsGroup_isActiveEvenInADryRun() throws IOException {
     commit(offsets, request("streams", write(0, 4)));
     try (StreamsMember member = new StreamsMember(cluster.broker, "streams")) {
