@@ -87,7 +87,7 @@ class BrokerMatrixIT {
                 "whence.embedded.enabled=false",
                 "whence.archive.copy.dirs=" + broker.snapshot(),
                 "whence.kafka.indexed.refresh=1s",
-                "whence.kafka.unindexed.start=latest"));
+                "whence.kafka.unindexed.start=never"));
     for (String source : SOURCES) {
       settings.add("whence.kafka." + source + ".bootstrap=" + broker.bootstrapServers());
       settings.add("whence.kafka." + source + ".request-timeout=20s");

@@ -4,6 +4,7 @@ import static io.whence.server.MatrixData.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.whence.testkit.KafkaRelease.Setup;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.CommitEntry;
@@ -55,6 +56,9 @@ record MatrixGroups(Client client, String source, MatrixData data) {
     assertThat(warnings)
         .hasSize(fallback ? 1 : 0)
         .allMatch(warning -> warning.contains("concurrent commit"));
+    // Both causes of the fallback must be exercised: a missing API and the older member check.
+    boolean hasTransactions = data.release.setup() != Setup.NO_TRANSACTIONS;
+    assertThat(warnings).allMatch(warning -> warning.contains("Kafka 3.3") == hasTransactions);
     return fallback ? "Not atomic" : "Yes";
   }
 

@@ -15,6 +15,7 @@ import io.whence.v1.LatestPosition;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.MaxTimestampPosition;
 import io.whence.v1.OffsetQuery;
+import io.whence.v1.Origin;
 import io.whence.v1.Outcome;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveOffsetRequest;
@@ -60,6 +61,10 @@ record MatrixReads(Client client, String source, MatrixData data) {
   }
 
   void resolve() {
+    assertEach(
+        lookup(TOPIC, atOrAfter(1)),
+        answer -> answer.getOrigin() == Origin.ORIGIN_BROKER,
+        source.equals("unindexed"));
     assertOffset(atOrAfter(50), 50);
     assertOffset(atOrAfter(180), 120);
     assertOffset(Position.newBuilder().setAtOrBefore(at(60)), 150);

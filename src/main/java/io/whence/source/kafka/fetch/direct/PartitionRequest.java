@@ -1,5 +1,6 @@
 package io.whence.source.kafka.fetch.direct;
 
+import io.whence.kafka.TopicIds;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.WhenceException;
@@ -8,7 +9,6 @@ import io.whence.remote.FetchedBatches;
 import io.whence.source.kafka.fetch.BrokerClient;
 import io.whence.source.kafka.fetch.FetchFault;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -56,8 +56,7 @@ final class PartitionRequest {
   }
 
   Uuid topicId() {
-    UUID id = target.topicId().uuid();
-    return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    return TopicIds.toKafka(target.topicId());
   }
 
   boolean isReadCommitted() {
