@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * A cache that is emptied when full, so that a hit needs no lock or bookkeeping. Thread safety:
  * thread-safe.
  */
-final class BoundedCache<K, V> {
+public final class BoundedCache<K, V> {
   private final Map<K, V> entries = new ConcurrentHashMap<>();
   private final int capacity;
 
-  BoundedCache(int capacity) {
+  public BoundedCache(int capacity) {
     this.capacity = capacity;
   }
 
@@ -22,7 +22,7 @@ final class BoundedCache<K, V> {
     return entries.get(key);
   }
 
-  V get(K key, Supplier<V> loader) {
+  public V get(K key, Supplier<V> loader) {
     V cached = entries.get(key);
     if (cached != null) {
       return cached;

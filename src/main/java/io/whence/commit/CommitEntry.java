@@ -34,4 +34,12 @@ public record CommitEntry(
       throw new IllegalArgumentException("next_offset: " + nextOffset + " is negative");
     }
   }
+
+  /**
+   * Returns whether consumers may read records again after this commit. An offset outside the log
+   * triggers their {@code auto.offset.reset}.
+   */
+  public boolean mayReset() {
+    return allowRewind || allowOutOfRange;
+  }
 }

@@ -112,6 +112,37 @@ class AccessControlTest {
   }
 
   @Test
+  void outOfRangeCommit_needsReset_andIsAudited() {
+    String commit =
+        "group: 'billing' entries {topic: 'orders' next_offset: 99 allow_out_of_range: true}";
+    user.ok("CommitOffset", commit);
+    assertThat(server.audit)
+        .singleElement()
+        .asString()
+        .contains("unchecked-commit", "\"before\":{\"orders-0\":2},\"after\":{\"orders-0\":99}");
+    server.grant("permissions: commit, " + OWN);
+    assertThat(assertDenied("CommitOffset", commit)).contains("no 'reset' permission");
+  }
+
+  @Test
+  void copyingAGroup_isDeniedOnlyForTheGroupWithHiddenTopics() {
+    assertThat(assertDenied("PlanReset", "group: 'billing-new' target {group: 'billing'}"))
+        .contains("group 'billing' of source 'a'");
+    server.grant(
+        "permissions: reset, " + OWN, "permissions: reset, sources: b, topics: '*', groups: '*'");
+    assertThat(
+            assertDenied(
+                "PlanReset", "source: 'b' group: 'billing' target {source_group {source: 'a'}}"))
+        .contains("group 'billing' of source 'a'");
+
+    server.commit("b", "other", "payroll");
+    user.ok(
+        "PlanReset",
+        "source: 'a' group: 'billing' topics {topic: 'orders'}"
+            + " target {source_group {source: 'b' group: 'other'}}");
+  }
+
+  @Test
   void groupWithHiddenTopics_isNeitherPartlyResetNorDeleted() {
     assertThat(assertDenied("PlanReset", "group: 'billing' target {earliest {}}"))
         .doesNotContain("payroll");
@@ -153,9 +184,11 @@ class AccessControlTest {
   }
 
   @Test
-  void offsetsTopic_isReadableOnlyWithAllGroupsVisible() {
+  void offsetsTopic_isReadableOnlyWithAllGroupsAndTopicsVisible() {
     String read = "source: 'a' topic: '__consumer_offsets'";
     server.grant("permissions: read-records, sources: a, topics: '*', groups: billing");
+    assertDenied("Read", read);
+    server.grant("permissions: read-records, sources: a, topics: __consumer_offsets, groups: '*'");
     assertDenied("Read", read);
     server.root.ok("Read", read);
   }
@@ -231,6 +264,9 @@ class AccessControlTest {
 
     assertThat(server.audit).hasSize(101).noneMatch(line -> line.contains("secret"));
     assertThat(server.audit.get(100)).contains("\"event\":\"read\"", "\"suppressed_denials\":5");
+
+    assertDenied("DescribeTopic", "topic: 'payroll'");
+    assertThat(server.audit).last().asString().contains("denial", "token:user");
   }
 
   private static TextCalls.Open open(TextCalls client, String rpc, String request) {

@@ -98,7 +98,10 @@ final class PolicyServer implements EventLoop, CallWorkers, AutoCloseable {
             () -> open,
             CallListener.NOOP,
             new AccessControl(
-                hasPolicy ? () -> policy : null, readOnly, new AuditLog(audit::add, nanos), nanos));
+                hasPolicy ? () -> policy : null,
+                readOnly,
+                new AuditLog(audit::add, Runnable::run, nanos),
+                nanos));
     watches = new Watches(workers, new LogResolver(), clock, new WatchLimits(100, 100, DAY));
     Operations operations =
         new Operations(

@@ -98,7 +98,7 @@ class AccessProcessIT {
 
   private static void assertEnforced(TextCalls app, TextCalls sre) {
     assertThat(app.ok("ListTopics", "")).contains("orders").doesNotContain("payroll", "embedded");
-    assertThat(app.call("CommitOffset", COMMIT))
+    assertThat(app.call("CommitOffset", COMMIT.replace("5 allow_out_of_range: true", "0")))
         .containsSubsequence("OUTCOME_COMMITTED", "payroll", "ACCESS_DENIED");
     sre.ok("CommitOffset", COMMIT);
     assertThat(app.ok("ListGroups", "")).contains("billing").doesNotContain("payroll");

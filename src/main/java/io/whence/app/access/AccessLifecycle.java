@@ -1,5 +1,6 @@
 package io.whence.app.access;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.whence.app.config.AccessConfig;
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.GrpcConfig;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +29,8 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Creates the server's access control. Without a policy it starts no thread and loads no parser.
+ * Creates the server's access control. Without a policy it loads no parser, and starts no thread
+ * before the first denial.
  */
 @Singleton
 class AccessLifecycle {
@@ -35,8 +38,10 @@ class AccessLifecycle {
   private static final Logger AUDIT = Logger.getLogger("io.whence.audit");
   private static final int VERIFIER_THREADS = 2;
   private static final int MAX_QUEUED_TOKENS = 2_000;
+  private static final int MAX_QUEUED_DENIALS = 2_000;
 
   private final List<ExecutorService> executors = new CopyOnWriteArrayList<>();
+  private final ExecutorService denialWriter = boundedPool("whence-audit", 1, MAX_QUEUED_DENIALS);
 
   @Produces
   @Singleton
@@ -45,18 +50,14 @@ class AccessLifecycle {
     PolicyFile policy = access.policy().isPresent() ? watch(access.policy().get(), clock) : null;
     warnIfExposed(config.values().grpc(), access);
     return new AccessControl(
-        policy, access.readOnly(), new AuditLog(AUDIT::info, System::nanoTime), System::nanoTime);
+        policy,
+        access.readOnly(),
+        new AuditLog(AUDIT::info, denialWriter, System::nanoTime),
+        System::nanoTime);
   }
 
   private PolicyFile watch(Path path, InstantSource clock) {
-    ExecutorService verifier =
-        new ThreadPoolExecutor(
-            VERIFIER_THREADS,
-            VERIFIER_THREADS,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_QUEUED_TOKENS),
-            new NamedThreads("whence-tokens"));
+    ExecutorService verifier = boundedPool("whence-tokens", VERIFIER_THREADS, MAX_QUEUED_TOKENS);
     PeriodicThread reloader = new PeriodicThread(new NamedThreads("whence-policy"));
     executors.addAll(List.of(verifier, reloader));
     try {
@@ -67,6 +68,16 @@ class AccessLifecycle {
     } catch (IOException | InvalidPolicyException e) {
       throw StartRefusal.of("whence.access.policy: " + path + ": " + e.getMessage());
     }
+  }
+
+  private static ExecutorService boundedPool(String name, int threads, int capacity) {
+    return new ThreadPoolExecutor(
+        threads,
+        threads,
+        0,
+        TimeUnit.SECONDS,
+        new ArrayBlockingQueue<>(capacity),
+        new NamedThreads(name));
   }
 
   private static void warnIfExposed(GrpcConfig grpc, AccessConfig access) {
@@ -91,5 +102,6 @@ class AccessLifecycle {
   @PreDestroy
   void stop() {
     executors.forEach(ExecutorService::shutdown);
+    MoreExecutors.shutdownAndAwaitTermination(denialWriter, Duration.ofSeconds(1));
   }
 }

@@ -4,6 +4,7 @@ import io.smallrye.config.SmallRyeConfig;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.eclipse.microprofile.config.Config;
 import org.jboss.logging.Logger;
 
@@ -19,11 +20,20 @@ public class CheckedConfig {
     List<String> problems =
         new ArrayList<>(BooleanChecks.problems(given.unwrap(SmallRyeConfig.class), values));
     problems.addAll(ConfigChecks.problems(values));
+    emptyPolicy(values, given).ifPresent(problems::add);
     if (!problems.isEmpty()) {
       throw StartRefusal.of(String.join("; ", problems));
     }
     QuarkusSettings.warnings(given).forEach(Logger.getLogger("io.whence")::warn);
     this.values = values;
+  }
+
+  /** An empty value maps to an absent one, which would silently disable access control. */
+  static Optional<String> emptyPolicy(WhenceConfig values, Config given) {
+    String key = "whence.access.policy";
+    return values.access().policy().isEmpty() && given.getConfigValue(key).getRawValue() != null
+        ? Optional.of(key + ": is empty; specify a policy file or remove the setting")
+        : Optional.empty();
   }
 
   /** Returns the settings. */

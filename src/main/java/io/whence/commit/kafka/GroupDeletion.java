@@ -3,14 +3,16 @@ package io.whence.commit.kafka;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
 import io.whence.commit.Group;
+import io.whence.commit.PartialDeletion;
 import io.whence.commit.rules.CommitFailures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.DeleteConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.DeleteConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.DeleteConsumerGroupsOptions;
@@ -45,8 +47,7 @@ final class GroupDeletion {
       Group before = reads.settled(group, partitions, deadline);
       List<DeletedOffset> deleted =
           partitions.stream().map(partition -> deleted(before, partition)).toList();
-      List<TopicPartition> present =
-          deleted.stream().filter(d -> d.before() >= 0).map(DeletedOffset::partition).toList();
+      List<DeletedOffset> present = deleted.stream().filter(d -> d.before() >= 0).toList();
       if (!present.isEmpty()) {
         remove(group, present, deadline);
       }
@@ -61,25 +62,29 @@ final class GroupDeletion {
         partition, before.offset(partition).map(CommittedOffset::nextOffset).orElse(-1L));
   }
 
-  private void remove(String group, List<TopicPartition> present, Deadline deadline) {
+  private void remove(String group, List<DeletedOffset> present, Deadline deadline) {
     DeleteConsumerGroupOffsetsResult answer =
         admin
             .client()
             .deleteConsumerGroupOffsets(
                 group,
-                present.stream().map(KafkaTypes::kafka).collect(Collectors.toSet()),
+                present.stream()
+                    .map(DeletedOffset::partition)
+                    .map(KafkaTypes::kafka)
+                    .collect(Collectors.toSet()),
                 new DeleteConsumerGroupOffsetsOptions().timeoutMs(deadline.remainingMs()));
     RuntimeException first = null;
-    int kept = 0;
-    for (TopicPartition partition : present) {
-      RuntimeException failure = failure(answer, partition, deadline);
+    Map<String, Long> removed = new LinkedHashMap<>();
+    for (DeletedOffset offset : present) {
+      RuntimeException failure = failure(answer, offset.partition(), deadline);
       if (failure != null) {
         first = first == null ? failure : first;
-        kept++;
+      } else {
+        removed.put(offset.partition().toString(), offset.before());
       }
     }
     if (first != null) {
-      throw refusal(first, group, present.size() - kept, deadline);
+      throw PartialDeletion.annotate(refusal(first, group, deadline), removed);
     }
   }
 
@@ -93,19 +98,6 @@ final class GroupDeletion {
     } catch (RuntimeException e) {
       return e;
     }
-  }
-
-  private WhenceException refusal(
-      RuntimeException failure, String group, int removed, Deadline deadline) {
-    WhenceException refusal = refusal(failure, group, deadline);
-    return removed == 0
-        ? refusal
-        : WhenceException.of(
-            refusal.reason(),
-            refusal.getMessage() + "; " + removed + " other offsets were deleted",
-            refusal.metadata().entrySet().stream()
-                .flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()))
-                .toArray());
   }
 
   private WhenceException refusal(RuntimeException failure, String group, Deadline deadline) {

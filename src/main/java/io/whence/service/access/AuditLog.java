@@ -2,41 +2,54 @@ package io.whence.service.access;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import io.whence.auth.BoundedCache;
 import io.whence.auth.RateLimit;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Writes each audit event as one line of JSON. Denials are rate-limited, because any client can
- * cause them; other events never are. Thread safety: thread-safe.
+ * Writes each audit event as one line of JSON. Denials are rate-limited per principal and queued,
+ * because any client can cause them; other events never are. Thread safety: thread-safe.
  */
 public final class AuditLog {
   /** Discards all events. */
-  public static final AuditLog NONE = new AuditLog(line -> {}, () -> 0);
+  public static final AuditLog NONE = new AuditLog(line -> {}, Runnable::run, () -> 0);
 
   static final int DENIALS_PER_SECOND = 100;
+  private static final int MAX_PRINCIPALS = 10_000;
 
   private final Consumer<String> sink;
   private final LongSupplier nanoClock;
-  private final RateLimit denials;
+  private final Executor denialWriter;
+  private final BoundedCache<String, RateLimit> budgets = new BoundedCache<>(MAX_PRINCIPALS);
   private final AtomicLong suppressed = new AtomicLong();
 
-  public AuditLog(Consumer<String> sink, LongSupplier nanoClock) {
+  /** Denials occur on event loops, so {@code denialWriter} must reject a task rather than block. */
+  public AuditLog(Consumer<String> sink, Executor denialWriter, LongSupplier nanoClock) {
     this.sink = sink;
+    this.denialWriter = denialWriter;
     this.nanoClock = nanoClock;
-    denials = new RateLimit(DENIALS_PER_SECOND, nanoClock.getAsLong());
   }
 
-  /** Returns whether a denial may be written, and counts it as suppressed otherwise. */
-  boolean admitDenial() {
-    if (denials.tryAcquire(nanoClock.getAsLong()) == 0) {
-      return true;
+  /** Queues a denial, or counts it as suppressed if it exceeds the budget or the queue is full. */
+  void writeDenial(String principal, Supplier<Event> denial) {
+    long now = nanoClock.getAsLong();
+    if (budgets.get(principal, () -> new RateLimit(DENIALS_PER_SECOND, now)).tryAcquire(now) > 0) {
+      suppressed.incrementAndGet();
+      return;
     }
-    suppressed.incrementAndGet();
-    return false;
+    Event event = denial.get();
+    try {
+      denialWriter.execute(event::write);
+    } catch (RejectedExecutionException e) {
+      suppressed.incrementAndGet();
+    }
   }
 
   /** One line of the log. Thread safety: one thread at a time. */

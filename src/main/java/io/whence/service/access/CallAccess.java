@@ -46,7 +46,7 @@ public final class CallAccess {
   /** The checks that a stream has passed, to repeat after a policy change. */
   private final Set<Check> passed;
 
-  private volatile boolean offsetsHidden;
+  private final Set<Resource> partlyHiddenGroups = ConcurrentHashMap.newKeySet();
 
   /** {@code principal} and {@code entitlements} are null if the server has no policy. */
   CallAccess(
@@ -114,7 +114,7 @@ public final class CallAccess {
 
   /** Rejects an operation on a whole group if this call's views omitted any of its offsets. */
   public void requireNoHiddenOffsets(String source, String group) {
-    if (offsetsHidden) {
+    if (partlyHiddenGroups.contains(Resource.group(source, group))) {
       throw lacks("some topics of " + describe(Resource.group(source, group)));
     }
   }
@@ -132,7 +132,6 @@ public final class CallAccess {
   }
 
   private AuditLog.Event audit(String event) {
-
     return log.new Event()
         .with("event", event)
         .with("principal", principalName())
@@ -166,8 +165,8 @@ public final class CallAccess {
             "results may be incomplete; the details require 'lookup' on all topics and groups");
   }
 
-  void markOffsetsHidden() {
-    offsetsHidden = true;
+  void markOffsetsHidden(String source, String group) {
+    partlyHiddenGroups.add(Resource.group(source, group));
   }
 
   /** Returns the audited denial, or null if the permission is granted. */
@@ -206,11 +205,13 @@ public final class CallAccess {
 
   /** Audits a denial and returns it. */
   WhenceException denied(WhenceException error) {
-    if (log.admitDenial()) {
-      AuditLog.Event event = audit("denial").with("reason", error.reason().name());
-      new TreeMap<>(error.metadata()).forEach(event::with);
-      event.with("message", error.getMessage()).write();
-    }
+    log.writeDenial(
+        principalName(),
+        () -> {
+          AuditLog.Event event = audit("denial").with("reason", error.reason().name());
+          new TreeMap<>(error.metadata()).forEach(event::with);
+          return event.with("message", error.getMessage());
+        });
     return error;
   }
 

@@ -4,6 +4,7 @@ import io.whence.auth.Permission;
 import io.whence.auth.Resource;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitResult;
+import io.whence.commit.PartialDeletion;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
@@ -27,13 +28,15 @@ record GroupErrors(String source, CallAccess access) {
           failure.reason(), "some groups cannot be read; query groups by name", "source", source);
     }
     return failure.reason() == ErrorReason.GROUP_ACTIVE && hidesTopics()
-        ? WhenceException.of(
-            failure.reason(),
-            "group '" + group + "' has active members; stop them first",
-            "group",
-            group,
-            "members",
-            "member list unavailable")
+        ? PartialDeletion.annotate(
+            WhenceException.of(
+                failure.reason(),
+                "group '" + group + "' has active members; stop them first",
+                "group",
+                group,
+                "members",
+                "member list unavailable"),
+            PartialDeletion.deleted(failure))
         : failure;
   }
 

@@ -159,7 +159,7 @@ final class GroupOffsetsView implements GroupOffsets {
     Map<TopicPartition, WhenceException> denied = new LinkedHashMap<>();
     Resource group = Resource.group(source, request.group());
     for (CommitEntry entry : request.entries()) {
-      Permission needed = entry.allowRewind() ? Permission.RESET : Permission.COMMIT;
+      Permission needed = entry.mayReset() ? Permission.RESET : Permission.COMMIT;
       try {
         access.require(needed, group);
         access.require(needed, Resource.topic(source, entry.partition().topic()));
@@ -234,7 +234,7 @@ final class GroupOffsetsView implements GroupOffsets {
     if (group.topics().stream().allMatch(this::showsTopic)) {
       return Optional.of(group);
     }
-    access.markOffsetsHidden();
+    access.markOffsetsHidden(source, group.name());
     List<TopicPartition> hidden =
         group.partitions().stream().filter(partition -> !showsTopic(partition.topic())).toList();
     return Optional.of(group.without(hidden)).filter(rest -> !rest.isEmpty());

@@ -8,10 +8,13 @@ import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.DeletedOffset;
+import io.whence.commit.Expected;
 import io.whence.commit.Group;
+import io.whence.commit.PartialDeletion;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +23,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Audits resets, rewinds and deletions. Events follow the write rather than the call, so they
- * precede the response and survive a cancellation. Thread safety: thread-safe.
+ * Audits resets, rewinds, commits without a range check and deletions. Events follow the write
+ * rather than the call, so they precede the response and survive a cancellation. Thread safety:
+ * thread-safe.
  */
 record OffsetAudit(String source, CallAccess access) {
   CommitReply commit(CommitRequest request, CommitReply reply) {
-    if (request.dryRun() || !mayRewind(request)) {
+    if (request.dryRun() || !mayReset(request)) {
       return reply;
     }
     CompletionStage<Void> audited =
@@ -36,11 +40,7 @@ record OffsetAudit(String source, CallAccess access) {
                   if (failure == null) {
                     committed(request, reply);
                   } else if (mayBeApplied(failure)) {
-                    Map<TopicPartition, Long> intended = new LinkedHashMap<>();
-                    request
-                        .entries()
-                        .forEach(entry -> intended.put(entry.partition(), entry.nextOffset()));
-                    event(request).with("after", intended).with("outcome", "unknown").write();
+                    unknownOutcome(request, request.entries());
                   }
                 });
     return reply.isForeseen()
@@ -48,9 +48,9 @@ record OffsetAudit(String source, CallAccess access) {
         : CommitReply.later(audited.thenApply(done -> reply.results()), reply.replayed());
   }
 
-  private static boolean mayRewind(CommitRequest request) {
+  private static boolean mayReset(CommitRequest request) {
     for (CommitEntry entry : request.entries()) {
-      if (entry.allowRewind()) {
+      if (entry.mayReset()) {
         return true;
       }
     }
@@ -60,30 +60,53 @@ record OffsetAudit(String source, CallAccess access) {
   private void committed(CommitRequest request, CommitReply reply) {
     Map<TopicPartition, Long> before = new LinkedHashMap<>();
     Map<TopicPartition, Long> after = new LinkedHashMap<>();
-    Map<TopicPartition, Long> uncertain = new LinkedHashMap<>();
+    List<CommitEntry> uncertain = new ArrayList<>();
+    boolean rewound = false;
     List<CommitResult> results = reply.results();
     for (int i = 0; i < results.size(); i++) {
       CommitResult result = results.get(i);
       CommitEntry entry = request.entries().get(i);
       if (result.outcome() == CommitOutcome.COMMITTED
-          && (request.cause() == ChangeCause.RESET || result.now() < result.before())) {
+          && (request.cause() == ChangeCause.RESET
+              || entry.allowOutOfRange()
+              || result.now() < result.before())) {
+        rewound |= result.now() < result.before();
         result.offsetBefore().ifPresent(offset -> before.put(entry.partition(), offset));
         after.put(entry.partition(), result.now());
       } else if (result.failure().filter(WhenceException::isOutcomeUnknown).isPresent()) {
-        uncertain.put(entry.partition(), entry.nextOffset());
+        uncertain.add(entry);
       }
     }
     if (!after.isEmpty()) {
       // A replay against Kafka retries the entries that failed, so it can be the actual change.
-      event(request)
+      event(request, rewound)
           .with("before", before)
           .with("after", after)
           .with("replayed", reply.replayed())
           .write();
     }
     if (!uncertain.isEmpty()) {
-      event(request).with("after", uncertain).with("outcome", "unknown").write();
+      unknownOutcome(request, uncertain);
     }
+  }
+
+  /** If a guarded commit was applied, it replaced the offsets that it expected. */
+  private void unknownOutcome(CommitRequest request, List<CommitEntry> entries) {
+    Map<TopicPartition, Long> before = new LinkedHashMap<>();
+    Map<TopicPartition, Long> after = new LinkedHashMap<>();
+    for (CommitEntry entry : entries) {
+      if (entry.expected() instanceof Expected.Change change) {
+        before.put(entry.partition(), change.committed().nextOffset());
+      } else if (entry.expected() instanceof Expected.Offset expected) {
+        before.put(entry.partition(), expected.offset());
+      }
+      after.put(entry.partition(), entry.nextOffset());
+    }
+    event(request, entries.stream().anyMatch(CommitEntry::allowRewind))
+        .with("before", before)
+        .with("after", after)
+        .with("outcome", "unknown")
+        .write();
   }
 
   CompletionStage<List<DeletedOffset>> deleteOffsets(
@@ -121,20 +144,30 @@ record OffsetAudit(String source, CallAccess access) {
   private static void writeDeletion(AuditLog.Event event, @Nullable Throwable failure) {
     if (failure == null) {
       event.with("after", Map.of()).write();
+    } else if (unwrap(failure) instanceof WhenceException known
+        && !PartialDeletion.deleted(known).isEmpty()) {
+      event
+          .with("before", PartialDeletion.deleted(known))
+          .with("outcome", mayBeApplied(known) ? "unknown" : "partial")
+          .write();
     } else if (mayBeApplied(failure)) {
       event.with("outcome", "unknown").write();
     }
   }
 
-  private AuditLog.Event event(CommitRequest request) {
-    String name = request.cause() == ChangeCause.RESET ? "reset" : "rewind";
+  private AuditLog.Event event(CommitRequest request, boolean rewind) {
+    String commit = rewind ? "rewind" : "unchecked-commit";
+    String name = request.cause() == ChangeCause.RESET ? "reset" : commit;
     AuditLog.Event event = access.audit(name, Resource.group(source, request.group()));
     return request.requestId().isEmpty() ? event : event.with("request_id", request.requestId());
   }
 
+  private static @Nullable Throwable unwrap(Throwable failure) {
+    return failure instanceof CompletionException ? failure.getCause() : failure;
+  }
+
   private static boolean mayBeApplied(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return !(cause instanceof WhenceException known)
+    return !(unwrap(failure) instanceof WhenceException known)
         || known.isOutcomeUnknown()
         || known.reason() == ErrorReason.INTERNAL;
   }

@@ -206,8 +206,10 @@ sealed class SourceView implements LogSource permits WritableSourceView {
 
   private void requireRecords(String topic) {
     access.require(Permission.READ_RECORDS, resource(topic));
-    if (topic.equals(OffsetsTopic.NAME) && !access.showsAll(Resource.Type.GROUP, name())) {
-      throw access.lacks(Permission.LOOKUP, "some of the groups stored in " + topic);
+    if (topic.equals(OffsetsTopic.NAME)
+        && !(access.showsAll(Resource.Type.GROUP, name())
+            && access.showsAll(Resource.Type.TOPIC, name()))) {
+      throw access.lacks(Permission.LOOKUP, "some of the groups or topics stored in " + topic);
     }
   }
 }

@@ -21,10 +21,13 @@ final class PlanAccess {
     access.requireOffsets(source, reset.group().name(), topics.stream());
     if (!reset.named()) {
       access.requireNoHiddenOffsets(source, reset.group().name());
+      if (reset.target() instanceof ResetTarget.OfGroup origin) {
+        access.requireNoHiddenOffsets(source, origin.group().name());
+      }
     }
     // A topic that is hidden in the origin must not be skipped as if it had no offsets there.
     if (reset.target() instanceof ResetTarget.OfSourceGroup origin
-        && !Set.copyOf(origin.group().topics()).containsAll(topics)) {
+        && (!reset.named() || !Set.copyOf(origin.group().topics()).containsAll(topics))) {
       access.requireNoHiddenOffsets(origin.source().name(), origin.group().name());
     }
   }

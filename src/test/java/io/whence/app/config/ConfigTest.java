@@ -32,6 +32,17 @@ class ConfigTest {
   }
 
   @Test
+  void emptyPolicy_isRejected() {
+    assertThat(List.of("", "${unset}", "${unset:}"))
+        .allSatisfy(
+            value -> {
+              Map<String, String> settings = Map.of("whence.access.policy", value);
+              assertThat(CheckedConfig.emptyPolicy(config(settings), given(settings))).isPresent();
+            });
+    assertThat(CheckedConfig.emptyPolicy(config(Map.of()), given(Map.of()))).isEmpty();
+  }
+
+  @Test
   void archive_readByName() {
     WhenceConfig config =
         config(Map.of("whence.archive.old.dirs", "/a,/b", "whence.archive.old.salvage", "true"));
@@ -292,6 +303,7 @@ class ConfigTest {
 
   private static SmallRyeConfig given(Map<String, String> settings) {
     return new SmallRyeConfigBuilder()
+        .addDefaultInterceptors()
         .withConverter(Duration.class, 200, new DurationConverter())
         .withConverter(MemorySize.class, 200, new MemorySizeConverter())
         .withMapping(WhenceConfig.class)

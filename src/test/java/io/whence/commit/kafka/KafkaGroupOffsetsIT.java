@@ -271,6 +271,7 @@ class KafkaGroupOffsetsIT {
   @ValueSource(strings = {"classic", "consumer"})
   void activeGroup_isRefusedWithItsMembersNamed(String protocol) {
     String group = "active-" + protocol;
+    TopicPartition unsubscribed = commitToNewTopic(group);
     commit(offsets, request(group, write(0, 4)));
     try (KafkaConsumer<byte[], byte[]> consumer =
         cluster.consumer(group, Map.of("group.protocol", protocol))) {
@@ -296,6 +297,7 @@ class KafkaGroupOffsetsIT {
       assertActive(group, () -> await(offsets.deleteGroup(group, Cancellation.NONE)));
       assertActive(
           group, () -> await(offsets.deleteOffsets(group, List.of(P0), Cancellation.NONE)));
+      assertDeletesOnly(group, unsubscribed);
       assertThat(committed(offsets, group, 0)).isEqualTo(4);
     }
     Awaitility.await()
@@ -380,6 +382,23 @@ class KafkaGroupOffsetsIT {
             tuple(
                 "reader-of-" + group, "127.0.0.1", List.of(P0, P1, new TopicPartition(TOPIC, 2))));
     assertThat(membership.unsubscribed(List.of("retired", TOPIC))).containsExactly("retired");
+  }
+
+  private TopicPartition commitToNewTopic(String group) {
+    TopicPartition unsubscribed = new TopicPartition("unsubscribed-" + group, 0);
+    cluster.createTopic(unsubscribed.topic());
+    commit(
+        offsets,
+        request(group, inTopic(write(0, 3), unsubscribed.topic(), topicId(unsubscribed.topic()))));
+    return unsubscribed;
+  }
+
+  private void assertDeletesOnly(String group, TopicPartition unsubscribed) {
+    assertThatThrownBy(
+            () -> await(offsets.deleteOffsets(group, List.of(P0, unsubscribed), Cancellation.NONE)))
+        .isInstanceOfSatisfying(
+            WhenceException.class,
+            e -> assertThat(e.metadata()).containsEntry("deleted_offsets", unsubscribed + "=3"));
   }
 
   private static void assertActive(String group, Runnable work) {

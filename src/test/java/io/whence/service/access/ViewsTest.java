@@ -14,12 +14,18 @@ import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.Expected;
+import io.whence.commit.PartialDeletion;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,7 +51,7 @@ class ViewsTest {
               ""),
           Principal.ANONYMOUS,
           policy.entitlements(Principal.ANONYMOUS, 0),
-          new AuditLog(lines::add, () -> 0));
+          new AuditLog(lines::add, Runnable::run, () -> 0));
 
   @ParameterizedTest
   @ValueSource(classes = {SourceView.class, WritableSourceView.class, GroupOffsetsView.class})
@@ -73,10 +79,63 @@ class ViewsTest {
   }
 
   @Test
+  void partialDeletion_isAuditedAndSurvivesRedaction() {
+    WhenceException active =
+        WhenceException.of(ErrorReason.GROUP_ACTIVE, "reads payroll", "group", "g");
+    WhenceException partial =
+        new GroupErrors("a", access)
+            .redact(PartialDeletion.annotate(active, Map.of("orders-0", 5L)));
+    assertThat(partial.getMessage())
+        .contains("1 other offsets were deleted")
+        .doesNotContain("payroll");
+    for (WhenceException failure : List.of(active, partial)) {
+      assertThat(
+              new OffsetAudit("a", access)
+                  .deleteOffsets(
+                      "g",
+                      List.of(),
+                      CompletableFuture.failedFuture(new CompletionException(failure))))
+          .isCompletedExceptionally();
+    }
+    assertThat(lines)
+        .singleElement()
+        .asString()
+        .contains("\"before\":{\"orders-0\":5},\"outcome\":\"partial\"");
+  }
+
+  @Test
+  void denials_areQueued_andOverflowIsCounted() {
+    Queue<Runnable> queue = new ArrayBlockingQueue<>(1);
+    AuditLog log =
+        new AuditLog(
+            lines::add,
+            task -> {
+              if (!queue.offer(task)) {
+                throw new RejectedExecutionException();
+              }
+            },
+            () -> 0);
+    for (String name : List.of("a", "b", "c")) {
+      log.writeDenial(name, () -> log.new Event().with("principal", name));
+    }
+    assertThat(lines).isEmpty();
+    queue.remove().run();
+    assertThat(lines).containsExactly("{\"principal\":\"a\",\"suppressed_denials\":2}");
+  }
+
+  @Test
   void failedReset_isAuditedOnlyIfItMayHaveBeenApplied() {
     CommitEntry entry =
         new CommitEntry(
-            new TopicPartition("orders", 0), 7, -1, "", Expected.ANYTHING, -1, null, true, false);
+            new TopicPartition("orders", 0),
+            7,
+            -1,
+            "",
+            new Expected.Offset(9),
+            -1,
+            null,
+            true,
+            false);
     CommitRequest reset =
         new CommitRequest("g", List.of(entry), "plan", true, false, "", ChangeCause.RESET);
     for (WhenceException failure :
@@ -91,6 +150,7 @@ class ViewsTest {
     assertThat(lines)
         .singleElement()
         .asString()
-        .contains("\"after\":{\"orders-0\":7},\"outcome\":\"unknown\"");
+        .contains(
+            "\"before\":{\"orders-0\":9}", "\"after\":{\"orders-0\":7},\"outcome\":\"unknown\"");
   }
 }
