@@ -2,6 +2,7 @@ package io.whence.cli;
 
 import io.grpc.Status;
 import io.whence.cli.options.Client;
+import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.OutputOptions;
 import io.whence.v1.BoundedResult;
@@ -20,7 +21,7 @@ import io.whence.v1.WindowQuery;
 import io.whence.v1.WindowQueryResult;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -40,16 +41,18 @@ record ExactScan(Client client, OutputOptions output) {
       repeat(
           result.getTopic(),
           () -> BoundedResults.of(result.build()),
-          pending -> {
+          () -> overBudget(result.build()),
+          request.getScan(),
+          (partitions, scan) -> {
             ResolveTimestampRequest next =
                 request.toBuilder()
                     .setAllowUnusualTime(true)
-                    .setScan(resume(request.getScan(), pending))
+                    .setScan(scan)
                     .clearQueries()
                     .addQueries(
                         TimestampQuery.newBuilder()
                             .setTopic(result.getTopic())
-                            .addAllPartitions(pending.keySet())
+                            .addAllPartitions(partitions)
                             .setPosition(position))
                     .build();
             TimestampQueryResult step =
@@ -74,16 +77,18 @@ record ExactScan(Client client, OutputOptions output) {
       repeat(
           result.getTopic(),
           () -> BoundedResults.of(result.build()),
-          pending -> {
+          () -> overBudget(result.build()),
+          request.getScan(),
+          (partitions, scan) -> {
             ResolveWindowRequest next =
                 request.toBuilder()
                     .setAllowUnusualTime(true)
-                    .setScan(resume(request.getScan(), pending))
+                    .setScan(scan)
                     .clearQueries()
                     .addQueries(
                         WindowQuery.newBuilder()
                             .setTopic(result.getTopic())
-                            .addAllPartitions(pending.keySet())
+                            .addAllPartitions(partitions)
                             .setFrom(epoch(result.getFromMs()))
                             .setTo(epoch(result.getToMs())))
                     .build();
@@ -105,7 +110,10 @@ record ExactScan(Client client, OutputOptions output) {
   private void repeat(
       String topic,
       Supplier<Map<Integer, BoundedResult>> bounded,
-      Consumer<Map<Integer, BoundedResult>> step) {
+      Supplier<List<Integer>> overBudget,
+      ScanOptions initial,
+      BiConsumer<List<Integer>, ScanOptions> step) {
+    ScanOptions scan = retryOverBudget(overBudget, initial, step);
     long total = 1;
     long least = Long.MAX_VALUE;
     int stalled = 0;
@@ -128,20 +136,42 @@ record ExactScan(Client client, OutputOptions output) {
         }
         least = Math.min(least, remaining);
         total = Math.max(total, remaining);
-        int done = (int) (BAR_WIDTH * (1 - (double) remaining / total));
-        output.progress(
-            "["
-                + "#".repeat(done)
-                + "-".repeat(BAR_WIDTH - done)
-                + "] "
-                + remaining
-                + " offsets left in "
-                + topic);
-        step.accept(pending);
+        showProgress(topic, remaining, total);
+        int failed = overBudget.get().size();
+        step.accept(List.copyOf(pending.keySet()), resume(scan, pending));
+        if (overBudget.get().size() > failed) {
+          scan = retryOverBudget(overBudget, scan, step);
+        }
       }
     } finally {
       output.progress("");
     }
+  }
+
+  /**
+   * A probe cannot be resumed, so it needs a larger budget, in later steps too. Returns the options
+   * for those steps.
+   */
+  private static ScanOptions retryOverBudget(
+      Supplier<List<Integer>> overBudget,
+      ScanOptions initial,
+      BiConsumer<List<Integer>, ScanOptions> step) {
+    ScanOptions scan = initial;
+    int previous = Integer.MAX_VALUE;
+    for (List<Integer> failed = overBudget.get();
+        !failed.isEmpty() && failed.size() < previous;
+        failed = overBudget.get()) {
+      previous = failed.size();
+      scan = initial.toBuilder().setMaxBytes(ScanBudgetOption.MAX_BYTES).build();
+      step.accept(failed, scan);
+    }
+    return scan;
+  }
+
+  private void showProgress(String topic, long remaining, long total) {
+    int done = (int) (BAR_WIDTH * (1 - (double) remaining / total));
+    String bar = "#".repeat(done) + "-".repeat(BAR_WIDTH - done);
+    output.progress("[" + bar + "] " + remaining + " offsets left in " + topic);
   }
 
   private static ScanOptions resume(ScanOptions options, Map<Integer, BoundedResult> pending) {
@@ -156,6 +186,20 @@ record ExactScan(Client client, OutputOptions output) {
         updates.stream().collect(Collectors.toMap(partition, Function.identity()));
     return previous.stream()
         .map(answer -> updated.getOrDefault(partition.apply(answer), answer))
+        .toList();
+  }
+
+  private static List<Integer> overBudget(TimestampQueryResult result) {
+    return result.getAnswersList().stream()
+        .filter(answer -> ScanBudgetOption.wasExceeded(answer.getError()))
+        .map(TimestampAnswer::getPartition)
+        .toList();
+  }
+
+  private static List<Integer> overBudget(WindowQueryResult result) {
+    return result.getAnswersList().stream()
+        .filter(answer -> ScanBudgetOption.wasExceeded(answer.getError()))
+        .map(WindowAnswer::getPartition)
         .toList();
   }
 

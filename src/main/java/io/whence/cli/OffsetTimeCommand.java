@@ -12,6 +12,7 @@ import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TimeDisplay;
@@ -72,6 +73,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
       } else if (output.format() == Format.csv) {
         new LookupCsv(output, times).print(response);
       }
+      output.warnOfRetention(trimmed(response));
       tally.printFailures(output);
       return tally.exitCode();
     }
@@ -139,5 +141,15 @@ final class OffsetTimeCommand implements Callable<Integer> {
         Ink.BOLD);
     output.line("");
     output.table(table);
+  }
+
+  private static PartitionSet trimmed(ResolveOffsetResponse response) {
+    PartitionSet trimmed = new PartitionSet();
+    for (OffsetQueryResult result : response.getResultsList()) {
+      result.getAnswersList().stream()
+          .filter(OffsetAnswer::getStartCut)
+          .forEach(answer -> trimmed.add(result.getTopic(), result.getPartition()));
+    }
+    return trimmed;
   }
 }

@@ -10,13 +10,16 @@ import io.whence.cli.options.TimeOptions;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.SeekOffsets;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
+import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQuery;
+import io.whence.v1.TimestampQueryResult;
 import io.whence.v1.TopicPartitions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
@@ -75,6 +78,7 @@ final class ResolveCommand implements Callable<Integer> {
       }
     }
     BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);
+    output.warnOfRetention(trimmed(response));
     tally.printFailures(output);
     return tally.exitCode();
   }
@@ -94,5 +98,15 @@ final class ResolveCommand implements Callable<Integer> {
               .setPosition(target));
     }
     return request.build();
+  }
+
+  private static PartitionSet trimmed(ResolveTimestampResponse response) {
+    PartitionSet trimmed = new PartitionSet();
+    for (TimestampQueryResult result : response.getResultsList()) {
+      result.getAnswersList().stream()
+          .filter(TimestampAnswer::getStartCut)
+          .forEach(answer -> trimmed.add(result.getTopic(), answer.getPartition()));
+    }
+    return trimmed;
   }
 }

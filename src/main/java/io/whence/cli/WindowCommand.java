@@ -10,13 +10,16 @@ import io.whence.cli.options.TimeText;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.SeekOffsets;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.TopicPartitions;
+import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQuery;
+import io.whence.v1.WindowQueryResult;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -89,6 +92,7 @@ final class WindowCommand implements Callable<Integer> {
       }
     }
     BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);
+    output.warnOfRetention(trimmed(response));
     tally.printFailures(output);
     return tally.exitCode();
   }
@@ -109,5 +113,15 @@ final class WindowCommand implements Callable<Integer> {
               .setTo(end.point()));
     }
     return request.build();
+  }
+
+  private static PartitionSet trimmed(ResolveWindowResponse response) {
+    PartitionSet trimmed = new PartitionSet();
+    for (WindowQueryResult result : response.getResultsList()) {
+      result.getAnswersList().stream()
+          .filter(WindowAnswer::getStartCut)
+          .forEach(answer -> trimmed.add(result.getTopic(), answer.getPartition()));
+    }
+    return trimmed;
   }
 }

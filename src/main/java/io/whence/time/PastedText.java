@@ -11,6 +11,16 @@ final class PastedText {
   private static final Pattern WRAPPED =
       Pattern.compile("(?:" + QUOTES + "|[ \\[(<])*(.*?)(?:" + QUOTES + "|[ \\])>,;.])*");
 
+  /** Logs have seconds or a space before a UTC offset, so they do not match. */
+  private static final Pattern RANGE =
+      Pattern.compile(
+          "(?i)(?<![\\d:.])\\d{1,2}(?::\\d{2}|(?::\\d{2})? ?[ap]\\.?m\\.?)(?:- ?| - )\\d{1,2}(?!\\d)");
+
+  private static final Pattern ISO_WITH_OFFSET =
+      Pattern.compile(
+          "(?i)\\d{4,9}-\\d{2}-\\d{2}[T ]\\d{2}:\\d{2}-\\d{2}(?::\\d{2})?(?: ?[\\[(].*)?");
+  private static final Pattern RANGE_DASH = Pattern.compile(":\\d{2}[‒–—―]");
+
   private PastedText() {}
 
   /** Also removes the closing bracket of a trailing {@code [Asia/Shanghai]} or {@code (CET)}. */
@@ -28,5 +38,16 @@ final class PastedText {
             .replaceAll("[\\h\\v]+", " ");
     Matcher wrapped = WRAPPED.matcher(plain);
     return wrapped.matches() ? wrapped.group(1) : plain;
+  }
+
+  /** Rejects a range such as {@code 14:00-15:00}, whose end would be read as a UTC offset. */
+  static void rejectRange(String original, String cleaned) {
+    boolean iso =
+        ISO_WITH_OFFSET.matcher(cleaned).matches() && !RANGE_DASH.matcher(original).find();
+    if (!iso && RANGE.matcher(cleaned).find()) {
+      throw new TimeFormatException(
+          "looks like a time range; specify its start and end separately, or write a UTC offset"
+              + " as UTC-05:00");
+    }
   }
 }

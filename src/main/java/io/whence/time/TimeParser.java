@@ -27,6 +27,7 @@ public record TimeParser(
   /** Throws {@link TimeFormatException} if the text is invalid or ambiguous. */
   public ParsedTime parse(String text) {
     String plain = PastedText.clean(text);
+    PastedText.rejectRange(text, plain);
     try {
       return new EpochParser(unit, allowUnusual)
           .parse(plain)

@@ -191,6 +191,46 @@ class LookupOutputTest extends CommandFixture {
     assertThat(err.toString()).contains("not progressing");
   }
 
+  @Test
+  void exactWindow_raisesTheBudgetForLongProbes() {
+    WindowAnswer.Builder failed =
+        WindowAnswer.newBuilder()
+            .setError(PartitionError.newBuilder().putMetadata("unscanned_offsets", "9"));
+    WindowAnswer hopeless = failed.clone().setPartition(1).build();
+    respond(failed.build(), hopeless);
+    respond(bounded(0, 80), hopeless);
+    respond(hopeless);
+    respond(Answers.window(0, 10, 95, 85, 74));
+
+    assertThat(window("--exact --format kafka --scan-budget 1K")).isEqualTo(1);
+    assertThat(out).hasToString("t:0:10\n");
+    assertThat(server.requests(ResolveWindowRequest.class))
+        .extracting(request -> request.getScan().getMaxBytes())
+        .containsExactly(1024L, 1L << 30, 1L << 30, 1L << 30);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"csv", "kafka", "spark"})
+  void startCut_warnsOnStderr(String format) {
+    respond(Answers.window(2, 1, 2, 1, 0).toBuilder().setStartCut(true).build());
+    server.answer(Answers.timestamps(Answers.found(0, 19).setStartCut(true)));
+
+    assertThat(window("--format " + format)).isZero();
+    assertThat(run("resolve", "orders", "--ago", "1h", "--format", format)).isZero();
+    assertThat(err.toString())
+        .containsSubsequence("retention", "t partition 2", "retention", "orders partition 0");
+    assertThat(out.toString()).doesNotContain("retention");
+  }
+
+  @Test
+  void blankPartitions_stillMeansAllForLookups() {
+    respond(Answers.window(0, 1, 2, 1, 0));
+
+    assertThat(window("--partitions=")).isZero();
+    assertThat(server.request(ResolveWindowRequest.class).getQueries(0).getPartitionsList())
+        .isEmpty();
+  }
+
   private int window(String options) {
     return run(("window t --from 2h --to 1h " + options).split(" "));
   }

@@ -59,6 +59,11 @@ class TimeParserTest {
         "2024-03-09 02:00:00 (UTC)",
         "2024-03-09 7:30 UTC+5:30",
         "2024-03-08 21:00 −05:00",
+        "2024-03-08 21:00-05:00",
+        "2024-03-08T21:00−05:00",
+        "2024-03-08T21:00:00–05:00",
+        "2024-03-08T21:00-05:00[America/New_York]",
+        "today 00:00 UTC-02:00",
         "2024/03/09 10:00:00",
         "2024-3-9 2:00z",
         "2024-03-09 -02:00",
@@ -141,7 +146,12 @@ class TimeParserTest {
           2024-03-09 10:00 CST | UTC | abbreviation CST
           2024-07-09 10:00 CET | Europe/Berlin | abbreviation CET
           2024-03-09-02:00 | UTC | time or a UTC offset
-          2024-03-09 02:00 - 02:30 | UTC | not a valid time
+          2024-03-09 02:00 - 02:30 | UTC | time range
+          2024-03-09 02:00–02:30 | UTC | time range
+          2024-03-09 2:00-2:30 | UTC | time range
+          yesterday 14:00-15:00 | UTC | time range
+          14:00-15:00 yesterday | UTC | time range
+          Mar 9, 2024 2pm-3:30 | UTC | time range
           2024-03-09T10:00:00 08:00 | UTC | not a valid time
           2024-03-09 13:00 AM | UTC | AM or PM
           2024-02-30 | UTC | does not exist

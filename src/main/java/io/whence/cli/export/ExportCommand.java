@@ -10,14 +10,13 @@ import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.OutputOptions;
-import io.whence.v1.DescribeTopicRequest;
+import io.whence.cli.output.PartitionSet;
+import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.IsolationLevel;
 import io.whence.v1.ResolveWindowRequest;
-import io.whence.v1.ResolveWindowResponse;
-import io.whence.v1.ScanOptions;
 import io.whence.v1.TopicPartitions;
 import io.whence.v1.WindowQuery;
-import io.whence.v1.WindowQueryResult;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -42,8 +41,6 @@ import picocli.CommandLine.Spec;
 public final class ExportCommand implements Callable<Integer> {
   /** What shells report for a program that SIGPIPE ended. */
   private static final int CLOSED_PIPE = 141;
-
-  private static final int MAX_NAMED_PARTITIONS = 5;
 
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private QueryOptions query = new QueryOptions();
@@ -111,16 +108,12 @@ public final class ExportCommand implements Callable<Integer> {
     TimeText end = TimeText.parse("--to", to, times);
     Stream.of(start.note(), end.note()).filter(note -> !note.isEmpty()).forEach(this::note);
     try (Client client = server.connect()) {
-      ResolveWindowRequest request = windowRequest(client, start, end);
-      // Read the IDs first, so that the offsets cannot belong to an earlier topic of the same name.
-      List<String> ids =
-          request.getQueriesList().stream().map(each -> topicId(client, each.getTopic())).toList();
-      ResolveWindowResponse window = client.resolver(stub -> stub.resolveWindow(request));
-      ExportPlan plan = new ExportPlan();
-      window.getResultsList().forEach(result -> plan.add(result, ids.get(result.getQueryIndex())));
+      ExportPlan plan =
+          new ExportPlanner(client, windowRequest(client, start, end)).plan(allowBounded);
       reportGaps(plan);
-      long records = export(client, plan, filters(window.getResults(0)));
-      if (plan.tally.hasFailures()) {
+      long records = export(client, plan, filters(plan));
+      boolean heldBack = (merge || records < limit) && reportHeldBack(client, plan);
+      if (heldBack || plan.tally.hasFailures()) {
         return ExitCode.SOME_FAILED;
       }
       if (records == 0) {
@@ -141,8 +134,6 @@ public final class ExportCommand implements Callable<Integer> {
             .setSource(server.source())
             .setIsolationLevel(query.isolationLevel())
             .setAllowUnusualTime(times.allowUnusualTime());
-    // The export reads the records itself, so a scan would download them twice.
-    request.setScan(ScanOptions.newBuilder().setAllowBounded(true).setMaxBytes(0));
     for (TopicPartitions scope : query.scopes(client, server.source())) {
       request.addQueries(
           WindowQuery.newBuilder()
@@ -154,23 +145,13 @@ public final class ExportCommand implements Callable<Integer> {
     return request.build();
   }
 
-  private String topicId(Client client, String topic) {
-    DescribeTopicRequest request =
-        DescribeTopicRequest.newBuilder()
-            .setSource(server.source())
-            .setTopic(topic)
-            .addPartitions(0)
-            .build();
-    return client.log(stub -> stub.describeTopic(request)).getTopic().getTopicId();
-  }
-
-  private ExportRecordsRequest filters(WindowQueryResult window) {
+  private ExportRecordsRequest filters(ExportPlan plan) {
     ExportRecordsRequest.Builder request =
         ExportRecordsRequest.newBuilder()
             .setSource(server.source())
             .setIsolationLevel(query.isolationLevel())
-            .setFromMs(window.getFromMs())
-            .setToMs(window.getToMs());
+            .setFromMs(plan.fromMs)
+            .setToMs(plan.toMs);
     Optional.ofNullable(key).map(ByteString::copyFromUtf8).ifPresent(request::setKey);
     Optional.ofNullable(contains).map(ByteString::copyFromUtf8).ifPresent(request::setContains);
     return request.build();
@@ -182,15 +163,34 @@ public final class ExportCommand implements Callable<Integer> {
       plan.tally.printFailuresToStderr(output());
     }
     if (!plan.trimmed.isEmpty()) {
+      note("retention may have deleted records of this window in " + plan.trimmed);
+    }
+    if (!plan.wholeLogs.isEmpty()) {
+      note("reading all of " + plan.wholeLogs + ", because locating the window needs a scan");
+    }
+    if (plan.skippedOffsets > 0) {
+      note(plan.skippedOffsets + " offsets are not searched for late records");
+    }
+  }
+
+  /** Returns whether any matching record is at or above the last stable offset. */
+  private boolean reportHeldBack(Client client, ExportPlan plan)
+      throws IOException, InterruptedException {
+    PartitionSet held = new PartitionSet();
+    RecordSink sink = (range, record) -> held.add(range.getTopic(), range.getPartition());
+    new ExportReader(client, sink, () -> {}, new ExportProgress(output()), Long.MAX_VALUE)
+        .read(
+            filters(plan).toBuilder()
+                .setIsolationLevel(IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED)
+                .build(),
+            plan.unstable);
+    if (!held.isEmpty()) {
       note(
-          "retention may have deleted records of this window in "
-              + (plan.trimmed.size() > MAX_NAMED_PARTITIONS
-                  ? plan.trimmed.size() + " partitions"
-                  : String.join(", ", plan.trimmed)));
+          "the export is incomplete: an open transaction holds back records in "
+              + held
+              + "; retry after it ends, or omit --read-committed");
     }
-    if (allowBounded && !plan.unsearched.isEmpty()) {
-      note(plan.unsearchedOffsets() + " later offsets are not searched for late records");
-    }
+    return !held.isEmpty();
   }
 
   private long export(Client client, ExportPlan plan, ExportRecordsRequest filters)
@@ -207,20 +207,31 @@ public final class ExportCommand implements Callable<Integer> {
       ExportReader reader =
           new ExportReader(
               client, merge ? sorter : direct, printer, progress, merge ? Long.MAX_VALUE : limit);
+      search(reader, filters, plan.earlier, "earlier");
       reader.read(filters, plan.ranges);
-      if (!allowBounded && !plan.unsearched.isEmpty() && !reader.reachedLimit()) {
-        note(
-            "searching "
-                + plan.unsearchedOffsets()
-                + " later offsets for late records; --allow-bounded skips this");
-        reader.read(filters, plan.unsearched);
-      }
+      search(reader, filters, plan.later, "later");
       sorter.drainTo(printer);
       printer.flush();
       return reader.records();
     } catch (CallFailedException e) {
       note("the export is incomplete");
       throw e;
+    }
+  }
+
+  private void search(
+      ExportReader reader, ExportRecordsRequest filters, List<ExportRange> ranges, String side)
+      throws IOException, InterruptedException {
+    if (!ranges.isEmpty() && !reader.reachedLimit()) {
+      long offsets =
+          ranges.stream().mapToLong(range -> range.getEndOffset() - range.getStartOffset()).sum();
+      note(
+          "searching "
+              + offsets
+              + " "
+              + side
+              + " offsets for late records; --allow-bounded skips this");
+      reader.read(filters, ranges);
     }
   }
 

@@ -1,8 +1,11 @@
 package io.whence.cli.group;
 
+import com.google.common.base.Enums;
 import io.whence.cli.options.Client;
+import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Failure;
+import io.whence.v1.ErrorReason;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupKind;
@@ -10,6 +13,7 @@ import io.whence.v1.GroupLag;
 import io.whence.v1.GroupSummary;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
+import io.whence.v1.PartitionError;
 import io.whence.v1.PartitionLag;
 import io.whence.v1.TopicPartitions;
 import java.util.ArrayList;
@@ -71,9 +75,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
             .toList();
     GetGroupLagResponse.Builder all =
         GetGroupLagResponse.newBuilder().setSource(listing.getSource());
-    for (List<String> batch : batches(candidates)) {
-      all.mergeFrom(fetchSplitting(client, base, batch, topics));
-    }
+    all.mergeFrom(fetchBatches(client, base, batches(candidates), topics));
     List<GroupLag> ranked =
         all.getResultsList().stream()
             .filter(
@@ -131,6 +133,50 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     return batches;
   }
 
+  /** Divides the scan budget among the batches. Throws only if every call fails. */
+  private static GetGroupLagResponse fetchBatches(
+      Client client,
+      GetGroupLagRequest base,
+      List<List<String>> batches,
+      List<TopicPartitions> topics) {
+    GetGroupLagRequest.Builder share = base.toBuilder();
+    if (batches.size() > 1) {
+      long budget =
+          base.getScan().hasMaxBytes()
+              ? base.getScan().getMaxBytes()
+              : ScanBudgetOption.DEFAULT_BYTES;
+      share.getScanBuilder().setMaxBytes(budget / batches.size());
+    }
+    GetGroupLagResponse.Builder all = GetGroupLagResponse.newBuilder();
+    int failed = 0;
+    for (List<String> batch : batches) {
+      try {
+        all.mergeFrom(fetchSplitting(client, share.build(), batch, topics));
+      } catch (CallFailedException e) {
+        if (++failed == batches.size()) {
+          throw e;
+        }
+        PartitionError error = groupError(Failure.of(e));
+        batch.forEach(group -> all.addResultsBuilder().setGroup(group).setError(error));
+      }
+    }
+    return all.build();
+  }
+
+  private static PartitionError groupError(Failure failure) {
+    String reason = failure.reason().isEmpty() ? failure.status() : failure.reason();
+    return PartitionError.newBuilder()
+        .setReason(
+            Enums.getIfPresent(ErrorReason.class, "ERROR_REASON_" + reason)
+                .or(ErrorReason.ERROR_REASON_UNSPECIFIED))
+        .setMessage(failure.message())
+        .setRetriable(
+            Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED")
+                .contains(failure.status()))
+        .putAllMetadata(failure.facts())
+        .build();
+  }
+
   /** The client cannot know the server's limit, so it halves a batch that exceeds it. */
   private static GetGroupLagResponse fetchSplitting(
       Client client, GetGroupLagRequest base, List<String> groups, List<TopicPartitions> topics) {
@@ -141,9 +187,11 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
       if (half == 0 || !Failure.of(e).reason().equals("LIMIT_EXCEEDED")) {
         throw e;
       }
-      return fetchSplitting(client, base, groups.subList(0, half), topics).toBuilder()
-          .mergeFrom(fetchSplitting(client, base, groups.subList(half, groups.size()), topics))
-          .build();
+      return fetchBatches(
+          client,
+          base,
+          List.of(groups.subList(0, half), groups.subList(half, groups.size())),
+          topics);
     }
   }
 

@@ -146,7 +146,6 @@ public final class ResetCommand implements Callable<Integer> {
     PlanResetRequest.Builder base =
         PlanResetRequest.newBuilder()
             .setSource(server.source())
-            .addAllTopics(scope.topics())
             .setIsolationLevel(isolation.level())
             .setAllowUnusualTime(times.allowUnusualTime())
             .setScan(budget.options(false));
@@ -157,8 +156,8 @@ public final class ResetCommand implements Callable<Integer> {
           .requests(base.build(), row -> fallbacks.keeps(row, preview, !unattended, output));
     }
     base.setTarget(target.target(times));
-    return scope.groups(client, server.source(), output).stream()
-        .map(group -> base.setGroup(group).build())
+    return scope.groups(client, server.source(), output).entrySet().stream()
+        .map(group -> base.clone().setGroup(group.getKey()).addAllTopics(group.getValue()).build())
         .toList();
   }
 

@@ -1,15 +1,28 @@
 package io.whence.cli.group;
 
+import io.grpc.Status;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.TopicOptions;
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
+import io.whence.v1.FetchOffsetRequest;
+import io.whence.v1.GroupKind;
+import io.whence.v1.GroupOffsetsResult;
+import io.whence.v1.GroupQuery;
 import io.whence.v1.GroupSummary;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
+import io.whence.v1.OffsetResult;
+import io.whence.v1.PartitionError;
 import io.whence.v1.TopicPartitions;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,7 +49,7 @@ final class ResetScope {
 
   @Option(
       names = "--all-groups",
-      description = "Reset every group that has committed offsets, or every group in --from-file.")
+      description = "Reset every group with offsets in the topics, or every group in --from-file.")
   private boolean allGroups;
 
   @Mixin private TopicOptions selection = new TopicOptions();
@@ -63,18 +76,72 @@ final class ResetScope {
     return group == null ? groups.stream().distinct().toList() : List.of(group);
   }
 
-  /** Returns the groups for a target other than a file. */
-  List<String> groups(Client client, String source, OutputOptions output) {
+  /** Returns the groups for a target other than a file, each with the topics to reset. */
+  Map<String, List<TopicPartitions>> groups(Client client, String source, OutputOptions output) {
     List<String> named = namedGroups();
-    if (allGroups) {
-      ListGroupsResponse listing =
-          GroupPages.all(client, ListGroupsRequest.newBuilder().setSource(source));
-      listing.getWarningsList().forEach(output::warn);
-      return listing.getGroupsList().stream().map(GroupSummary::getGroup).toList();
-    }
-    if (named.isEmpty()) {
+    if (named.isEmpty() && !allGroups) {
       throw new BadInputException("GROUP", "missing GROUP; specify the group to reset");
     }
-    return named;
+    List<TopicPartitions> topics = topics();
+    Map<String, List<TopicPartitions>> selected = new LinkedHashMap<>();
+    (allGroups ? consumerGroups(client, source, output) : named)
+        .forEach(name -> selected.put(name, topics));
+    if (allGroups && !topics.isEmpty()) {
+      selected.replaceAll((name, wanted) -> consumed(client, source, name, wanted));
+      selected.values().removeIf(List::isEmpty);
+      if (selected.isEmpty()) {
+        output.warn("no group has committed offsets in " + PartitionSet.of(topics));
+      }
+    }
+    return selected;
+  }
+
+  private static List<String> consumerGroups(Client client, String source, OutputOptions output) {
+    ListGroupsResponse listing =
+        GroupPages.all(
+            client, ListGroupsRequest.newBuilder().setSource(source).setIncludeMembers(true));
+    listing.getWarningsList().forEach(output::warn);
+    List<String> names =
+        listing.getGroupsList().stream()
+            .filter(each -> each.getKind() != GroupKind.GROUP_KIND_SHARE)
+            .map(GroupSummary::getGroup)
+            .toList();
+    if (names.size() < listing.getGroupsCount()) {
+      output.warn("share groups are omitted; use kafka-share-groups to reset them");
+    }
+    return names;
+  }
+
+  /** Returns the topics in which the group has a committed offset. */
+  private static List<TopicPartitions> consumed(
+      Client client, String source, String name, List<TopicPartitions> topics) {
+    FetchOffsetRequest request =
+        FetchOffsetRequest.newBuilder()
+            .setSource(source)
+            .addQueries(GroupQuery.newBuilder().setGroup(name).addAllTopics(topics))
+            .build();
+    GroupOffsetsResult result = client.groups(stub -> stub.fetchOffset(request)).getResults(0);
+    if (result.hasError()) {
+      throw unreadable(client, name, result.getError());
+    }
+    Set<String> committed = new HashSet<>();
+    for (OffsetResult offset : result.getOffsetsList()) {
+      if (offset.hasCommitted()) {
+        committed.add(offset.getTopic());
+      } else if (offset.hasError()) {
+        throw unreadable(client, name, offset.getError());
+      }
+    }
+    return topics.stream().filter(topic -> committed.contains(topic.getTopic())).toList();
+  }
+
+  private static CallFailedException unreadable(Client client, String name, PartitionError error) {
+    String message =
+        "nothing was changed; cannot read the offsets of group '"
+            + name
+            + "': "
+            + error.getMessage();
+    return new CallFailedException(
+        client.server(), Status.ABORTED.withDescription(message).asRuntimeException());
   }
 }

@@ -1,6 +1,7 @@
 package io.whence.cli.options;
 
 import io.whence.cli.output.BadInputException;
+import io.whence.v1.PartitionError;
 import io.whence.v1.ScanOptions;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -13,6 +14,11 @@ public final class ScanBudgetOption {
   /** The note below a table with unknown counts. */
   public static final String UNKNOWN_NOTE =
       "unknown: not counted within the scan budget; raise --scan-budget (up to 1G)";
+
+  /** The budget of a source that does not configure one. */
+  public static final long DEFAULT_BYTES = 64L << 20;
+
+  public static final long MAX_BYTES = 1L << 30;
 
   private static final Pattern SIZE =
       Pattern.compile("(\\d{1,12}(?:\\.\\d{1,2})?) ?(?:([KMG])I?)?B?");
@@ -38,12 +44,17 @@ public final class ScanBudgetOption {
     if (parts.matches()) {
       int exponent = parts.group(2) == null ? 0 : 10 * ("KMG".indexOf(parts.group(2)) + 1);
       double bytes = Math.scalb(Double.parseDouble(parts.group(1)), exponent);
-      if (bytes <= 1 << 30) {
+      if (bytes <= MAX_BYTES) {
         return (long) bytes;
       }
     }
     throw new BadInputException(
         "--scan-budget",
         "--scan-budget '" + text + "': expected a size of at most 1G, such as 256M");
+  }
+
+  /** Returns whether a lookup failed because a required scan stopped early. */
+  public static boolean wasExceeded(PartitionError error) {
+    return error.containsMetadata("unscanned_offsets");
   }
 }

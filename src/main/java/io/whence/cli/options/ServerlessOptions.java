@@ -1,6 +1,7 @@
 package io.whence.cli.options;
 
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.OutputOptions;
 import io.whence.cli.serverless.LocalChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +46,11 @@ final class ServerlessOptions {
     LocalChannel channel =
         bootstrap != null
             ? LocalChannel.toCluster(
-                source.isEmpty() ? "kafka" : source, bootstrap, commandConfig, timeout)
+                source.isEmpty() ? "kafka" : source,
+                bootstrap,
+                commandConfig,
+                timeout,
+                OutputOptions.defaults(command)::warn)
             : LocalChannel.toDirectories(
                 source.isEmpty() ? "archive" : source, directories, timeout);
     return Optional.of(new Client(channel.authority(), timeout, channel, channel::close));

@@ -10,8 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -38,7 +41,8 @@ final class TokenOptions {
         .map(
             token ->
                 new Transport(
-                    CompositeChannelCredentials.create(transport.credentials(), new Bearer(token)),
+                    CompositeChannelCredentials.create(
+                        transport.credentials(), new Bearer(rotating(token))),
                     transport.serverName()))
         .orElse(transport);
   }
@@ -53,6 +57,22 @@ final class TokenOptions {
       fileText = read(file);
     }
     return Optional.of(validate(OPTION, fileText));
+  }
+
+  /** Rereads a regular file for each call, because a projected token rotates. */
+  Supplier<String> rotating(String initial) {
+    Path path = file;
+    AtomicReference<String> latest = new AtomicReference<>(initial);
+    return () -> {
+      try {
+        if (path != null && Files.isRegularFile(path)) {
+          latest.set(validate(OPTION, read(path)));
+        }
+      } catch (BadInputException e) {
+        // The file may be empty while it is rewritten. The server rejects an expired token.
+      }
+      return Objects.requireNonNull(latest.get());
+    };
   }
 
   private static String read(Path path) {
@@ -82,9 +102,9 @@ final class TokenOptions {
   }
 
   private static final class Bearer extends CallCredentials {
-    private final String token;
+    private final Supplier<String> token;
 
-    Bearer(String token) {
+    Bearer(Supplier<String> token) {
       this.token = token;
     }
 
@@ -93,7 +113,8 @@ final class TokenOptions {
         RequestInfo request, Executor executor, MetadataApplier applier) {
       Metadata headers = new Metadata();
       headers.put(
-          Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
+          Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+          "Bearer " + token.get());
       applier.apply(headers);
     }
   }

@@ -3,8 +3,15 @@ package io.whence.cli.options;
 import io.whence.cli.output.BadInputException;
 import io.whence.v1.TopicPartitions;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.Stack;
 import java.util.stream.Stream;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** The topic and partition options that commands share. Filled once by the parser. */
 public final class TopicOptions {
@@ -17,6 +24,7 @@ public final class TopicOptions {
   @Option(
       names = {"--partitions", "--partition", "-p"},
       paramLabel = "LIST",
+      preprocessor = RejectBlank.class,
       description = "Partitions for each topic that has no LIST, such as 0-3,7.")
   private List<String> partitions = List.of();
 
@@ -44,5 +52,29 @@ public final class TopicOptions {
 
   List<Integer> partitions() {
     return PartitionList.parse(String.join(",", partitions));
+  }
+
+  /** Keeps an unset shell variable from selecting every partition. */
+  static final class RejectBlank implements IParameterPreprocessor {
+    /** For compatibility, a blank --partitions means all in these commands. */
+    private static final Set<String> LENIENT =
+        Set.of("describe", "offsets", "resolve", "watch", "window");
+
+    @Override
+    public boolean preprocess(
+        Stack<String> args, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+      if (!args.isEmpty() && args.peek().isBlank() && !isLenient(command)) {
+        throw new ParameterException(
+            command.commandLine(),
+            "the partition list is blank; specify a list such as 0-3,7, or 'all'");
+      }
+      return false;
+    }
+
+    private static boolean isLenient(CommandSpec command) {
+      return LENIENT.contains(command.name())
+          && command.commandLine().getParseResult().originalArgs().stream()
+              .noneMatch(arg -> arg.matches("(--partition|-p)(=.*)?"));
+    }
   }
 }

@@ -132,6 +132,13 @@ public final class OutputOptions {
     }
   }
 
+  /** Warns about {@code start_cut} in the formats that have no field for it. */
+  public void warnOfRetention(PartitionSet trimmed) {
+    if (!isTable() && !json() && !trimmed.isEmpty()) {
+      warn("retention may have deleted matching records in " + trimmed);
+    }
+  }
+
   /** Replaces the progress line if standard error is a terminal. Empty text clears it. */
   public void progress(String text) {
     if (Boolean.getBoolean("whence.progress")) {

@@ -29,13 +29,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A channel for blocking stubs that leads straight to the service layer. Single-writer. */
 public final class LocalChannel extends Channel implements AutoCloseable {
   private static final int MAX_PARTITIONS = 100_000;
   private static final int MAX_CALLS = 100;
-  private static final Duration PLAN_TTL = Duration.ofMinutes(10);
+
+  /** A reset plans every group before it applies the first plan, so none may be evicted. */
+  private static final PlanLimits PLAN_LIMITS =
+      new PlanLimits(Duration.ofMinutes(10), Integer.MAX_VALUE, Long.MAX_VALUE);
 
   private final LocalThreads threads = new LocalThreads();
   private final Caller caller = new Caller(null, new Connection());
@@ -54,8 +58,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
         new Operations(
             resolver,
             new Watches(threads.workers, resolver, clock, new WatchLimits(1, 1, timeout)),
-            new ResetPlans(
-                new PlanLimits(PLAN_TTL, MAX_CALLS, MAX_PARTITIONS), clock, new SecureRandom()),
+            new ResetPlans(PLAN_LIMITS, clock, new SecureRandom()),
             clock);
     dispatcher =
         new Dispatcher(
@@ -68,9 +71,14 @@ public final class LocalChannel extends Channel implements AutoCloseable {
 
   /** Returns a channel to a cluster, which it contacts on the first call. */
   public static LocalChannel toCluster(
-      String source, String bootstrap, @Nullable Path commandConfig, Duration timeout) {
+      String source,
+      String bootstrap,
+      @Nullable Path commandConfig,
+      Duration timeout,
+      Consumer<String> warnings) {
     return new LocalChannel(
-        new LocalCluster(source, BootstrapServers.parse(bootstrap), commandConfig, timeout),
+        new LocalCluster(
+            source, BootstrapServers.parse(bootstrap), commandConfig, timeout, warnings),
         timeout);
   }
 

@@ -27,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -42,6 +43,7 @@ final class LocalCluster implements LocalSource {
   private final BootstrapServers bootstrap;
   private final @Nullable Path commandConfig;
   private final Duration requestTimeout;
+  private final Consumer<String> warnings;
 
   /** Read only once, because the file may be a pipe. */
   private final Supplier<Map<String, Object>> settings = Suppliers.memoize(this::readSettings);
@@ -51,10 +53,15 @@ final class LocalCluster implements LocalSource {
   private @Nullable KafkaGroupOffsets groups;
 
   LocalCluster(
-      String name, BootstrapServers bootstrap, @Nullable Path commandConfig, Duration timeout) {
+      String name,
+      BootstrapServers bootstrap,
+      @Nullable Path commandConfig,
+      Duration timeout,
+      Consumer<String> warnings) {
     this.name = name;
     this.bootstrap = bootstrap;
     this.commandConfig = commandConfig;
+    this.warnings = warnings;
     // A call consists of several broker requests.
     requestTimeout = Duration.ofMillis(Math.min(60_000, Math.max(1000, timeout.toMillis() / 3)));
   }
@@ -122,6 +129,11 @@ final class LocalCluster implements LocalSource {
     }
     client.keySet().removeAll(ClientProperties.IGNORED);
     client.put("bootstrap.servers", bootstrap.toString());
+    List<String> unknown = ClientProperties.unknownKeys(client.keySet());
+    if (!unknown.isEmpty()) {
+      warnings.accept(
+          "--command-config has unknown client settings: " + String.join(", ", unknown));
+    }
     return client;
   }
 
@@ -164,9 +176,7 @@ final class LocalCluster implements LocalSource {
       }
       if (!finished.await(3 * requestTimeout.toMillis(), TimeUnit.MILLISECONDS)
           || !opened.isReady()) {
-        List<String> unknown = ClientProperties.unknownKeys(settings.get().keySet());
-        throw new BrokerUnreachableException(
-            problem + (unknown.isEmpty() ? "" : "; unknown client settings: " + unknown));
+        throw new BrokerUnreachableException(problem);
       }
     }
   }

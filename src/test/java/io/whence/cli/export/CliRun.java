@@ -43,7 +43,14 @@ record CliRun(int exitCode, String out, String err) {
   }
 
   List<Long> offsets() {
-    return lines().stream()
+    return offsets(false);
+  }
+
+  List<Long> offsets(boolean heldBack) {
+    if (heldBack) {
+      assertFailed(1, "an open transaction holds back records");
+    }
+    return (heldBack ? out.lines() : lines().stream())
         .map(line -> JsonParser.parseString(line).getAsJsonObject().get("offset").getAsLong())
         .toList();
   }

@@ -56,16 +56,12 @@ class ExportCommandTest {
           Fixtures.oracle(name, partition).visible(isolation).stream()
               .filter(OracleRecord::isTimed)
               .toList();
-      long[] times =
-          random
-              .ints(2, 0, visible.size())
-              .mapToLong(i -> visible.get(i).timestampMs())
-              .sorted()
-              .toArray();
+      long[] times = randomWindow(random, visible);
       List<OracleRecord> expected =
           visible.stream()
               .filter(r -> r.timestampMs() >= times[0] && r.timestampMs() < times[1])
               .toList();
+      boolean heldBack = isHeldBack(name, partition, isolation, times);
       String export =
           "export --dir %s --topic %s:%s --from %s --to %s%s"
               .formatted(
@@ -76,9 +72,9 @@ class ExportCommandTest {
                   Instant.ofEpochMilli(times[1]),
                   isolation == IsolationLevel.READ_COMMITTED ? " --read-committed" : "");
 
-      assertThat(CliRun.of(export).offsets())
+      assertThat(CliRun.of(export).offsets(heldBack))
           .isEqualTo(expected.stream().map(OracleRecord::offset).toList());
-      assertThat(CliRun.of(export + " --merge --limit 50").offsets())
+      assertThat(CliRun.of(export + " --merge --limit 50").offsets(heldBack))
           .isEqualTo(
               expected.stream()
                   .sorted(Comparator.comparingLong(OracleRecord::timestampMs))
@@ -175,5 +171,22 @@ class ExportCommandTest {
     return ReadRecord.newBuilder()
         .setInfo(RecordInfo.newBuilder().setOffset(offset).setTimestampMs(timestampMs))
         .build();
+  }
+
+  private static long[] randomWindow(Random random, List<OracleRecord> visible) {
+    return random
+        .ints(2, 0, visible.size())
+        .mapToLong(i -> visible.get(i).timestampMs())
+        .sorted()
+        .toArray();
+  }
+
+  private static boolean isHeldBack(
+      String name, Fixture.Partition partition, IsolationLevel isolation, long[] times) {
+    var oracle = Fixtures.oracle(name, partition);
+    long end = oracle.bounds(isolation).endOffset();
+    return oracle.visible(IsolationLevel.READ_UNCOMMITTED).stream()
+        .anyMatch(
+            r -> r.offset() >= end && r.timestampMs() >= times[0] && r.timestampMs() < times[1]);
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.cli.serverless.LocalChannel;
 import io.whence.server.LoginPlugin;
 import io.whence.testkit.Command;
 import io.whence.testkit.FreePorts;
@@ -12,6 +13,9 @@ import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaSecurity;
 import io.whence.testkit.KafkaTopics;
+import io.whence.v1.ApplyResetRequest;
+import io.whence.v1.GroupOffsetsServiceGrpc;
+import io.whence.v1.PlanResetRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -24,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -134,6 +139,76 @@ class ServerlessIT {
   }
 
   @Test
+  void openTransaction_failsOnlyTheWindowsThatItHoldsBack() {
+    fill("open");
+    try (var producer = producer(Map.of("transactional.id", "open"))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("open", 0, START + 2, null, new byte[0]));
+      producer.flush();
+      String export = "export open --read-committed --from " + START + " --to ";
+
+      assertThat(run(export + (START + 2)).offsets()).containsExactly(0L, 1L);
+      CliRun held = run(export + (START + 3));
+      assertThat(held.offsets(true)).containsExactly(0L, 1L, 2L);
+      assertThat(held.err()).contains("open partition 0");
+    }
+  }
+
+  @Test
+  void earlyTransactionMarker_fallsBackToTheWholeLog() {
+    KafkaTopics.create(admin, "marked", 1);
+    try (var producer = producer(Map.of("transactional.id", "marked"))) {
+      producer.initTransactions();
+      for (int count : List.of(1, 40)) {
+        producer.beginTransaction();
+        for (int i = 0; i < count; i++) {
+          producer.send(new ProducerRecord<>("marked", 0, START + i, null, new byte[50_000]));
+        }
+        producer.commitTransaction();
+      }
+    }
+    CliRun run = run("export marked --from " + (START + 30) + " --to " + (START + 32));
+
+    assertThat(run.offsets()).containsExactly(32L, 33L);
+    assertThat(run.err()).contains("reading all of marked partition 0");
+  }
+
+  @Test
+  void unknownClientSetting_warnsEvenIfTheCommandSucceeds() throws IOException {
+    String options = options("admin");
+    Files.writeString(directory.resolve("admin"), "client.rak=a", StandardOpenOption.APPEND);
+    CliRun run = CliRun.of("topics" + options);
+
+    assertThat(run.lines()).isNotEmpty();
+    assertThat(run.err()).containsOnlyOnce("unknown client settings: client.rak");
+  }
+
+  @Test
+  void firstOfManyPlans_canBeApplied() {
+    KafkaCoordinators.await(admin);
+    Path config = directory.resolve("plans");
+    security.writeClientFile(config, broker, "admin");
+    PlanResetRequest.Builder request = PlanResetRequest.newBuilder().setGroup("many");
+    request.addTopicsBuilder().setTopic("planned").addPartitions(0);
+    request.getTargetBuilder().setOffset(0);
+    KafkaTopics.create(admin, "planned", 1);
+    try (LocalChannel channel =
+        LocalChannel.toCluster(
+            "kafka", broker.bootstrapServers(), config, Duration.ofMinutes(1), warning -> {})) {
+      var groups = GroupOffsetsServiceGrpc.newBlockingStub(channel);
+      List<String> ids =
+          Stream.generate(() -> groups.planReset(request.build()).getPlanId()).limit(101).toList();
+
+      assertThat(
+              groups
+                  .applyReset(ApplyResetRequest.newBuilder().setPlanId(ids.get(0)).build())
+                  .getGroup())
+          .isEqualTo("many");
+    }
+  }
+
+  @Test
   void missingPartitionOrTopic_failsTheExport() {
     run(everything("orders:0,99")).assertFailed(1, "incomplete", "UNKNOWN_PARTITION");
     run(everything("missing")).assertFailed(2, "does not exist");
@@ -201,6 +276,10 @@ class ServerlessIT {
     await()
         .untilAsserted(
             () -> assertThat(run("lag g --format json").out()).contains("\"recordLag\": \"199\""));
+    assertThat(run("reset --all-groups --topic orders:0 --to-earliest --format csv").lines())
+        .hasSize(2);
+    run("reset --all-groups --topic orders:1 --to-earliest --apply")
+        .assertFailed(4, "no group has committed offsets");
     run("watch --topic orders --at now").assertFailed(2, "needs a server");
   }
 

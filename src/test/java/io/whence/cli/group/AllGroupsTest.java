@@ -7,6 +7,7 @@ import com.google.rpc.Code;
 import io.whence.cli.CommandFixture;
 import io.whence.cli.FakeServer;
 import io.whence.v1.ApplyResetRequest;
+import io.whence.v1.FetchOffsetResponse;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupKind;
@@ -16,9 +17,11 @@ import io.whence.v1.GroupState;
 import io.whence.v1.LagSum;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
+import io.whence.v1.OffsetResult;
 import io.whence.v1.PartitionError;
 import io.whence.v1.PartitionLag;
 import io.whence.v1.PlanResetRequest;
+import io.whence.v1.TopicPartitions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -123,8 +126,8 @@ class AllGroupsTest extends CommandFixture {
   }
 
   @Test
-  void reset_plansEveryListedGroup() {
-    List<String> groups = List.of("busy", "jobs", "stuck");
+  void reset_plansEveryConsumerGroup() {
+    List<String> groups = List.of("busy", "stuck");
     groups.forEach(
         group -> server.answer(ResetAnswers.plan(group, ResetAnswers.move(0, 9, 1)).build()));
 
@@ -133,7 +136,52 @@ class AllGroupsTest extends CommandFixture {
         .extracting(PlanResetRequest::getGroup)
         .isEqualTo(groups);
     assertThat(server.requests(ApplyResetRequest.class)).isEmpty();
-    assertThat(out.toString()).hasLineCount(4).contains("stuck,orders,0,9,1,move,,,");
+    assertThat(out.toString()).hasLineCount(3).contains("stuck,orders,0,9,1,move,,,");
+  }
+
+  @Test
+  void reset_skipsTopicsThatAGroupNeverConsumed() {
+    FetchOffsetResponse.Builder offsets = FetchOffsetResponse.newBuilder();
+    OffsetResult.Builder orders =
+        offsets.addResultsBuilder().addOffsetsBuilder().setTopic("orders");
+    server.answer(offsets.build());
+    orders.getCommittedBuilder().setNextOffset(9);
+    server.answer(offsets.build());
+    server.answer(ResetAnswers.plan("stuck", ResetAnswers.move(0, 9, 1)).build());
+
+    assertThat(run("reset --all-groups --topic orders,other --to-earliest --dry-run".split(" ")))
+        .isZero();
+    PlanResetRequest request = server.request(PlanResetRequest.class);
+    assertThat(request.getGroup()).isEqualTo("stuck");
+    assertThat(request.getTopicsList())
+        .extracting(TopicPartitions::getTopic)
+        .containsExactly("orders");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "reset|g|t|--to-earliest|--partition|",
+        "reset|g|t|--to-earliest|--partitions=",
+        "offsets|g|t|--delete|-p| ",
+        "lag|g|-t|t|--partitions|"
+      })
+  void blankPartitionList_isRejected(String line) {
+    assertThat(run(line.split("\\|", -1))).isEqualTo(2);
+    assertThat(err.toString()).contains("partition list is blank");
+  }
+
+  @Test
+  void batches_shareTheBudgetAndFailIndependently() {
+    server.fail(FakeServer.failure(Code.INVALID_ARGUMENT, "LIMIT_EXCEEDED", "too many", Map.of()));
+    respond(lag("busy", 900, 10));
+    server.fail(FakeServer.failure(Code.RESOURCE_EXHAUSTED, "OVERLOADED", "queue full", Map.of()));
+
+    assertThat(run("lag", "--all-groups")).isEqualTo(1);
+    assertThat(out.toString()).contains("900", "stuck", "queue full (OVERLOADED; retriable)");
+    assertThat(server.requests(GetGroupLagRequest.class))
+        .extracting(request -> request.getScan().getMaxBytes())
+        .endsWith(32L << 20, 32L << 20);
   }
 
   private void respond(GroupLag... groups) {

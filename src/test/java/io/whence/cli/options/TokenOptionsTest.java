@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +20,18 @@ import picocli.CommandLine;
 class TokenOptionsTest {
   private static final Map<String, String> ENVIRONMENT = Map.of("WHENCE_TOKEN", "from-env\n");
   @TempDir private Path directory;
+
+  @Test
+  void rotatedFile_isReread() throws IOException {
+    Path file = directory.resolve("token");
+    Supplier<String> token =
+        CommandLine.populateCommand(new TokenOptions(), "--token-file=" + file).rotating("old");
+    assertThat(token.get()).isEqualTo("old");
+    Files.writeString(file, "new");
+    assertThat(token.get()).isEqualTo("new");
+    Files.writeString(file, "");
+    assertThat(token.get()).isEqualTo("new");
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})

@@ -1,0 +1,213 @@
+package io.whence.cli.export;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ScanBudgetOption;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.ExportRange;
+import io.whence.v1.IsolationLevel;
+import io.whence.v1.LatestPosition;
+import io.whence.v1.LogBounds;
+import io.whence.v1.OffsetRange;
+import io.whence.v1.Position;
+import io.whence.v1.ResolveTimestampRequest;
+import io.whence.v1.ResolveWindowRequest;
+import io.whence.v1.ScanOptions;
+import io.whence.v1.TimePoint;
+import io.whence.v1.TimestampAnswer;
+import io.whence.v1.TimestampQueryResult;
+import io.whence.v1.WindowAnswer;
+import io.whence.v1.WindowQueryResult;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/**
+ * Resolves one window to an {@link ExportPlan}. It always resolves as read uncommitted, so that the
+ * plan covers the records that an open transaction holds back. Thread safety: single-writer.
+ */
+final class ExportPlanner {
+  private static final long BACKOFF_MS = 500;
+
+  private final Client client;
+  private final ResolveWindowRequest request;
+  private final Map<String, String> topicIds = new HashMap<>();
+
+  /** The keys identify partitions and have no offsets. */
+  private final Map<ExportRange, WindowAnswer> answers = new LinkedHashMap<>();
+
+  ExportPlanner(Client client, ResolveWindowRequest request) {
+    this.client = client;
+    this.request = request;
+  }
+
+  ExportPlan plan(boolean allowBounded) throws InterruptedException {
+    // Read the IDs first, so that the offsets cannot belong to an earlier topic of the same name.
+    request
+        .getQueriesList()
+        .forEach(query -> topicIds.computeIfAbsent(query.getTopic(), this::topicId));
+    List<WindowQueryResult> results = resolve(request.toBuilder());
+    ExportPlan plan =
+        new ExportPlan(results.get(0).getFromMs(), results.get(0).getToMs(), allowBounded);
+    collect(results, plan);
+    retry(plan);
+    useWholeLogs(plan);
+    answers.forEach(
+        (partition, answer) -> {
+          if (answer.hasError()) {
+            plan.tally.failed(partition.getTopic(), partition.getPartition(), answer.getError());
+          }
+        });
+    answers.values().removeIf(WindowAnswer::hasError);
+    if (request.getIsolationLevel() == IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED) {
+      // Read after the window, so that newly produced records cannot appear to be held back.
+      bounds(select(answer -> true), request.getIsolationLevel(), plan)
+          .forEach(
+              (partition, bounds) ->
+                  plan.add(
+                      partition,
+                      Objects.requireNonNull(answers.get(partition)),
+                      bounds.getEndOffset()));
+    } else {
+      answers.forEach((partition, answer) -> plan.add(partition, answer, Long.MAX_VALUE));
+    }
+    return plan;
+  }
+
+  private List<WindowQueryResult> resolve(ResolveWindowRequest.Builder window) {
+    // The export reads the records itself, so a scan would download them twice.
+    window
+        .setScan(ScanOptions.newBuilder().setAllowBounded(true).setMaxBytes(0))
+        .setIsolationLevel(IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED);
+    return client.resolver(stub -> stub.resolveWindow(window.build())).getResultsList();
+  }
+
+  private void collect(List<WindowQueryResult> results, ExportPlan plan) {
+    for (WindowQueryResult result : results) {
+      if (result.hasError()) {
+        plan.tally.failed(result.getTopic(), result.getError());
+      }
+      result
+          .getAnswersList()
+          .forEach(answer -> answers.put(key(result.getTopic(), answer.getPartition()), answer));
+    }
+  }
+
+  /** Retries failed partitions for as long as each attempt resolves some of them. */
+  private void retry(ExportPlan plan) throws InterruptedException {
+    int previous = Integer.MAX_VALUE;
+    while (true) {
+      Map<String, List<Integer>> pending =
+          select(answer -> answer.getError().getRetriable() && !needsScan(answer));
+      int count = pending.values().stream().mapToInt(List::size).sum();
+      if (count == 0 || count >= previous) {
+        return;
+      }
+      previous = count;
+      Thread.sleep(BACKOFF_MS);
+      ResolveWindowRequest.Builder next =
+          request.toBuilder().clearQueries().setAllowUnusualTime(true);
+      pending.forEach(
+          (topic, partitions) ->
+              next.addQueriesBuilder()
+                  .setTopic(topic)
+                  .addAllPartitions(partitions)
+                  .setFrom(TimePoint.newBuilder().setEpochMs(plan.fromMs))
+                  .setTo(TimePoint.newBuilder().setEpochMs(plan.toMs)));
+      collect(resolve(next), plan);
+    }
+  }
+
+  private void useWholeLogs(ExportPlan plan) {
+    Map<String, List<Integer>> unresolved = select(ExportPlanner::needsScan);
+    answers.values().removeIf(ExportPlanner::needsScan);
+    bounds(unresolved, IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED, plan)
+        .forEach(
+            (partition, bounds) -> {
+              plan.wholeLogs.add(partition.getTopic(), partition.getPartition());
+              answers.put(partition, wholeLog(bounds));
+            });
+  }
+
+  private static WindowAnswer wholeLog(LogBounds bounds) {
+    return WindowAnswer.newBuilder()
+        .setStartCut(bounds.getLogStartOffset() > 0)
+        .setRange(
+            OffsetRange.newBuilder()
+                .setStartOffset(bounds.getLogStartOffset())
+                .setEndOffset(bounds.getEndOffset()))
+        .build();
+  }
+
+  private static boolean needsScan(WindowAnswer answer) {
+    return ScanBudgetOption.wasExceeded(answer.getError());
+  }
+
+  /** Returns the current bounds of the partitions, and adds failures to the plan. */
+  private Map<ExportRange, LogBounds> bounds(
+      Map<String, List<Integer>> selected, IsolationLevel isolation, ExportPlan plan) {
+    if (selected.isEmpty()) {
+      return Map.of();
+    }
+    ResolveTimestampRequest.Builder latest =
+        ResolveTimestampRequest.newBuilder()
+            .setSource(request.getSource())
+            .setIsolationLevel(isolation);
+    selected.forEach(
+        (topic, partitions) ->
+            latest
+                .addQueriesBuilder()
+                .setTopic(topic)
+                .addAllPartitions(partitions)
+                .setPosition(Position.newBuilder().setLatest(LatestPosition.getDefaultInstance())));
+    Map<ExportRange, LogBounds> bounds = new LinkedHashMap<>();
+    for (TimestampQueryResult result :
+        client.resolver(stub -> stub.resolveTimestamp(latest.build())).getResultsList()) {
+      if (result.hasError()) {
+        plan.tally.failed(result.getTopic(), result.getError());
+      }
+      for (TimestampAnswer answer : result.getAnswersList()) {
+        if (answer.hasError()) {
+          plan.tally.failed(result.getTopic(), answer.getPartition(), answer.getError());
+        } else {
+          bounds.put(key(result.getTopic(), answer.getPartition()), answer.getBounds());
+        }
+      }
+    }
+    return bounds;
+  }
+
+  private Map<String, List<Integer>> select(Predicate<WindowAnswer> filter) {
+    Map<String, List<Integer>> selected = new LinkedHashMap<>();
+    answers.forEach(
+        (partition, answer) -> {
+          if (filter.test(answer)) {
+            selected
+                .computeIfAbsent(partition.getTopic(), topic -> new ArrayList<>())
+                .add(partition.getPartition());
+          }
+        });
+    return selected;
+  }
+
+  private ExportRange key(String topic, int partition) {
+    return ExportRange.newBuilder()
+        .setTopic(topic)
+        .setTopicId(topicIds.getOrDefault(topic, ""))
+        .setPartition(partition)
+        .build();
+  }
+
+  private String topicId(String topic) {
+    DescribeTopicRequest describe =
+        DescribeTopicRequest.newBuilder()
+            .setSource(request.getSource())
+            .setTopic(topic)
+            .addPartitions(0)
+            .build();
+    return client.log(stub -> stub.describeTopic(describe)).getTopic().getTopicId();
+  }
+}
