@@ -83,7 +83,12 @@ function path(method: { parent: { typeName: string }; name: string }): string {
 
 // grpc-js takes this from metadata, not from the service config: a call waits for a connection, up to its deadline.
 function metadata(): grpc.Metadata {
-  return new grpc.Metadata({ waitForReady: true });
+  const headers = new grpc.Metadata({ waitForReady: true });
+  const token = process.env.WHENCE_TOKEN?.trim();
+  if (token) {
+    headers.set("authorization", `Bearer ${token}`);
+  }
+  return headers;
 }
 
 function deadlineIn(seconds: number): number {

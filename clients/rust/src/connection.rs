@@ -76,6 +76,12 @@ impl Stubs {
 pub fn timed<T>(message: T, deadline: Duration) -> Request<T> {
     let mut request = Request::new(message);
     request.set_timeout(deadline);
+    // A token that is no valid header value is left out, and the server reports that it needs one.
+    let token = std::env::var("WHENCE_TOKEN").unwrap_or_default();
+    let header = format!("Bearer {}", token.trim()).parse();
+    if let (false, Ok(header)) = (token.trim().is_empty(), header) {
+        request.metadata_mut().insert("authorization", header);
+    }
     request
 }
 
