@@ -62,7 +62,10 @@ final class Steps {
     this.rowCount = rowCount;
     this.columnCount = columnCount;
     this.words = words;
-    frameCount = (rowCount + FRAME_ROWS - 1) / FRAME_ROWS;
+    frameCount = (int) (((long) rowCount + FRAME_ROWS - 1) / FRAME_ROWS);
+    if (frameCount > words.length) {
+      throw new IllegalArgumentException(rowCount + " rows in " + words.length + " words");
+    }
     frames = new long[2 * frameCount];
     long at = 0;
     for (int frame = 0; frame < frameCount; frame++) {

@@ -85,8 +85,17 @@ public record AnsweredRequest(long fingerprint, List<CommitResult> results) {
     return new CommitResult(OUTCOMES[outcome], before, now, failed ? failure(in) : null);
   }
 
+  private static ErrorReason reason(BytesReader in) {
+    String name = in.readString();
+    try {
+      return ErrorReason.valueOf(name);
+    } catch (IllegalArgumentException e) {
+      throw in.malformed("an error reason", name);
+    }
+  }
+
   private static WhenceException failure(BytesReader in) {
-    ErrorReason reason = ErrorReason.valueOf(in.readString());
+    ErrorReason reason = reason(in);
     String message = in.readCompactString();
     List<Object> facts = new ArrayList<>();
     int count = in.readUnsignedVarint();

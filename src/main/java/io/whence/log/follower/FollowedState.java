@@ -117,7 +117,11 @@ record FollowedState(
   private static Damage damage(Line line, String log) {
     long from = line.number(1, Long.MAX_VALUE);
     OffsetRange range = new OffsetRange(from, Math.max(from, line.number(2, Long.MAX_VALUE)));
-    return new Damage(range, log, 0, decoded(line.text(4)), decoded(line.text(5)));
+    try {
+      return new Damage(range, log, 0, decoded(line.text(4)), decoded(line.text(5)));
+    } catch (IllegalArgumentException e) {
+      throw line.corrupt("URL-encoded text", "an invalid escape");
+    }
   }
 
   private static int epoch(Line line) {

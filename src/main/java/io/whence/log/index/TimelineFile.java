@@ -161,7 +161,7 @@ public final class TimelineFile {
 
   private Optional<Summary> summary(ByteBuffer in, int summaryBytes) {
     int end = summaryBytes - Integer.BYTES;
-    if (end < FIXED_BYTES
+    if (summaryBytes < FIXED_BYTES + Integer.BYTES
         || summaryBytes > in.limit()
         || in.getInt(end) != IndexBytes.crcOf(in.slice(0, end))) {
       return Optional.empty();
