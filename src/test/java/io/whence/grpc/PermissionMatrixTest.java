@@ -7,7 +7,10 @@ import io.whence.testkit.TextCalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -86,6 +89,20 @@ class PermissionMatrixTest {
             .startsWith(sample.mutates() ? "PERMISSION_DENIED this server is read-only" : "OK");
       }
     }
+  }
+
+  @Test
+  void matrix_coversEveryProtoFile() throws IOException {
+    List<String> declared = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(Path.of("proto"))) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".proto")).toList()) {
+        Pattern.compile("(?m)^ *rpc (\\w+)")
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(rpc -> declared.add(rpc.group(1)));
+      }
+    }
+    assertThat(rpcs()).containsExactlyInAnyOrderElementsOf(declared);
   }
 
   @Test

@@ -62,12 +62,13 @@ import java.util.stream.Stream;
  * The real gRPC services on loopback, with a replaceable policy. Sources {@code a} and {@code b}
  * have the topics {@code orders} and {@code payroll}, with three records each.
  */
-final class PolicyServer implements EventLoop, CallWorkers, AutoCloseable {
+final class PolicyServer implements EventLoop, CallWorkers, CallListener, AutoCloseable {
   private static final Duration DAY = Duration.ofDays(1);
 
   final ManualClock clock = new ManualClock(1_700_000_000_000L);
   final List<String> audit = new CopyOnWriteArrayList<>();
   final AtomicInteger timersFired = new AtomicInteger();
+  final AtomicInteger internalErrors = new AtomicInteger();
   final Watches watches;
   final TimestampStreams streams;
   final TextCalls root;
@@ -96,7 +97,7 @@ final class PolicyServer implements EventLoop, CallWorkers, AutoCloseable {
             clock,
             new CallLimits(100, 100, 100, 100, 100, DAY),
             () -> open,
-            CallListener.NOOP,
+            this,
             new AccessControl(
                 hasPolicy ? () -> policy : null,
                 readOnly,
@@ -199,6 +200,11 @@ final class PolicyServer implements EventLoop, CallWorkers, AutoCloseable {
           "source: '%s' group: '%s' entries {topic: '%s' next_offset: 2 allow_rewind: true}"
               .formatted(source, group, topic));
     }
+  }
+
+  @Override
+  public void onFault(String rpc) {
+    internalErrors.incrementAndGet();
   }
 
   @Override

@@ -52,8 +52,8 @@ public final class RequestFuzzTarget implements FuzzTarget {
     byte[] message = parts[1].getBytes(StandardCharsets.ISO_8859_1);
     String result = server.user.open(parts[0], message).finish();
     server.audit.clear();
-    assertThat(result)
-        .doesNotContainPattern("^(INTERNAL|UNKNOWN|CANCELLED) |reason: ERROR_REASON_INTERNAL ");
+    assertThat(result).doesNotContainPattern("^(INTERNAL|UNKNOWN|CANCELLED) ");
+    assertThat(server.internalErrors).as(result).hasValue(0);
     try {
       // The server runs this parser only on requests larger than the fuzzer generates.
       return !MessageCount.isTooLarge(TextCalls.rpc(parts[0]).getInputType(), message)
