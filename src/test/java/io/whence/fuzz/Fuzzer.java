@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** Jazzer's entry point, which load-tests/fuzz runs. */
 public final class Fuzzer {
@@ -28,6 +30,8 @@ public final class Fuzzer {
   }
 
   public static void fuzzerInitialize() throws IOException {
+    // Outside Quarkus, its log manager enables every level, including HTTP/2 frame dumps.
+    Logger.getLogger("").setLevel(Level.WARNING);
     target = open(System.getProperty("fuzz.target"), Files.createTempDirectory("fuzz"));
     List<byte[]> seeds = target.seeds();
     for (int i = 0; i < seeds.size(); i++) {

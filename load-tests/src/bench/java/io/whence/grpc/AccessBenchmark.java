@@ -16,6 +16,7 @@ import io.grpc.stub.MetadataUtils;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.EventExecutor;
 import io.whence.auth.Authenticator;
 import io.whence.auth.Policy;
 import io.whence.auth.PolicyParser;
@@ -34,6 +35,7 @@ import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.CallThreads;
 import io.whence.service.call.Dispatcher;
+import io.whence.service.call.EventLoop;
 import io.whence.service.call.HandLoop;
 import io.whence.service.call.OpenSources;
 import io.whence.source.SourceCatalog;
@@ -55,8 +57,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -78,9 +83,6 @@ public final class AccessBenchmark {
   private final NioEventLoopGroup clientLoop = new NioEventLoopGroup(1);
   private final Map<String, Channel> clients = new LinkedHashMap<>();
   private final EmbeddedSource source;
-
-  /** Advances only between calls, so that a lookup never yields the transport thread. */
-  private volatile long sliceNanos;
 
   private AccessBenchmark() throws Exception {
     ScheduledExecutorService threads = Executors.newScheduledThreadPool(4);
@@ -115,6 +117,8 @@ public final class AccessBenchmark {
               failure.printStackTrace();
               System.exit(1);
             });
+    // Outside Quarkus, its log manager enables every level, including HTTP/2 frame dumps.
+    Logger.getLogger("").setLevel(Level.WARNING);
     long nanos = TimeUnit.SECONDS.toNanos(Long.parseLong(args[0]));
     AccessBenchmark benchmark = new AccessBenchmark();
     double worst = Math.max(benchmark.report(1, nanos), benchmark.report(100, nanos));
@@ -136,10 +140,12 @@ public final class AccessBenchmark {
 
   private Channel serve(AccessControl access) throws IOException {
     OpenSources sources = new OpenSources(new SourceCatalog(List.of(source)), Map.of());
-    HandLoop loop = new HandLoop();
+    HandLoop workers = new HandLoop();
+    workers.workersAreFull = true; // A lookup that misses memory fails the run.
+    EventLoop loop = new NettyLoop(serverLoop.next());
     Dispatcher dispatcher =
         new Dispatcher(
-            new CallThreads(loop, () -> loop, () -> sliceNanos),
+            new CallThreads(workers, () -> loop, System::nanoTime),
             clock,
             new CallLimits(PARTITIONS, 1, 1, 100, 100, DAY),
             () -> sources,
@@ -163,6 +169,24 @@ public final class AccessBenchmark {
         .eventLoopGroup(clientLoop)
         .usePlaintext()
         .build();
+  }
+
+  private record NettyLoop(EventExecutor executor) implements EventLoop {
+    @Override
+    public boolean isCurrent() {
+      return executor.inEventLoop();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      executor.execute(task);
+    }
+
+    @Override
+    public Runnable schedule(Runnable task, Duration delay) {
+      Future<?> timer = executor.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+      return () -> timer.cancel(false);
+    }
   }
 
   private static Channel withToken(Channel channel, String token) {
@@ -243,7 +267,7 @@ public final class AccessBenchmark {
   }
 
   private byte[] call(Channel client, byte[] request) {
-    sliceNanos = System.nanoTime();
+
     return ClientCalls.blockingUnaryCall(
         client, LOOKUP, CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES), request);
   }
