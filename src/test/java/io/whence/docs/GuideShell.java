@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whence.testkit.FreePorts;
-import io.whence.testkit.KafkaTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,12 +37,6 @@ final class GuideShell implements AutoCloseable {
     String script = localize(step.script());
     if (script.contains("whence serve")) {
       serve(script);
-    } else if (script.startsWith("kafka-console-consumer.sh ")) {
-      // Kafka's Maven artifacts contain the tool but not its wrapper script.
-      List<String> words = List.of(script.strip().split("\\s+"));
-      step.verify(
-          KafkaTools.run(
-              "org.apache.kafka.tools.consumer.ConsoleConsumer", words.subList(1, words.size())));
     } else if (step.directive().equals("eventually")) {
       await().pollInSameThread().atMost(TIMEOUT).untilAsserted(() -> execute(step, script));
     } else {
