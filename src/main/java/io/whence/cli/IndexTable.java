@@ -38,12 +38,19 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
           coverage(partition),
           index.hasCompleteFromMs() ? times.text(index.getCompleteFromMs()) : "",
           remaining > 0 ? percent(fetched, fetched + remaining) : "",
-          index.hasRemainingMs()
-              ? TimeDisplay.span((index.getRemainingMs() / 1000 + 1) * 1000)
-              : "");
+          index.hasRemainingMs() ? timeLeft(index.getRemainingMs()) : "");
     }
     output.line("");
     output.table(table);
+    output.line("");
+    output.note("records, timestamps and bytes (size on disk) describe only the local index");
+    output.note("coverage: indexed share of the offsets; progress: of the running download");
+  }
+
+  /** Rounds the estimate up to whole seconds, or to whole minutes from two minutes on. */
+  private static String timeLeft(long ms) {
+    long seconds = Math.max(1, (ms + 999) / 1000);
+    return seconds < 120 ? seconds + " s" : (seconds + 59) / 60 + " min";
   }
 
   /** Returns whether the partition has only its leader's offsets and no statistics. */

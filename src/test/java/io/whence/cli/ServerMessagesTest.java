@@ -76,4 +76,17 @@ class ServerMessagesTest extends CommandFixture {
     assertThat(out.toString())
         .contains("queries[0].topic: set allow_unusual_time", "\"field\": \"queries[0].topic\"");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "window t --from 1 --to 2, Use --exact",
+    "window t --from 1 --to 2 --exact, Raise --scan-budget",
+    "reset g --to-max-timestamp, Raise --scan-budget"
+  })
+  void scanRemedy_fitsTheCommand(String line, String remedy) {
+    reject("source", "Raise scan.max_bytes, set scan.allow_bounded for a window or at_or_before");
+
+    assertThat(run(line.split(" "))).isEqualTo(2);
+    assertThat(err.toString()).contains(remedy).doesNotContain("for a window");
+  }
 }

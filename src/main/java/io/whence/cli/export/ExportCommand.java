@@ -207,15 +207,20 @@ public final class ExportCommand implements Callable<Integer> {
       ExportReader reader =
           new ExportReader(
               client, merge ? sorter : direct, printer, progress, merge ? Long.MAX_VALUE : limit);
-      search(reader, filters, plan.earlier, "earlier");
-      reader.read(filters, plan.ranges);
-      search(reader, filters, plan.later, "later");
+      try {
+        search(reader, filters, plan.earlier, "earlier");
+        reader.read(filters, plan.ranges);
+        search(reader, filters, plan.later, "later");
+      } catch (CallFailedException e) {
+        // With --merge, nothing is printed until every record has been read.
+        if (!merge && reader.records() > 0) {
+          note("the export is incomplete");
+        }
+        throw e;
+      }
       sorter.drainTo(printer);
       printer.flush();
       return reader.records();
-    } catch (CallFailedException e) {
-      note("the export is incomplete");
-      throw e;
     }
   }
 

@@ -73,7 +73,7 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
               Cells.number(isKnown(sum), sum.getOffsetLag()),
               records(sum),
               Cells.span(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
-              sum.getPartitionsUncounted() > 0
+              isSpanUnknown(group)
                   ? Cells.unknown()
                   : Cells.span(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
               new Cell(String.join(", ", summary.getUnsubscribedTopicsList()), Ink.YELLOW),
@@ -101,7 +101,8 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
               CsvTable.optional(isKnown(sum), sum.getOffsetLag()),
               CsvTable.optional(counted, sum.getRecordLag()),
               CsvTable.optional(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
-              CsvTable.optional(counted && sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
+              CsvTable.optional(
+                  isKnown(sum) && !isSpanUnknown(group) && sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
               String.join(" ", summary.getUnsubscribedTopicsList()),
               notes(group).text());
         });
@@ -147,11 +148,12 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
           status(lag.getStatus()),
           notes(lag));
     }
-    addSum(table, group.getSum());
+    addSum(table, group);
     return table;
   }
 
-  private static void addSum(TextTable table, LagSum sum) {
+  private static void addSum(TextTable table, GroupLag group) {
+    LagSum sum = group.getSum();
     table.sum(
         "sum",
         sum.getPartitionCount(),
@@ -160,9 +162,7 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
         Cells.number(isKnown(sum), sum.getOffsetLag()),
         records(sum),
         max(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
-        sum.getPartitionsUncounted() > 0
-            ? Cells.unknown()
-            : max(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
+        isSpanUnknown(group) ? Cells.unknown() : max(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
         "",
         notes(sum));
   }
@@ -175,6 +175,14 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
 
   private static boolean isUncounted(PartitionLag lag) {
     return lag.hasOffsetLag() && !lag.hasRecordLag();
+  }
+
+  /** A partition can have a span although its records were not counted. */
+  private static boolean isSpanUnknown(GroupLag group) {
+    return group.getPartitionsList().stream()
+            .filter(lag -> isUncounted(lag) && lag.hasSpanMs())
+            .count()
+        < group.getSum().getPartitionsUncounted();
   }
 
   private static Cell records(LagSum sum) {

@@ -1,6 +1,5 @@
 package io.whence.cli.group;
 
-import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.Ink;
@@ -163,7 +162,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
             .anyMatch(
                 reset -> isUnknown(reset, reset.hasRecordsSkipped() && reset.hasRecordsReplayed()));
     if (unknown) {
-      output.note(ScanBudgetOption.UNKNOWN_NOTE);
+      output.note("<=: upper bound from the offsets; to count, raise --scan-budget (up to 1G)");
     }
     if (unknown || !shared.isEmpty()) {
       output.line("");
@@ -178,18 +177,27 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
   private static Cell total(
       List<PlannedReset> resets,
       Predicate<PlannedReset> counted,
-      ToLongFunction<PlannedReset> count) {
+      ToLongFunction<PlannedReset> count,
+      int direction) {
+    long sum = 0;
+    for (PlannedReset reset : resets) {
+      // Offsets also cover gaps and transaction markers, so their distance is an upper bound.
+      sum +=
+          isUnknown(reset, counted.test(reset))
+              ? Math.max(0, direction * (reset.getPlannedOffset() - reset.getOffsetBefore()))
+              : count.applyAsLong(reset);
+    }
     return resets.stream().anyMatch(reset -> isUnknown(reset, counted.test(reset)))
-        ? Cells.unknown()
-        : Cells.number(resets.stream().anyMatch(counted), resets.stream().mapToLong(count).sum());
+        ? new Cell("<=" + sum, Ink.YELLOW)
+        : Cells.number(resets.stream().anyMatch(counted), sum);
   }
 
   private static Cell skipped(List<PlannedReset> resets) {
-    return total(resets, PlannedReset::hasRecordsSkipped, PlannedReset::getRecordsSkipped);
+    return total(resets, PlannedReset::hasRecordsSkipped, PlannedReset::getRecordsSkipped, 1);
   }
 
   private static Cell replayed(List<PlannedReset> resets) {
-    return total(resets, PlannedReset::hasRecordsReplayed, PlannedReset::getRecordsReplayed);
+    return total(resets, PlannedReset::hasRecordsReplayed, PlannedReset::getRecordsReplayed, -1);
   }
 
   private static Cell outcome(PlanOutcome outcome) {

@@ -30,13 +30,17 @@ import io.whence.v1.PlanResetResponse;
 import io.whence.v1.PlannedReset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * Plans resets and applies them: all plans are shown, and all are fit to be applied, before the
@@ -85,6 +89,8 @@ public final class ResetCommand implements Callable<Integer> {
 
   @ArgGroup(exclusive = true, multiplicity = "1")
   private ResetTargetChoice target = new ResetTargetChoice();
+
+  @Spec private @Nullable CommandSpec spec;
 
   @ArgGroup(exclusive = true, multiplicity = "0..1")
   private Mode mode = new Mode();
@@ -155,7 +161,9 @@ public final class ResetCommand implements Callable<Integer> {
       return file.get()
           .requests(base.build(), row -> fallbacks.keeps(row, preview, !unattended, output));
     }
-    base.setTarget(target.target(times));
+    List<String> arguments =
+        Objects.requireNonNull(spec).commandLine().getParseResult().expandedArgs();
+    base.setTarget(target.target(times, arguments));
     return scope.groups(client, server.source(), output).entrySet().stream()
         .map(group -> base.clone().setGroup(group.getKey()).addAllTopics(group.getValue()).build())
         .toList();

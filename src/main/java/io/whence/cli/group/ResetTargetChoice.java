@@ -10,6 +10,7 @@ import io.whence.v1.ResetToLatest;
 import io.whence.v1.ResetToMaxTimestamp;
 import io.whence.v1.ResetToSourceGroup;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -113,10 +114,11 @@ final class ResetTargetChoice {
   }
 
   /** Returns a target other than a file as it is sent. */
-  ResetTarget target(TimeOptions options) {
+  ResetTarget target(TimeOptions options, List<String> arguments) {
     ResetTarget.Builder target = ResetTarget.newBuilder();
     if (time != null) {
-      TimeText text = TimeText.parse("--to-time", time, options);
+      boolean alias = arguments.stream().anyMatch(word -> word.startsWith("--to-datetime"));
+      TimeText text = TimeText.parse(alias ? "--to-datetime" : "--to-time", time, options);
       note = text.note();
       target.setAtOrAfter(text.point());
     } else if (duration != null) {

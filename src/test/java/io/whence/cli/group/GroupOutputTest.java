@@ -58,7 +58,7 @@ class GroupOutputTest extends CommandFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {80, 120})
-  void uncountedPlan_showsUnknownAndFits(int width) {
+  void uncountedPlan_showsUpperBoundAndFits(int width) {
     System.setProperty("whence.columns", "" + width);
     server.answer(
         ResetAnswers.plan(
@@ -79,8 +79,8 @@ class GroupOutputTest extends CommandFixture {
     assertThat(server.request(PlanResetRequest.class).getScan().getMaxBytes()).isEqualTo(1024);
     assertThat(out.toString().lines()).allMatch(line -> line.length() <= width);
     assertThat(out.toString())
-        .containsPattern("9000000000 +42 +0\\D+unknown")
-        .containsPattern("sum\\s+1 +0\\D+unknown")
+        .containsPattern("9000000000 +42 +0\\D+<=8999999958")
+        .containsPattern("sum\\s+1 +0\\D+<=8999999958")
         .containsOnlyOnce("--scan-budget");
   }
 
@@ -142,5 +142,33 @@ class GroupOutputTest extends CommandFixture {
           .setNextOffset(5);
     }
     return response.build();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lag g, max 5.000 s", "lag g --sum, 5.000 s", "lag g --sum --format csv, 5000"})
+  void uncountedLag_keepsKnownSpan(String line, String span) {
+    server.answer(
+        GetGroupLagResponse.newBuilder()
+            .addResults(
+                GroupLag.newBuilder()
+                    .setGroup("g")
+                    .setExists(true)
+                    .setSum(
+                        LagSum.newBuilder()
+                            .setPartitionCount(1)
+                            .setPartitionsUncounted(1)
+                            .setMaxSpanMs(5000))
+                    .addPartitions(PartitionLag.newBuilder().setOffsetLag(70).setSpanMs(5000)))
+            .build());
+
+    assertThat(run(line.split(" "))).isZero();
+    assertThat(out.toString()).contains(span);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--to-time", "--to-datetime"})
+  void invalidTime_namesTheTypedFlag(String flag) {
+    assertThat(run("reset", "g", flag, "2024-03-09T02:00")).isEqualTo(2);
+    assertThat(err.toString()).contains(flag + " '2024-03-09T02:00'");
   }
 }
