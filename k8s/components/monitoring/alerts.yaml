@@ -40,7 +40,7 @@ spec:
             description: '{{ $labels.instance }}: {{ $labels.rpc }} failed {{ $value | humanize }} times in 10 minutes. Check the ERROR logs.'
             runbook_url: 'docs/OPERATING.md#whencefaults'
         - alert: WhenceCallsUnavailable
-          expr: 'sum by (instance) (rate(whence_calls_seconds_count{status="UNAVAILABLE",rpc!~"WatchTimestamp|StreamResolveTimestamp|other"}[5m])) / sum by (instance) (rate(whence_calls_seconds_count{rpc!~"WatchTimestamp|StreamResolveTimestamp|other"}[5m])) > 0.01'
+          expr: 'sum by (instance) (rate(whence_calls_seconds_count{status="UNAVAILABLE",rpc!~"WatchTimestamp|StreamResolveTimestamp|ExportRecords|other"}[5m])) / sum by (instance) (rate(whence_calls_seconds_count{rpc!~"WatchTimestamp|StreamResolveTimestamp|ExportRecords|other"}[5m])) > 0.01'
           for: 10m
           labels:
             severity: critical
@@ -49,7 +49,7 @@ spec:
             description: '{{ $labels.instance }}: {{ $value | humanizePercentage }} of unary calls are failing.'
             runbook_url: 'docs/OPERATING.md#whencecallsunavailable'
         - alert: WhenceDeadlinesPass
-          expr: 'sum by (instance, rpc) (rate(whence_calls_seconds_count{status="DEADLINE_EXCEEDED",rpc!~"WatchTimestamp|StreamResolveTimestamp|other"}[5m])) / sum by (instance, rpc) (rate(whence_calls_seconds_count{rpc!~"WatchTimestamp|StreamResolveTimestamp|other"}[5m])) > 0.01'
+          expr: 'sum by (instance, rpc) (rate(whence_calls_seconds_count{status="DEADLINE_EXCEEDED",rpc!~"WatchTimestamp|StreamResolveTimestamp|ExportRecords|other"}[5m])) / sum by (instance, rpc) (rate(whence_calls_seconds_count{rpc!~"WatchTimestamp|StreamResolveTimestamp|ExportRecords|other"}[5m])) > 0.01'
           for: 10m
           labels:
             severity: warning

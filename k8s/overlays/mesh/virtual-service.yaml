@@ -91,6 +91,8 @@ spec:
         - uri:
             exact: /whence.v1.ResolverService/WatchTimestamp
         - uri:
+            exact: /whence.v1.ExportService/ExportRecords
+        - uri:
             exact: /whence.v1.ResolverService/StreamResolveTimestamp
       retries:
         attempts: 0

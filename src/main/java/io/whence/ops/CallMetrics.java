@@ -22,6 +22,7 @@ public class CallMetrics implements CallListener {
           "ResolveTimestamp",
           "StreamResolveTimestamp",
           "WatchTimestamp",
+          "ExportRecords",
           "ResolveWindow",
           "ResolveOffset",
           "CreateTopic",

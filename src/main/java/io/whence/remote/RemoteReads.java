@@ -24,7 +24,7 @@ public final class RemoteReads {
 
   private static final int MIN_ROUND_BYTES = 64 << 10;
   private static final int SCAN_FETCH_BYTES = 256 << 10;
-  private static final long MAX_SCAN_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long MAX_SCAN_NANOS = TimeUnit.SECONDS.toNanos(15);
   private static final long SLOW_ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**

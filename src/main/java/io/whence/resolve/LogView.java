@@ -89,7 +89,8 @@ public final class LogView {
     try {
       return new PositionResolver(search).resolve(position);
     } catch (WhenceException e) {
-      if (!(position instanceof Position.Earliest) || !RemoteSearch.isUnavailable(e)) {
+      if (!(position instanceof Position.Earliest)
+          || e.reason() != ErrorReason.LEADER_UNAVAILABLE) {
         throw e;
       }
       // The oldest record may be in slow remote storage, but its offset is known.

@@ -50,7 +50,10 @@ public final class TestLogs {
             true, logStartOffset, null, null, 0, false, null, LogMemory.usual(), LogEvents.NOOP);
     try {
       ArchivedLog.Loaded loaded = ArchivedLog.load(directory, rules);
-      if (!loaded.warnings().isEmpty() || !loaded.log().damages().isEmpty()) {
+      // Generated logs have compaction gaps between segments, which only cause a warning.
+      if (!loaded.warnings().stream()
+              .allMatch(text -> text.contains("unless the topic was compacted"))
+          || !loaded.log().damages().isEmpty()) {
         throw new AssertionError(loaded.warnings() + " " + loaded.log().damages());
       }
       return new Loaded(loaded.log());

@@ -41,12 +41,12 @@ public final class CallAccess {
   private final AuditLog log;
 
   /** Each distinct denial is audited once per call. */
-  private final Map<Check, WhenceException> denials = new ConcurrentHashMap<>();
+  private final Map<Check, WhenceException> denials;
 
   /** The checks that a stream has passed, to repeat after a policy change. */
   private final Set<Check> passed;
 
-  private final Set<Resource> partlyHiddenGroups = ConcurrentHashMap.newKeySet();
+  private final Set<Resource> partlyHiddenGroups;
 
   /** {@code principal} and {@code entitlements} are null if the server has no policy. */
   CallAccess(
@@ -58,6 +58,9 @@ public final class CallAccess {
     this.principal = principal;
     this.entitlements = entitlements;
     this.log = log;
+    // Without a policy, no resource is denied or hidden.
+    denials = entitlements == null ? Map.of() : new ConcurrentHashMap<>();
+    partlyHiddenGroups = entitlements == null ? Set.of() : ConcurrentHashMap.newKeySet();
     passed = request.kind() == AccessRequest.Kind.STREAM ? ConcurrentHashMap.newKeySet() : Set.of();
   }
 
