@@ -11,6 +11,7 @@ import io.whence.testkit.Command;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.OidcIssuer;
+import io.whence.testkit.Tags;
 import io.whence.testkit.TextCalls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,10 +23,12 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged server with mutual TLS, an OIDC issuer and a policy, in front of a real broker. */
+@Tag(Tags.SLOW)
 class AccessProcessIT {
   private static final String POLICY =
       TextCalls.tokens("ci")

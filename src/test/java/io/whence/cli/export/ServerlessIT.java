@@ -13,6 +13,7 @@ import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaSecurity;
 import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.PlanResetRequest;
@@ -37,12 +38,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs commands with --bootstrap-server against a broker that requires SASL and TLS. */
+@Tag(Tags.SLOW)
 class ServerlessIT {
   private static final long START = 1_709_949_600_000L;
   private static final int PARTITIONS = 10;
