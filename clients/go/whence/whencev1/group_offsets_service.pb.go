@@ -225,7 +225,8 @@ const (
 	GroupKind_GROUP_KIND_CLASSIC GroupKind = 2
 	// The group uses Kafka's consumer protocol (KIP-848).
 	GroupKind_GROUP_KIND_CONSUMER GroupKind = 3
-	// The group uses the Kafka Streams protocol (KIP-1071).
+	// The group uses the Kafka Streams protocol (KIP-1071). Without include_members, it is
+	// reported as GROUP_KIND_CONSUMER.
 	GroupKind_GROUP_KIND_STREAMS GroupKind = 4
 	// A share group (KIP-932). Whence lists it but cannot read or change its offsets.
 	GroupKind_GROUP_KIND_SHARE GroupKind = 5

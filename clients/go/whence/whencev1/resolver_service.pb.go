@@ -24,6 +24,63 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// The tiered storage positions of ListOffsets. A broker that lacks one fails with UNSUPPORTED.
+type TieredBoundary int32
+
+const (
+	// Rejected.
+	TieredBoundary_TIERED_BOUNDARY_UNSPECIFIED TieredBoundary = 0
+	// The first offset on the leader's disk.
+	TieredBoundary_TIERED_BOUNDARY_EARLIEST_LOCAL TieredBoundary = 1
+	// The last offset in remote storage.
+	TieredBoundary_TIERED_BOUNDARY_LATEST_TIERED TieredBoundary = 2
+	// The first offset that is not in remote storage yet.
+	TieredBoundary_TIERED_BOUNDARY_EARLIEST_PENDING_UPLOAD TieredBoundary = 3
+)
+
+// Enum value maps for TieredBoundary.
+var (
+	TieredBoundary_name = map[int32]string{
+		0: "TIERED_BOUNDARY_UNSPECIFIED",
+		1: "TIERED_BOUNDARY_EARLIEST_LOCAL",
+		2: "TIERED_BOUNDARY_LATEST_TIERED",
+		3: "TIERED_BOUNDARY_EARLIEST_PENDING_UPLOAD",
+	}
+	TieredBoundary_value = map[string]int32{
+		"TIERED_BOUNDARY_UNSPECIFIED":             0,
+		"TIERED_BOUNDARY_EARLIEST_LOCAL":          1,
+		"TIERED_BOUNDARY_LATEST_TIERED":           2,
+		"TIERED_BOUNDARY_EARLIEST_PENDING_UPLOAD": 3,
+	}
+)
+
+func (x TieredBoundary) Enum() *TieredBoundary {
+	p := new(TieredBoundary)
+	*p = x
+	return p
+}
+
+func (x TieredBoundary) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (TieredBoundary) Descriptor() protoreflect.EnumDescriptor {
+	return file_whence_v1_resolver_service_proto_enumTypes[0].Descriptor()
+}
+
+func (TieredBoundary) Type() protoreflect.EnumType {
+	return &file_whence_v1_resolver_service_proto_enumTypes[0]
+}
+
+func (x TieredBoundary) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use TieredBoundary.Descriptor instead.
+func (TieredBoundary) EnumDescriptor() ([]byte, []int) {
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{0}
+}
+
 // The kind of a position, echoed in results.
 type PositionKind int32
 
@@ -42,6 +99,8 @@ const (
 	PositionKind_POSITION_KIND_LATEST PositionKind = 5
 	// Largest timestamp.
 	PositionKind_POSITION_KIND_MAX_TIMESTAMP PositionKind = 6
+	// A boundary of tiered storage.
+	PositionKind_POSITION_KIND_TIERED_BOUNDARY PositionKind = 7
 )
 
 // Enum value maps for PositionKind.
@@ -54,15 +113,17 @@ var (
 		4: "POSITION_KIND_EARLIEST",
 		5: "POSITION_KIND_LATEST",
 		6: "POSITION_KIND_MAX_TIMESTAMP",
+		7: "POSITION_KIND_TIERED_BOUNDARY",
 	}
 	PositionKind_value = map[string]int32{
-		"POSITION_KIND_UNSPECIFIED":   0,
-		"POSITION_KIND_AT_OR_AFTER":   1,
-		"POSITION_KIND_AT_OR_BEFORE":  2,
-		"POSITION_KIND_ALL_AFTER":     3,
-		"POSITION_KIND_EARLIEST":      4,
-		"POSITION_KIND_LATEST":        5,
-		"POSITION_KIND_MAX_TIMESTAMP": 6,
+		"POSITION_KIND_UNSPECIFIED":     0,
+		"POSITION_KIND_AT_OR_AFTER":     1,
+		"POSITION_KIND_AT_OR_BEFORE":    2,
+		"POSITION_KIND_ALL_AFTER":       3,
+		"POSITION_KIND_EARLIEST":        4,
+		"POSITION_KIND_LATEST":          5,
+		"POSITION_KIND_MAX_TIMESTAMP":   6,
+		"POSITION_KIND_TIERED_BOUNDARY": 7,
 	}
 )
 
@@ -77,11 +138,11 @@ func (x PositionKind) String() string {
 }
 
 func (PositionKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_whence_v1_resolver_service_proto_enumTypes[0].Descriptor()
+	return file_whence_v1_resolver_service_proto_enumTypes[1].Descriptor()
 }
 
 func (PositionKind) Type() protoreflect.EnumType {
-	return &file_whence_v1_resolver_service_proto_enumTypes[0]
+	return &file_whence_v1_resolver_service_proto_enumTypes[1]
 }
 
 func (x PositionKind) Number() protoreflect.EnumNumber {
@@ -90,7 +151,7 @@ func (x PositionKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PositionKind.Descriptor instead.
 func (PositionKind) EnumDescriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{0}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{1}
 }
 
 // A time-based or named position in a log.
@@ -106,6 +167,7 @@ type Position struct {
 	//	*Position_Earliest
 	//	*Position_Latest
 	//	*Position_MaxTimestamp
+	//	*Position_TieredBoundary
 	Kind          isPosition_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -202,6 +264,15 @@ func (x *Position) GetMaxTimestamp() *MaxTimestampPosition {
 	return nil
 }
 
+func (x *Position) GetTieredBoundary() TieredBoundary {
+	if x != nil {
+		if x, ok := x.Kind.(*Position_TieredBoundary); ok {
+			return x.TieredBoundary
+		}
+	}
+	return TieredBoundary_TIERED_BOUNDARY_UNSPECIFIED
+}
+
 type isPosition_Kind interface {
 	isPosition_Kind()
 }
@@ -237,6 +308,13 @@ type Position_MaxTimestamp struct {
 	MaxTimestamp *MaxTimestampPosition `protobuf:"bytes,6,opt,name=max_timestamp,json=maxTimestamp,proto3,oneof"`
 }
 
+type Position_TieredBoundary struct {
+	// A boundary of tiered storage. Only the brokers of a Kafka source can report it; other sources
+	// and local_only fail with NOT_FOLLOWED. The result has no record, and is EMPTY if the partition
+	// has no such boundary.
+	TieredBoundary TieredBoundary `protobuf:"varint,7,opt,name=tiered_boundary,json=tieredBoundary,proto3,enum=whence.v1.TieredBoundary,oneof"`
+}
+
 func (*Position_AtOrAfter) isPosition_Kind() {}
 
 func (*Position_AtOrBefore) isPosition_Kind() {}
@@ -248,6 +326,8 @@ func (*Position_Earliest) isPosition_Kind() {}
 func (*Position_Latest) isPosition_Kind() {}
 
 func (*Position_MaxTimestamp) isPosition_Kind() {}
+
+func (*Position_TieredBoundary) isPosition_Kind() {}
 
 // The log start offset.
 type EarliestPosition struct {
@@ -2461,7 +2541,7 @@ var File_whence_v1_resolver_service_proto protoreflect.FileDescriptor
 
 const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\n" +
-	" whence/v1/resolver_service.proto\x12\twhence.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x16whence/v1/common.proto\"\xf1\x02\n" +
+	" whence/v1/resolver_service.proto\x12\twhence.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x16whence/v1/common.proto\"\xb7\x03\n" +
 	"\bPosition\x126\n" +
 	"\vat_or_after\x18\x01 \x01(\v2\x14.whence.v1.TimePointH\x00R\tatOrAfter\x128\n" +
 	"\fat_or_before\x18\x02 \x01(\v2\x14.whence.v1.TimePointH\x00R\n" +
@@ -2469,7 +2549,8 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\tall_after\x18\x03 \x01(\v2\x14.whence.v1.TimePointH\x00R\ballAfter\x129\n" +
 	"\bearliest\x18\x04 \x01(\v2\x1b.whence.v1.EarliestPositionH\x00R\bearliest\x123\n" +
 	"\x06latest\x18\x05 \x01(\v2\x19.whence.v1.LatestPositionH\x00R\x06latest\x12F\n" +
-	"\rmax_timestamp\x18\x06 \x01(\v2\x1f.whence.v1.MaxTimestampPositionH\x00R\fmaxTimestampB\x06\n" +
+	"\rmax_timestamp\x18\x06 \x01(\v2\x1f.whence.v1.MaxTimestampPositionH\x00R\fmaxTimestamp\x12D\n" +
+	"\x0ftiered_boundary\x18\a \x01(\x0e2\x19.whence.v1.TieredBoundaryH\x00R\x0etieredBoundaryB\x06\n" +
 	"\x04kind\"\x12\n" +
 	"\x10EarliestPosition\"\x10\n" +
 	"\x0eLatestPosition\"\x16\n" +
@@ -2654,7 +2735,12 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x06origin\x18\a \x01(\x0e2\x11.whence.v1.OriginR\x06origin\x12&\n" +
 	"\fstaleness_ms\x18\b \x01(\x03H\x00R\vstalenessMs\x88\x01\x01\x12/\n" +
 	"\x05error\x18\t \x01(\v2\x19.whence.v1.PartitionErrorR\x05errorB\x0f\n" +
-	"\r_staleness_ms*\xe0\x01\n" +
+	"\r_staleness_ms*\xa5\x01\n" +
+	"\x0eTieredBoundary\x12\x1f\n" +
+	"\x1bTIERED_BOUNDARY_UNSPECIFIED\x10\x00\x12\"\n" +
+	"\x1eTIERED_BOUNDARY_EARLIEST_LOCAL\x10\x01\x12!\n" +
+	"\x1dTIERED_BOUNDARY_LATEST_TIERED\x10\x02\x12+\n" +
+	"'TIERED_BOUNDARY_EARLIEST_PENDING_UPLOAD\x10\x03*\x83\x02\n" +
 	"\fPositionKind\x12\x1d\n" +
 	"\x19POSITION_KIND_UNSPECIFIED\x10\x00\x12\x1d\n" +
 	"\x19POSITION_KIND_AT_OR_AFTER\x10\x01\x12\x1e\n" +
@@ -2662,7 +2748,8 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x17POSITION_KIND_ALL_AFTER\x10\x03\x12\x1a\n" +
 	"\x16POSITION_KIND_EARLIEST\x10\x04\x12\x18\n" +
 	"\x14POSITION_KIND_LATEST\x10\x05\x12\x1f\n" +
-	"\x1bPOSITION_KIND_MAX_TIMESTAMP\x10\x062\xe2\x03\n" +
+	"\x1bPOSITION_KIND_MAX_TIMESTAMP\x10\x06\x12!\n" +
+	"\x1dPOSITION_KIND_TIERED_BOUNDARY\x10\a2\xe2\x03\n" +
 	"\x0fResolverService\x12[\n" +
 	"\x10ResolveTimestamp\x12\".whence.v1.ResolveTimestampRequest\x1a#.whence.v1.ResolveTimestampResponse\x12q\n" +
 	"\x16StreamResolveTimestamp\x12(.whence.v1.StreamResolveTimestampRequest\x1a).whence.v1.StreamResolveTimestampResponse(\x010\x01\x12W\n" +
@@ -2683,125 +2770,127 @@ func file_whence_v1_resolver_service_proto_rawDescGZIP() []byte {
 	return file_whence_v1_resolver_service_proto_rawDescData
 }
 
-var file_whence_v1_resolver_service_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_whence_v1_resolver_service_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
 var file_whence_v1_resolver_service_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
 var file_whence_v1_resolver_service_proto_goTypes = []any{
-	(PositionKind)(0),                      // 0: whence.v1.PositionKind
-	(*Position)(nil),                       // 1: whence.v1.Position
-	(*EarliestPosition)(nil),               // 2: whence.v1.EarliestPosition
-	(*LatestPosition)(nil),                 // 3: whence.v1.LatestPosition
-	(*MaxTimestampPosition)(nil),           // 4: whence.v1.MaxTimestampPosition
-	(*ResolveTimestampRequest)(nil),        // 5: whence.v1.ResolveTimestampRequest
-	(*TimestampQuery)(nil),                 // 6: whence.v1.TimestampQuery
-	(*ResolveTimestampResponse)(nil),       // 7: whence.v1.ResolveTimestampResponse
-	(*TimestampQueryResult)(nil),           // 8: whence.v1.TimestampQueryResult
-	(*TimestampAnswer)(nil),                // 9: whence.v1.TimestampAnswer
-	(*StreamResolveTimestampRequest)(nil),  // 10: whence.v1.StreamResolveTimestampRequest
-	(*StreamResolveTimestampResponse)(nil), // 11: whence.v1.StreamResolveTimestampResponse
-	(*WatchTimestampRequest)(nil),          // 12: whence.v1.WatchTimestampRequest
-	(*WatchQuery)(nil),                     // 13: whence.v1.WatchQuery
-	(*WatchTimestampResponse)(nil),         // 14: whence.v1.WatchTimestampResponse
-	(*WatchStarted)(nil),                   // 15: whence.v1.WatchStarted
-	(*WatchedPartition)(nil),               // 16: whence.v1.WatchedPartition
-	(*WatchProgress)(nil),                  // 17: whence.v1.WatchProgress
-	(*WatchDone)(nil),                      // 18: whence.v1.WatchDone
-	(*ResolveWindowRequest)(nil),           // 19: whence.v1.ResolveWindowRequest
-	(*WindowQuery)(nil),                    // 20: whence.v1.WindowQuery
-	(*ResolveWindowResponse)(nil),          // 21: whence.v1.ResolveWindowResponse
-	(*WindowQueryResult)(nil),              // 22: whence.v1.WindowQueryResult
-	(*WindowAnswer)(nil),                   // 23: whence.v1.WindowAnswer
-	(*ResolveOffsetRequest)(nil),           // 24: whence.v1.ResolveOffsetRequest
-	(*OffsetQuery)(nil),                    // 25: whence.v1.OffsetQuery
-	(*ResolveOffsetResponse)(nil),          // 26: whence.v1.ResolveOffsetResponse
-	(*OffsetQueryResult)(nil),              // 27: whence.v1.OffsetQueryResult
-	(*OffsetAnswer)(nil),                   // 28: whence.v1.OffsetAnswer
-	(*TimePoint)(nil),                      // 29: whence.v1.TimePoint
-	(IsolationLevel)(0),                    // 30: whence.v1.IsolationLevel
-	(*ScanOptions)(nil),                    // 31: whence.v1.ScanOptions
-	(*PartitionError)(nil),                 // 32: whence.v1.PartitionError
-	(Outcome)(0),                           // 33: whence.v1.Outcome
-	(*RecordInfo)(nil),                     // 34: whence.v1.RecordInfo
-	(*LogBounds)(nil),                      // 35: whence.v1.LogBounds
-	(Origin)(0),                            // 36: whence.v1.Origin
-	(*BoundedResult)(nil),                  // 37: whence.v1.BoundedResult
-	(*durationpb.Duration)(nil),            // 38: google.protobuf.Duration
-	(*OffsetRange)(nil),                    // 39: whence.v1.OffsetRange
+	(TieredBoundary)(0),                    // 0: whence.v1.TieredBoundary
+	(PositionKind)(0),                      // 1: whence.v1.PositionKind
+	(*Position)(nil),                       // 2: whence.v1.Position
+	(*EarliestPosition)(nil),               // 3: whence.v1.EarliestPosition
+	(*LatestPosition)(nil),                 // 4: whence.v1.LatestPosition
+	(*MaxTimestampPosition)(nil),           // 5: whence.v1.MaxTimestampPosition
+	(*ResolveTimestampRequest)(nil),        // 6: whence.v1.ResolveTimestampRequest
+	(*TimestampQuery)(nil),                 // 7: whence.v1.TimestampQuery
+	(*ResolveTimestampResponse)(nil),       // 8: whence.v1.ResolveTimestampResponse
+	(*TimestampQueryResult)(nil),           // 9: whence.v1.TimestampQueryResult
+	(*TimestampAnswer)(nil),                // 10: whence.v1.TimestampAnswer
+	(*StreamResolveTimestampRequest)(nil),  // 11: whence.v1.StreamResolveTimestampRequest
+	(*StreamResolveTimestampResponse)(nil), // 12: whence.v1.StreamResolveTimestampResponse
+	(*WatchTimestampRequest)(nil),          // 13: whence.v1.WatchTimestampRequest
+	(*WatchQuery)(nil),                     // 14: whence.v1.WatchQuery
+	(*WatchTimestampResponse)(nil),         // 15: whence.v1.WatchTimestampResponse
+	(*WatchStarted)(nil),                   // 16: whence.v1.WatchStarted
+	(*WatchedPartition)(nil),               // 17: whence.v1.WatchedPartition
+	(*WatchProgress)(nil),                  // 18: whence.v1.WatchProgress
+	(*WatchDone)(nil),                      // 19: whence.v1.WatchDone
+	(*ResolveWindowRequest)(nil),           // 20: whence.v1.ResolveWindowRequest
+	(*WindowQuery)(nil),                    // 21: whence.v1.WindowQuery
+	(*ResolveWindowResponse)(nil),          // 22: whence.v1.ResolveWindowResponse
+	(*WindowQueryResult)(nil),              // 23: whence.v1.WindowQueryResult
+	(*WindowAnswer)(nil),                   // 24: whence.v1.WindowAnswer
+	(*ResolveOffsetRequest)(nil),           // 25: whence.v1.ResolveOffsetRequest
+	(*OffsetQuery)(nil),                    // 26: whence.v1.OffsetQuery
+	(*ResolveOffsetResponse)(nil),          // 27: whence.v1.ResolveOffsetResponse
+	(*OffsetQueryResult)(nil),              // 28: whence.v1.OffsetQueryResult
+	(*OffsetAnswer)(nil),                   // 29: whence.v1.OffsetAnswer
+	(*TimePoint)(nil),                      // 30: whence.v1.TimePoint
+	(IsolationLevel)(0),                    // 31: whence.v1.IsolationLevel
+	(*ScanOptions)(nil),                    // 32: whence.v1.ScanOptions
+	(*PartitionError)(nil),                 // 33: whence.v1.PartitionError
+	(Outcome)(0),                           // 34: whence.v1.Outcome
+	(*RecordInfo)(nil),                     // 35: whence.v1.RecordInfo
+	(*LogBounds)(nil),                      // 36: whence.v1.LogBounds
+	(Origin)(0),                            // 37: whence.v1.Origin
+	(*BoundedResult)(nil),                  // 38: whence.v1.BoundedResult
+	(*durationpb.Duration)(nil),            // 39: google.protobuf.Duration
+	(*OffsetRange)(nil),                    // 40: whence.v1.OffsetRange
 }
 var file_whence_v1_resolver_service_proto_depIdxs = []int32{
-	29, // 0: whence.v1.Position.at_or_after:type_name -> whence.v1.TimePoint
-	29, // 1: whence.v1.Position.at_or_before:type_name -> whence.v1.TimePoint
-	29, // 2: whence.v1.Position.all_after:type_name -> whence.v1.TimePoint
-	2,  // 3: whence.v1.Position.earliest:type_name -> whence.v1.EarliestPosition
-	3,  // 4: whence.v1.Position.latest:type_name -> whence.v1.LatestPosition
-	4,  // 5: whence.v1.Position.max_timestamp:type_name -> whence.v1.MaxTimestampPosition
-	30, // 6: whence.v1.ResolveTimestampRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	6,  // 7: whence.v1.ResolveTimestampRequest.queries:type_name -> whence.v1.TimestampQuery
-	31, // 8: whence.v1.ResolveTimestampRequest.scan:type_name -> whence.v1.ScanOptions
-	1,  // 9: whence.v1.TimestampQuery.position:type_name -> whence.v1.Position
-	8,  // 10: whence.v1.ResolveTimestampResponse.results:type_name -> whence.v1.TimestampQueryResult
-	0,  // 11: whence.v1.TimestampQueryResult.position_kind:type_name -> whence.v1.PositionKind
-	9,  // 12: whence.v1.TimestampQueryResult.answers:type_name -> whence.v1.TimestampAnswer
-	32, // 13: whence.v1.TimestampQueryResult.error:type_name -> whence.v1.PartitionError
-	33, // 14: whence.v1.TimestampAnswer.outcome:type_name -> whence.v1.Outcome
-	34, // 15: whence.v1.TimestampAnswer.record:type_name -> whence.v1.RecordInfo
-	35, // 16: whence.v1.TimestampAnswer.bounds:type_name -> whence.v1.LogBounds
-	36, // 17: whence.v1.TimestampAnswer.origin:type_name -> whence.v1.Origin
-	32, // 18: whence.v1.TimestampAnswer.error:type_name -> whence.v1.PartitionError
-	37, // 19: whence.v1.TimestampAnswer.bounded:type_name -> whence.v1.BoundedResult
-	5,  // 20: whence.v1.StreamResolveTimestampRequest.request:type_name -> whence.v1.ResolveTimestampRequest
-	7,  // 21: whence.v1.StreamResolveTimestampResponse.response:type_name -> whence.v1.ResolveTimestampResponse
-	32, // 22: whence.v1.StreamResolveTimestampResponse.error:type_name -> whence.v1.PartitionError
-	30, // 23: whence.v1.WatchTimestampRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	13, // 24: whence.v1.WatchTimestampRequest.queries:type_name -> whence.v1.WatchQuery
-	38, // 25: whence.v1.WatchTimestampRequest.progress_interval:type_name -> google.protobuf.Duration
-	29, // 26: whence.v1.WatchQuery.time:type_name -> whence.v1.TimePoint
-	15, // 27: whence.v1.WatchTimestampResponse.started:type_name -> whence.v1.WatchStarted
-	16, // 28: whence.v1.WatchTimestampResponse.partition:type_name -> whence.v1.WatchedPartition
-	17, // 29: whence.v1.WatchTimestampResponse.progress:type_name -> whence.v1.WatchProgress
-	18, // 30: whence.v1.WatchTimestampResponse.done:type_name -> whence.v1.WatchDone
-	9,  // 31: whence.v1.WatchedPartition.answer:type_name -> whence.v1.TimestampAnswer
-	30, // 32: whence.v1.ResolveWindowRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	20, // 33: whence.v1.ResolveWindowRequest.queries:type_name -> whence.v1.WindowQuery
-	31, // 34: whence.v1.ResolveWindowRequest.scan:type_name -> whence.v1.ScanOptions
-	29, // 35: whence.v1.WindowQuery.from:type_name -> whence.v1.TimePoint
-	29, // 36: whence.v1.WindowQuery.to:type_name -> whence.v1.TimePoint
-	22, // 37: whence.v1.ResolveWindowResponse.results:type_name -> whence.v1.WindowQueryResult
-	23, // 38: whence.v1.WindowQueryResult.answers:type_name -> whence.v1.WindowAnswer
-	32, // 39: whence.v1.WindowQueryResult.error:type_name -> whence.v1.PartitionError
-	33, // 40: whence.v1.WindowAnswer.outcome:type_name -> whence.v1.Outcome
-	39, // 41: whence.v1.WindowAnswer.range:type_name -> whence.v1.OffsetRange
-	34, // 42: whence.v1.WindowAnswer.first_record:type_name -> whence.v1.RecordInfo
-	34, // 43: whence.v1.WindowAnswer.last_record:type_name -> whence.v1.RecordInfo
-	35, // 44: whence.v1.WindowAnswer.bounds:type_name -> whence.v1.LogBounds
-	36, // 45: whence.v1.WindowAnswer.origin:type_name -> whence.v1.Origin
-	32, // 46: whence.v1.WindowAnswer.error:type_name -> whence.v1.PartitionError
-	37, // 47: whence.v1.WindowAnswer.bounded:type_name -> whence.v1.BoundedResult
-	30, // 48: whence.v1.ResolveOffsetRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	25, // 49: whence.v1.ResolveOffsetRequest.queries:type_name -> whence.v1.OffsetQuery
-	31, // 50: whence.v1.ResolveOffsetRequest.scan:type_name -> whence.v1.ScanOptions
-	27, // 51: whence.v1.ResolveOffsetResponse.results:type_name -> whence.v1.OffsetQueryResult
-	35, // 52: whence.v1.OffsetQueryResult.bounds:type_name -> whence.v1.LogBounds
-	28, // 53: whence.v1.OffsetQueryResult.answers:type_name -> whence.v1.OffsetAnswer
-	32, // 54: whence.v1.OffsetQueryResult.error:type_name -> whence.v1.PartitionError
-	33, // 55: whence.v1.OffsetAnswer.outcome:type_name -> whence.v1.Outcome
-	34, // 56: whence.v1.OffsetAnswer.record:type_name -> whence.v1.RecordInfo
-	36, // 57: whence.v1.OffsetAnswer.origin:type_name -> whence.v1.Origin
-	32, // 58: whence.v1.OffsetAnswer.error:type_name -> whence.v1.PartitionError
-	5,  // 59: whence.v1.ResolverService.ResolveTimestamp:input_type -> whence.v1.ResolveTimestampRequest
-	10, // 60: whence.v1.ResolverService.StreamResolveTimestamp:input_type -> whence.v1.StreamResolveTimestampRequest
-	12, // 61: whence.v1.ResolverService.WatchTimestamp:input_type -> whence.v1.WatchTimestampRequest
-	19, // 62: whence.v1.ResolverService.ResolveWindow:input_type -> whence.v1.ResolveWindowRequest
-	24, // 63: whence.v1.ResolverService.ResolveOffset:input_type -> whence.v1.ResolveOffsetRequest
-	7,  // 64: whence.v1.ResolverService.ResolveTimestamp:output_type -> whence.v1.ResolveTimestampResponse
-	11, // 65: whence.v1.ResolverService.StreamResolveTimestamp:output_type -> whence.v1.StreamResolveTimestampResponse
-	14, // 66: whence.v1.ResolverService.WatchTimestamp:output_type -> whence.v1.WatchTimestampResponse
-	21, // 67: whence.v1.ResolverService.ResolveWindow:output_type -> whence.v1.ResolveWindowResponse
-	26, // 68: whence.v1.ResolverService.ResolveOffset:output_type -> whence.v1.ResolveOffsetResponse
-	64, // [64:69] is the sub-list for method output_type
-	59, // [59:64] is the sub-list for method input_type
-	59, // [59:59] is the sub-list for extension type_name
-	59, // [59:59] is the sub-list for extension extendee
-	0,  // [0:59] is the sub-list for field type_name
+	30, // 0: whence.v1.Position.at_or_after:type_name -> whence.v1.TimePoint
+	30, // 1: whence.v1.Position.at_or_before:type_name -> whence.v1.TimePoint
+	30, // 2: whence.v1.Position.all_after:type_name -> whence.v1.TimePoint
+	3,  // 3: whence.v1.Position.earliest:type_name -> whence.v1.EarliestPosition
+	4,  // 4: whence.v1.Position.latest:type_name -> whence.v1.LatestPosition
+	5,  // 5: whence.v1.Position.max_timestamp:type_name -> whence.v1.MaxTimestampPosition
+	0,  // 6: whence.v1.Position.tiered_boundary:type_name -> whence.v1.TieredBoundary
+	31, // 7: whence.v1.ResolveTimestampRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	7,  // 8: whence.v1.ResolveTimestampRequest.queries:type_name -> whence.v1.TimestampQuery
+	32, // 9: whence.v1.ResolveTimestampRequest.scan:type_name -> whence.v1.ScanOptions
+	2,  // 10: whence.v1.TimestampQuery.position:type_name -> whence.v1.Position
+	9,  // 11: whence.v1.ResolveTimestampResponse.results:type_name -> whence.v1.TimestampQueryResult
+	1,  // 12: whence.v1.TimestampQueryResult.position_kind:type_name -> whence.v1.PositionKind
+	10, // 13: whence.v1.TimestampQueryResult.answers:type_name -> whence.v1.TimestampAnswer
+	33, // 14: whence.v1.TimestampQueryResult.error:type_name -> whence.v1.PartitionError
+	34, // 15: whence.v1.TimestampAnswer.outcome:type_name -> whence.v1.Outcome
+	35, // 16: whence.v1.TimestampAnswer.record:type_name -> whence.v1.RecordInfo
+	36, // 17: whence.v1.TimestampAnswer.bounds:type_name -> whence.v1.LogBounds
+	37, // 18: whence.v1.TimestampAnswer.origin:type_name -> whence.v1.Origin
+	33, // 19: whence.v1.TimestampAnswer.error:type_name -> whence.v1.PartitionError
+	38, // 20: whence.v1.TimestampAnswer.bounded:type_name -> whence.v1.BoundedResult
+	6,  // 21: whence.v1.StreamResolveTimestampRequest.request:type_name -> whence.v1.ResolveTimestampRequest
+	8,  // 22: whence.v1.StreamResolveTimestampResponse.response:type_name -> whence.v1.ResolveTimestampResponse
+	33, // 23: whence.v1.StreamResolveTimestampResponse.error:type_name -> whence.v1.PartitionError
+	31, // 24: whence.v1.WatchTimestampRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	14, // 25: whence.v1.WatchTimestampRequest.queries:type_name -> whence.v1.WatchQuery
+	39, // 26: whence.v1.WatchTimestampRequest.progress_interval:type_name -> google.protobuf.Duration
+	30, // 27: whence.v1.WatchQuery.time:type_name -> whence.v1.TimePoint
+	16, // 28: whence.v1.WatchTimestampResponse.started:type_name -> whence.v1.WatchStarted
+	17, // 29: whence.v1.WatchTimestampResponse.partition:type_name -> whence.v1.WatchedPartition
+	18, // 30: whence.v1.WatchTimestampResponse.progress:type_name -> whence.v1.WatchProgress
+	19, // 31: whence.v1.WatchTimestampResponse.done:type_name -> whence.v1.WatchDone
+	10, // 32: whence.v1.WatchedPartition.answer:type_name -> whence.v1.TimestampAnswer
+	31, // 33: whence.v1.ResolveWindowRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	21, // 34: whence.v1.ResolveWindowRequest.queries:type_name -> whence.v1.WindowQuery
+	32, // 35: whence.v1.ResolveWindowRequest.scan:type_name -> whence.v1.ScanOptions
+	30, // 36: whence.v1.WindowQuery.from:type_name -> whence.v1.TimePoint
+	30, // 37: whence.v1.WindowQuery.to:type_name -> whence.v1.TimePoint
+	23, // 38: whence.v1.ResolveWindowResponse.results:type_name -> whence.v1.WindowQueryResult
+	24, // 39: whence.v1.WindowQueryResult.answers:type_name -> whence.v1.WindowAnswer
+	33, // 40: whence.v1.WindowQueryResult.error:type_name -> whence.v1.PartitionError
+	34, // 41: whence.v1.WindowAnswer.outcome:type_name -> whence.v1.Outcome
+	40, // 42: whence.v1.WindowAnswer.range:type_name -> whence.v1.OffsetRange
+	35, // 43: whence.v1.WindowAnswer.first_record:type_name -> whence.v1.RecordInfo
+	35, // 44: whence.v1.WindowAnswer.last_record:type_name -> whence.v1.RecordInfo
+	36, // 45: whence.v1.WindowAnswer.bounds:type_name -> whence.v1.LogBounds
+	37, // 46: whence.v1.WindowAnswer.origin:type_name -> whence.v1.Origin
+	33, // 47: whence.v1.WindowAnswer.error:type_name -> whence.v1.PartitionError
+	38, // 48: whence.v1.WindowAnswer.bounded:type_name -> whence.v1.BoundedResult
+	31, // 49: whence.v1.ResolveOffsetRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	26, // 50: whence.v1.ResolveOffsetRequest.queries:type_name -> whence.v1.OffsetQuery
+	32, // 51: whence.v1.ResolveOffsetRequest.scan:type_name -> whence.v1.ScanOptions
+	28, // 52: whence.v1.ResolveOffsetResponse.results:type_name -> whence.v1.OffsetQueryResult
+	36, // 53: whence.v1.OffsetQueryResult.bounds:type_name -> whence.v1.LogBounds
+	29, // 54: whence.v1.OffsetQueryResult.answers:type_name -> whence.v1.OffsetAnswer
+	33, // 55: whence.v1.OffsetQueryResult.error:type_name -> whence.v1.PartitionError
+	34, // 56: whence.v1.OffsetAnswer.outcome:type_name -> whence.v1.Outcome
+	35, // 57: whence.v1.OffsetAnswer.record:type_name -> whence.v1.RecordInfo
+	37, // 58: whence.v1.OffsetAnswer.origin:type_name -> whence.v1.Origin
+	33, // 59: whence.v1.OffsetAnswer.error:type_name -> whence.v1.PartitionError
+	6,  // 60: whence.v1.ResolverService.ResolveTimestamp:input_type -> whence.v1.ResolveTimestampRequest
+	11, // 61: whence.v1.ResolverService.StreamResolveTimestamp:input_type -> whence.v1.StreamResolveTimestampRequest
+	13, // 62: whence.v1.ResolverService.WatchTimestamp:input_type -> whence.v1.WatchTimestampRequest
+	20, // 63: whence.v1.ResolverService.ResolveWindow:input_type -> whence.v1.ResolveWindowRequest
+	25, // 64: whence.v1.ResolverService.ResolveOffset:input_type -> whence.v1.ResolveOffsetRequest
+	8,  // 65: whence.v1.ResolverService.ResolveTimestamp:output_type -> whence.v1.ResolveTimestampResponse
+	12, // 66: whence.v1.ResolverService.StreamResolveTimestamp:output_type -> whence.v1.StreamResolveTimestampResponse
+	15, // 67: whence.v1.ResolverService.WatchTimestamp:output_type -> whence.v1.WatchTimestampResponse
+	22, // 68: whence.v1.ResolverService.ResolveWindow:output_type -> whence.v1.ResolveWindowResponse
+	27, // 69: whence.v1.ResolverService.ResolveOffset:output_type -> whence.v1.ResolveOffsetResponse
+	65, // [65:70] is the sub-list for method output_type
+	60, // [60:65] is the sub-list for method input_type
+	60, // [60:60] is the sub-list for extension type_name
+	60, // [60:60] is the sub-list for extension extendee
+	0,  // [0:60] is the sub-list for field type_name
 }
 
 func init() { file_whence_v1_resolver_service_proto_init() }
@@ -2817,6 +2906,7 @@ func file_whence_v1_resolver_service_proto_init() {
 		(*Position_Earliest)(nil),
 		(*Position_Latest)(nil),
 		(*Position_MaxTimestamp)(nil),
+		(*Position_TieredBoundary)(nil),
 	}
 	file_whence_v1_resolver_service_proto_msgTypes[4].OneofWrappers = []any{}
 	file_whence_v1_resolver_service_proto_msgTypes[5].OneofWrappers = []any{}
@@ -2842,7 +2932,7 @@ func file_whence_v1_resolver_service_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_whence_v1_resolver_service_proto_rawDesc), len(file_whence_v1_resolver_service_proto_rawDesc)),
-			NumEnums:      1,
+			NumEnums:      2,
 			NumMessages:   28,
 			NumExtensions: 0,
 			NumServices:   1,

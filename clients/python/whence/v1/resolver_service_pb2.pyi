@@ -11,6 +11,13 @@ from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
+class TieredBoundary(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    TIERED_BOUNDARY_UNSPECIFIED: _ClassVar[TieredBoundary]
+    TIERED_BOUNDARY_EARLIEST_LOCAL: _ClassVar[TieredBoundary]
+    TIERED_BOUNDARY_LATEST_TIERED: _ClassVar[TieredBoundary]
+    TIERED_BOUNDARY_EARLIEST_PENDING_UPLOAD: _ClassVar[TieredBoundary]
+
 class PositionKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
     POSITION_KIND_UNSPECIFIED: _ClassVar[PositionKind]
@@ -20,6 +27,11 @@ class PositionKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     POSITION_KIND_EARLIEST: _ClassVar[PositionKind]
     POSITION_KIND_LATEST: _ClassVar[PositionKind]
     POSITION_KIND_MAX_TIMESTAMP: _ClassVar[PositionKind]
+    POSITION_KIND_TIERED_BOUNDARY: _ClassVar[PositionKind]
+TIERED_BOUNDARY_UNSPECIFIED: TieredBoundary
+TIERED_BOUNDARY_EARLIEST_LOCAL: TieredBoundary
+TIERED_BOUNDARY_LATEST_TIERED: TieredBoundary
+TIERED_BOUNDARY_EARLIEST_PENDING_UPLOAD: TieredBoundary
 POSITION_KIND_UNSPECIFIED: PositionKind
 POSITION_KIND_AT_OR_AFTER: PositionKind
 POSITION_KIND_AT_OR_BEFORE: PositionKind
@@ -27,22 +39,25 @@ POSITION_KIND_ALL_AFTER: PositionKind
 POSITION_KIND_EARLIEST: PositionKind
 POSITION_KIND_LATEST: PositionKind
 POSITION_KIND_MAX_TIMESTAMP: PositionKind
+POSITION_KIND_TIERED_BOUNDARY: PositionKind
 
 class Position(_message.Message):
-    __slots__ = ("at_or_after", "at_or_before", "all_after", "earliest", "latest", "max_timestamp")
+    __slots__ = ("at_or_after", "at_or_before", "all_after", "earliest", "latest", "max_timestamp", "tiered_boundary")
     AT_OR_AFTER_FIELD_NUMBER: _ClassVar[int]
     AT_OR_BEFORE_FIELD_NUMBER: _ClassVar[int]
     ALL_AFTER_FIELD_NUMBER: _ClassVar[int]
     EARLIEST_FIELD_NUMBER: _ClassVar[int]
     LATEST_FIELD_NUMBER: _ClassVar[int]
     MAX_TIMESTAMP_FIELD_NUMBER: _ClassVar[int]
+    TIERED_BOUNDARY_FIELD_NUMBER: _ClassVar[int]
     at_or_after: _common_pb2.TimePoint
     at_or_before: _common_pb2.TimePoint
     all_after: _common_pb2.TimePoint
     earliest: EarliestPosition
     latest: LatestPosition
     max_timestamp: MaxTimestampPosition
-    def __init__(self, at_or_after: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., at_or_before: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., all_after: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., earliest: _Optional[_Union[EarliestPosition, _Mapping]] = ..., latest: _Optional[_Union[LatestPosition, _Mapping]] = ..., max_timestamp: _Optional[_Union[MaxTimestampPosition, _Mapping]] = ...) -> None: ...
+    tiered_boundary: TieredBoundary
+    def __init__(self, at_or_after: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., at_or_before: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., all_after: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., earliest: _Optional[_Union[EarliestPosition, _Mapping]] = ..., latest: _Optional[_Union[LatestPosition, _Mapping]] = ..., max_timestamp: _Optional[_Union[MaxTimestampPosition, _Mapping]] = ..., tiered_boundary: _Optional[_Union[TieredBoundary, str]] = ...) -> None: ...
 
 class EarliestPosition(_message.Message):
     __slots__ = ()

@@ -17,8 +17,8 @@ import java.util.Locale;
 
 /** Prints the answers of one query of ResolveTimestamp. Immutable. */
 record ResolveTable(OutputOptions output, TimeDisplay times) {
-  /** Brokers look into one segment only; docs/kafka-source.md tells what that may hide. */
-  private static final String BY_BROKER = "from ListOffsets";
+
+  private static final String BY_BROKER = "from the broker";
 
   /** Counts the answers and failures of a query. */
   static void count(TimestampQueryResult result, Tally tally) {

@@ -20,4 +20,7 @@ public sealed interface Position {
 
   /** The visible record with the largest timestamp; the lowest offset on ties. */
   record MaxTimestamp() implements Position {}
+
+  /** A boundary of tiered storage, identified by its special ListOffsets timestamp. */
+  record Tiered(long sentinel) implements Position {}
 }

@@ -18,6 +18,11 @@ public interface Brokers {
   /** The ListOffsets timestamp for the largest timestamp. Brokers that lack it find nothing. */
   long MAX_TIMESTAMP = -3;
 
+  // The ListOffsets timestamps for the boundaries of tiered storage.
+  long EARLIEST_LOCAL = -4;
+  long LATEST_TIERED = -5;
+  long EARLIEST_PENDING_UPLOAD = -6;
+
   /** Queues a ListOffsets request until {@link #flush}. */
   CompletableFuture<Listed> listOffset(Target target, long timestampMs, Duration timeout);
 

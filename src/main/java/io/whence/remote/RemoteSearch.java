@@ -3,7 +3,11 @@ package io.whence.remote;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
 import io.whence.model.OffsetRange;
+import io.whence.model.Origin;
+import io.whence.model.Outcome;
+import io.whence.model.Position;
 import io.whence.model.RecordStamp;
+import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
 import io.whence.model.WhenceException;
 import java.util.List;
@@ -57,6 +61,18 @@ public final class RemoteSearch {
 
   private long end() {
     return bounds().endOffset();
+  }
+
+  public Resolution resolve(Position.Tiered boundary) {
+    long offset = log.listOffset(boundary.sentinel()).offset();
+    return new Resolution(
+        offset < 0 ? Outcome.EMPTY : Outcome.FOUND,
+        offset,
+        null,
+        0,
+        bounds(),
+        false,
+        Origin.BROKER);
   }
 
   public Optional<RecordStamp> firstFrom(long offset) {

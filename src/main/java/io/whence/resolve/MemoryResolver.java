@@ -3,9 +3,11 @@ package io.whence.resolve;
 import io.whence.log.LogSnapshot;
 import io.whence.log.TimelineSearch;
 import io.whence.log.TimelineSearch.Result;
+import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
+import io.whence.model.WhenceException;
 import io.whence.timeline.TimelineHit;
 
 /**
@@ -24,6 +26,11 @@ final class MemoryResolver {
     if (position instanceof Position.Latest) {
       answer.found(answer.endOffset());
       return true;
+    }
+    if (position instanceof Position.Tiered) {
+      throw WhenceException.of(
+          ErrorReason.NOT_FOLLOWED,
+          "only brokers know tiered storage boundaries; query a Kafka source without local_only");
     }
     TimelineSearch search = log.timelines(isolation);
     if (search == null) {

@@ -30,6 +30,7 @@ public final class LogViews {
   private final LookupRounds rounds;
   private final Cancellation cancellation;
   private final Map<Key, LogView> remoteViews = new HashMap<>();
+  private final Map<Key, RemoteSearch> leaders = new HashMap<>();
 
   private record Key(TopicPartition partition, IsolationLevel isolation) {}
 
@@ -95,6 +96,13 @@ public final class LogViews {
     long maxMs =
         head.belowMs() == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(0, head.belowMs()) - 1;
     return keep(key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, maxMs));
+  }
+
+  /** Returns a search of the leader's whole log, for positions that no replica has. */
+  public RemoteSearch leader(TopicPartition partition, IsolationLevel isolation) {
+    return leaders.computeIfAbsent(
+        new Key(partition, isolation),
+        key -> new RemoteSearch(open(key, null), ErrorReason.NOT_FOLLOWED, Long.MAX_VALUE));
   }
 
   private RemoteLog open(Key key, @Nullable LogBounds bounds) {

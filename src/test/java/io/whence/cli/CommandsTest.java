@@ -72,10 +72,10 @@ class CommandsTest extends CommandFixture {
 
     run("resolve", "--topic", "orders", "--ago", "1h");
 
-    assertThat(out.toString().lines().filter(line -> line.contains("from ListOffsets")))
+    assertThat(out.toString().lines().filter(line -> line.contains("from the broker")))
         .satisfiesExactly(
-            line -> assertThat(line).contains("42").endsWith("from ListOffsets"),
-            line -> assertThat(line).endsWith("from ListOffsets, resume at log end"));
+            line -> assertThat(line).contains("42").endsWith("from the broker"),
+            line -> assertThat(line).endsWith("from the broker, resume at log end"));
   }
 
   @Test

@@ -100,7 +100,6 @@ class GrammarTest extends CommandFixture {
           trim t --before-offset 1 -y | exactly one partition
           trim t:0 -p 1 --before-offset 1 -y | contradicts
           resolve t( --latest | regular expression
-          resolve t --time earliest-local | tiered storage
           resolve t --latest --scan-budget 2G | at most 1G
           create t --format spark | does not support --format spark
           """)

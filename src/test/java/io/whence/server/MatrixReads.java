@@ -21,6 +21,7 @@ import io.whence.v1.Position;
 import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveWindowRequest;
+import io.whence.v1.TieredBoundary;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQuery;
@@ -73,6 +74,26 @@ record MatrixReads(Client client, String source, MatrixData data) {
     assertOffset(Position.newBuilder().setLatest(LatestPosition.newBuilder()), data.endOffset());
     assertEach(
         lookup(TOPIC, atOrAfter(600)), TimestampAnswer::getOutcome, Outcome.OUTCOME_AFTER_END);
+    tieredBoundaries();
+  }
+
+  private void tieredBoundaries() {
+    var local =
+        lookup(
+            TOPIC,
+            Position.newBuilder().setTieredBoundary(TieredBoundary.TIERED_BOUNDARY_EARLIEST_LOCAL));
+    var remote =
+        lookup(
+            TOPIC,
+            Position.newBuilder().setTieredBoundary(TieredBoundary.TIERED_BOUNDARY_LATEST_TIERED));
+    if (data.release.isBefore("3.5")) {
+      assertEach(local, answer -> answer.getError().getReason().name(), "ERROR_REASON_UNSUPPORTED");
+    } else if (data.release.setup() == Setup.TIERED) {
+      assertThat(local.get(0).getOffset()).isBetween(1L, remote.get(0).getOffset() + 1);
+    } else {
+      assertEach(local, TimestampAnswer::hasOffset, true);
+      assertEach(remote, TimestampAnswer::getOutcome, Outcome.OUTCOME_EMPTY);
+    }
   }
 
   void window() {

@@ -6,6 +6,7 @@ import io.whence.v1.EarliestPosition;
 import io.whence.v1.LatestPosition;
 import io.whence.v1.MaxTimestampPosition;
 import io.whence.v1.Position;
+import io.whence.v1.TieredBoundary;
 import io.whence.v1.TimePoint;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +51,9 @@ public final class PositionChoice {
       names = "--time",
       paramLabel = "TIME",
       description =
-          "As in kafka-get-offsets: a TIME for --at-or-after, latest (-1), earliest (-2) or"
-              + " max-timestamp (-3).")
+          "As in kafka-get-offsets: a TIME for --at-or-after, latest (-1), earliest (-2),"
+              + " max-timestamp (-3), earliest-local (-4), latest-tiered (-5) or"
+              + " earliest-pending-upload (-6).")
   private @Nullable String kafkaTime;
 
   private String note = "";
@@ -90,12 +92,13 @@ public final class PositionChoice {
       case "-2", "earliest" -> position.setEarliest(EarliestPosition.getDefaultInstance());
       case "-3", "max-timestamp" ->
           position.setMaxTimestamp(MaxTimestampPosition.getDefaultInstance());
-      case "-4", "earliest-local", "-5", "latest-tiered", "-6", "earliest-pending-upload" ->
-          throw new BadInputException(
-              "--time",
-              "--time "
-                  + text
-                  + ": Whence does not track tiered storage boundaries; use kafka-get-offsets");
+      case "-4", "earliest-local" ->
+          position.setTieredBoundary(TieredBoundary.TIERED_BOUNDARY_EARLIEST_LOCAL);
+      case "-5", "latest-tiered" ->
+          position.setTieredBoundary(TieredBoundary.TIERED_BOUNDARY_LATEST_TIERED);
+      case "-6", "earliest-pending-upload" ->
+          position.setTieredBoundary(TieredBoundary.TIERED_BOUNDARY_EARLIEST_PENDING_UPLOAD);
+
       default -> position.setAtOrAfter(time("--time", text, options));
     }
   }

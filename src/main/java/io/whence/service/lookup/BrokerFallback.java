@@ -2,6 +2,7 @@ package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.model.IsolationLevel;
+import io.whence.model.Position;
 import io.whence.model.Resolution;
 import io.whence.model.TopicPartition;
 import io.whence.remote.Bounded;
@@ -57,6 +58,13 @@ final class BrokerFallback {
 
   private TimestampAnswer resolve(Lookup lookup) {
     TopicPartition partition = lookup.partition();
+    if (lookup.target().position() instanceof Position.Tiered boundary) {
+      return new TimestampAnswers(serverTimeMs, 0)
+          .answer(
+              partition.partition(),
+              lookup.target(),
+              views.leader(partition, isolation).resolve(boundary));
+    }
     Bounded<Resolution> result =
         views.view(partition, isolation).resolve(lookup.target().position());
     long stalenessMs = views.stalenessMs(partition, isolation);

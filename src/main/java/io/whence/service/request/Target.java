@@ -1,7 +1,9 @@
 package io.whence.service.request;
 
 import io.whence.model.Position;
+import io.whence.remote.Brokers;
 import io.whence.v1.PositionKind;
+import io.whence.v1.TieredBoundary;
 
 /**
  * A query's position with its timestamp resolved. Thread safety: immutable.
@@ -30,6 +32,10 @@ public record Target(PositionKind kind, Position position, long timestampMs, boo
       case LATEST -> named(PositionKind.POSITION_KIND_LATEST, new Position.Latest());
       case MAX_TIMESTAMP ->
           named(PositionKind.POSITION_KIND_MAX_TIMESTAMP, new Position.MaxTimestamp());
+      case TIERED_BOUNDARY ->
+          named(
+              PositionKind.POSITION_KIND_TIERED_BOUNDARY,
+              tiered(position.getTieredBoundary(), field));
       case KIND_NOT_SET ->
           throw BadRequests.missing(
               field,
@@ -40,6 +46,17 @@ public record Target(PositionKind kind, Position position, long timestampMs, boo
 
   private static Target timed(PositionKind kind, Position position, long ms) {
     return new Target(kind, position, ms, true);
+  }
+
+  private static Position tiered(TieredBoundary boundary, FieldPath field) {
+    return new Position.Tiered(
+        switch (boundary) {
+          case TIERED_BOUNDARY_EARLIEST_LOCAL -> Brokers.EARLIEST_LOCAL;
+          case TIERED_BOUNDARY_LATEST_TIERED -> Brokers.LATEST_TIERED;
+          case TIERED_BOUNDARY_EARLIEST_PENDING_UPLOAD -> Brokers.EARLIEST_PENDING_UPLOAD;
+          default ->
+              throw BadRequests.missing(field.child("tiered_boundary"), "specify a known boundary");
+        });
   }
 
   private static Target named(PositionKind kind, Position position) {

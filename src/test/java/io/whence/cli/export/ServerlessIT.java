@@ -271,6 +271,8 @@ class ServerlessIT {
   void queriesAndGroupCommands_needNoServer() {
     assertThat(run("resolve orders:0 --format kafka --at-or-after " + (START + 10)).lines())
         .containsExactly("orders:0:1");
+    assertThat(run("resolve orders:0 --format kafka --time earliest-local").lines())
+        .containsExactly("orders:0:0");
     assertThat(run("read --topic orders --partition 0 --offset 1 --max 1").lines())
         .anyMatch(line -> line.contains("v10"));
     KafkaCoordinators.await(admin);

@@ -76,8 +76,8 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   public CompletableFuture<Listed> listOffset(
       Brokers.Target target, long timestampMs, Duration timeout) {
     PartitionRequest.Api api =
-        timestampMs == MAX_TIMESTAMP
-            ? PartitionRequest.Api.MAX_TIMESTAMP
+        timestampMs <= MAX_TIMESTAMP
+            ? PartitionRequest.Api.SPECIAL_TIMESTAMP
             : PartitionRequest.Api.LIST_OFFSETS;
     return queue(new PartitionRequest(target, api, timestampMs, 0, timeout)).listed();
   }

@@ -54,6 +54,8 @@ final class LeaderRequest {
   boolean add(PartitionRequest request) {
     boolean fits =
         request.api() == first.api()
+            && (first.api() != PartitionRequest.Api.SPECIAL_TIMESTAMP
+                || request.value() == first.value())
             && request.isReadCommitted() == first.isReadCommitted()
             && maxBytes < MAX_FETCH_BYTES
             && requests.putIfAbsent(request.partition(), request) == null;
@@ -84,7 +86,12 @@ final class LeaderRequest {
                     .setTimestamp(request.value())
                     .setCurrentLeaderEpoch(metadata.currentLeader(name).epoch.orElse(-1))));
     return ListOffsetsRequest.Builder.forConsumer(
-            true, isolation, first.api() == PartitionRequest.Api.MAX_TIMESTAMP, false, false, false)
+            true,
+            isolation,
+            first.value() == Brokers.MAX_TIMESTAMP,
+            first.value() == Brokers.EARLIEST_LOCAL,
+            first.value() == Brokers.LATEST_TIERED,
+            first.value() == Brokers.EARLIEST_PENDING_UPLOAD)
         .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(partitions))
         .setTimeoutMs(timeoutMs);
   }
@@ -121,7 +128,7 @@ final class LeaderRequest {
   long complete(ClientResponse response) {
     if (response.versionMismatch() != null) {
       for (PartitionRequest request : requests()) {
-        if (request.api() == PartitionRequest.Api.MAX_TIMESTAMP) {
+        if (request.value() == Brokers.MAX_TIMESTAMP) {
           request.listed().complete(Brokers.Listed.NONE);
         } else {
           request.fail(

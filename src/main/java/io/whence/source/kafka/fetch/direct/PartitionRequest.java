@@ -35,10 +35,12 @@ final class PartitionRequest {
   private FetchFault problem =
       new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "no broker responded in time");
 
-  /** MAX_TIMESTAMP is sent separately, because it raises the minimum request version. */
+  /**
+   * Newer special timestamps are sent separately, because each raises the minimum request version.
+   */
   enum Api {
     LIST_OFFSETS,
-    MAX_TIMESTAMP,
+    SPECIAL_TIMESTAMP,
     FETCH
   }
 
