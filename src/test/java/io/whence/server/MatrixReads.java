@@ -86,7 +86,10 @@ record MatrixReads(Client client, String source, MatrixData data) {
         lookup(
             TOPIC,
             Position.newBuilder().setTieredBoundary(TieredBoundary.TIERED_BOUNDARY_LATEST_TIERED));
-    if (data.release.isBefore("3.5")) {
+    if (source.equals("copy")) {
+      assertEach(
+          local, answer -> answer.getError().getReason().name(), "ERROR_REASON_NOT_FOLLOWED");
+    } else if (data.release.isBefore("3.5")) {
       assertEach(local, answer -> answer.getError().getReason().name(), "ERROR_REASON_UNSUPPORTED");
     } else if (data.release.setup() == Setup.TIERED) {
       assertThat(local.get(0).getOffset()).isBetween(1L, remote.get(0).getOffset() + 1);
