@@ -71,7 +71,7 @@ class TableLayoutTest {
   void repeatedNote_isPrintedOnce() {
     TextTable table = new TextTable(TextTable.right("partition"), TextTable.left("notes"));
     IntStream.range(0, 4)
-        .forEach(row -> table.add(row, row == 0 ? "" : "from the broker, resume at log end"));
+        .forEach(row -> table.add(row, row == 0 ? "" : "from ListOffsets, resume at log end"));
 
     assertThat(String.join("\n", table.lines(false, 40)))
         .containsOnlyOnce("ListOffsets")
