@@ -34,6 +34,8 @@ public final class ServerProcess implements AutoCloseable {
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx128m",
+          // A busy machine would otherwise add stack traces to the logs that tests check.
+          "-Dquarkus.vertx.max-event-loop-execute-time=60s",
           "-XX:+UseSerialGC",
           "-XX:+IgnoreUnrecognizedVMOptions",
           "-XX:+UseTransparentHugePages",

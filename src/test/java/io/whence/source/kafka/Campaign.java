@@ -214,7 +214,8 @@ final class Campaign implements AutoCloseable {
 
   /** No record is later; some time where that is not known. */
   private static long latest(LogSnapshot log) {
-    return Math.min(log.largestTimestampMs(0), FAR_MS);
+    // An empty log reports Long.MIN_VALUE, from which callers cannot subtract.
+    return Math.max(0, Math.min(log.largestTimestampMs(0), FAR_MS));
   }
 
   /** A time of any record, or of one near the end of this very log. */
