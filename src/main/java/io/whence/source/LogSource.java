@@ -1,6 +1,7 @@
 package io.whence.source;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.cluster.Cluster;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.log.StoredRecord;
@@ -106,6 +107,11 @@ public interface LogSource {
    * Returns the state of a partition's index; empty if the source has no replica to build for it.
    */
   default Optional<IndexProgress> indexProgress(TopicPartition partition) {
+    return Optional.empty();
+  }
+
+  /** Returns the nodes that share this source; empty if this server runs it alone. */
+  default Optional<Cluster> cluster() {
     return Optional.empty();
   }
 

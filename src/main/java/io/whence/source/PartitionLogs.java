@@ -33,4 +33,9 @@ public interface PartitionLogs {
   default long stalenessMs(int partition, long ofSource) {
     return ofSource;
   }
+
+  /** Returns whether this node has a caught-up replica of a partition. Never throws. */
+  default boolean isLocal(int partition) {
+    return true;
+  }
 }

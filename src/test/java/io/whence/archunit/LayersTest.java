@@ -43,7 +43,8 @@ class LayersTest {
       log.archive: log
       remote: record
       resolve: log remote
-      source: log.leader log.preload resolve
+      cluster: model
+      source: cluster log.leader log.preload resolve
       source.embedded: source
       source.archive: source log.archive
       kafka: model text

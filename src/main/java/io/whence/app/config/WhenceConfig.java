@@ -26,6 +26,8 @@ public interface WhenceConfig {
   /** Kafka clusters by source name. */
   Map<String, KafkaConfig> kafka();
 
+  ClusterConfig cluster();
+
   IndexCacheConfig indexCache();
 
   PreloadConfig preload();

@@ -3,6 +3,7 @@ package io.whence.service.access;
 import io.smallrye.mutiny.Uni;
 import io.whence.auth.Permission;
 import io.whence.auth.Resource;
+import io.whence.cluster.Cluster;
 import io.whence.commit.format.OffsetsTopic;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
@@ -60,6 +61,11 @@ sealed class SourceView implements LogSource permits WritableSourceView {
   @Override
   public boolean isFollower() {
     return source.isFollower();
+  }
+
+  @Override
+  public Optional<Cluster> cluster() {
+    return source.cluster();
   }
 
   @Override

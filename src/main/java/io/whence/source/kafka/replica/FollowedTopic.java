@@ -36,6 +36,11 @@ public record FollowedTopic(
   }
 
   @Override
+  public boolean isLocal(int partition) {
+    return partition < partitions.size() && partitions.get(partition).isCaughtUp();
+  }
+
+  @Override
   public LogSnapshot snapshot(int partition) {
     return partition(partition).snapshot();
   }

@@ -1,0 +1,40 @@
+package io.whence.app.config;
+
+import io.smallrye.config.WithDefault;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Membership in a Whence cluster. It applies to every Kafka source. */
+public interface ClusterConfig {
+  /** Nodes with the same name share the partitions of their Kafka sources. Default: no cluster. */
+  Optional<String> name();
+
+  /**
+   * Unique ID that determines this node's partitions; keep it across restarts. Default: the
+   * advertised address.
+   */
+  Optional<String> nodeId();
+
+  /**
+   * The {@code host:port} at which peers reach this node's gRPC port. Default: the listen address,
+   * with the host name in place of a wildcard.
+   */
+  Optional<String> advertise();
+
+  /** Failure domain. A partition's replicas are placed in different zones where possible. */
+  Optional<String> zone();
+
+  /** Nodes that index each partition; 1 to 16, and the same on all nodes. */
+  @WithDefault("2")
+  int replicationFactor();
+
+  /**
+   * Time without heartbeats after which Kafka removes a node. Brokers accept 6s to 30m by default.
+   */
+  @WithDefault("10s")
+  Duration sessionTimeout();
+
+  /** How long an absent node keeps its partitions, so that a restart moves no data; at most 1h. */
+  @WithDefault("1m")
+  Duration reassignDelay();
+}

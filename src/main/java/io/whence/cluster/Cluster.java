@@ -1,0 +1,34 @@
+package io.whence.cluster;
+
+import io.whence.model.TopicId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * This node's view of the nodes that share a Kafka source. The view can be outdated, so it may only
+ * decide where to send a request, never whether a result is correct. Thread-safe; no method blocks.
+ */
+public interface Cluster {
+  String name();
+
+  Member self();
+
+  /** Returns the live members, ordered by ID. Empty until this node has joined. */
+  List<Member> members();
+
+  /**
+   * Returns the live members that host a partition, best first. The list includes previous owners
+   * during a handover, and may contain this node or be empty. Repeated calls do not lock or
+   * allocate.
+   */
+  List<Member> replicas(TopicId topic, int partition);
+
+  /** Returns all live members in rendezvous order; the first one owns the consumer group. */
+  List<Member> owners(String group);
+
+  /** Returns the random secret that this process presents to its peers. */
+  String token();
+
+  /** Returns the live member that a token belongs to. */
+  Optional<Member> authenticate(String token);
+}

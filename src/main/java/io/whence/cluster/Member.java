@@ -1,0 +1,11 @@
+package io.whence.cluster;
+
+/**
+ * One process in a cluster. A restarted node keeps its ID but is a different member.
+ *
+ * @param id the node ID, which determines placement
+ * @param address the advertised gRPC address, as {@code HOST:PORT}
+ * @param zone the failure domain, or empty
+ * @param tokenHash the hexadecimal SHA-256 of the process's {@link Cluster#token}
+ */
+public record Member(String id, String address, String zone, String tokenHash) {}
