@@ -8,6 +8,8 @@ import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +41,7 @@ public final class PartitionReads {
   private final Map<String, Topic> topics = new HashMap<>();
   private final Map<String, TopicInfo> infos = new HashMap<>();
   private @Nullable Topic lastTopic;
+  private boolean hasDeferred;
   private @Nullable SnapshotTable snapshots;
 
   /** The partitions whose log end could not be confirmed; null before {@link #confirm}. */
@@ -131,7 +134,9 @@ public final class PartitionReads {
       return Uni.createFrom().voidItem();
     }
     Collection<TopicPartition> wanted = partitions.get();
-    wanted.forEach(this::discard);
+    if (snapshots != null && !snapshots.isEmpty()) {
+      wanted.forEach(this::discard);
+    }
     return source
         .catchUp(wanted, wait)
         .invoke(failures -> unconfirmed = failures)
@@ -160,9 +165,23 @@ public final class PartitionReads {
     }
   }
 
-  /** Returns whether some result for this position could require {@link #confirm}. */
-  public boolean mayNeedConfirmation(Position position) {
-    return maxStalenessMs < ANY_STALENESS || !(position instanceof Position.Earliest);
+  /** Returns whether every result for this position requires {@link #confirm}. */
+  public boolean alwaysConfirms(Position position) {
+    return usesBrokers && (maxStalenessMs == 0 || dependsOnEnd(position, Outcome.FOUND));
+  }
+
+  /**
+   * Returns whether partitions were {@linkplain Topic#defer deferred} and are not yet confirmed.
+   */
+  public boolean awaitsConfirmation() {
+    return hasDeferred && unconfirmed == null;
+  }
+
+  /** Calls {@link #confirm} for the deferred partitions. */
+  public Uni<Void> confirmDeferred(BrokerWait wait) {
+    List<TopicPartition> partitions = new ArrayList<>();
+    topics.values().forEach(topic -> topic.listDeferred(partitions));
+    return confirm(() -> partitions, wait);
   }
 
   /** Returns whether the leader could have a record where the replica found none. */
@@ -180,7 +199,7 @@ public final class PartitionReads {
   /** Throws if a timestamp lookup needed a confirmation that failed. */
   public void requireFresh(
       TopicPartition partition, Position position, Outcome outcome, long stalenessMs) {
-    if (stalenessMs > maxStalenessMs || dependsOnEnd(position, outcome)) {
+    if (isTooStale(stalenessMs) || dependsOnEnd(position, outcome)) {
       requireConfirmed(partition);
     }
   }
@@ -193,7 +212,7 @@ public final class PartitionReads {
    */
   public boolean isFresh(
       Topic topic, int partition, Position position, Outcome outcome, long stalenessMs) {
-    boolean tooStale = stalenessMs > maxStalenessMs;
+    boolean tooStale = isTooStale(stalenessMs);
     if (!usesBrokers) {
       if (tooStale) {
         throw tooStale(topic.name, partition, stalenessMs);
@@ -209,6 +228,11 @@ public final class PartitionReads {
       requireConfirmed(name);
     }
     return unconfirmed != null;
+  }
+
+  /** Staleness is rounded down, so a limit of 0 needs the leader even if the staleness is 0. */
+  private boolean isTooStale(long stalenessMs) {
+    return stalenessMs > maxStalenessMs || (usesBrokers && maxStalenessMs == 0);
   }
 
   private static boolean dependsOnEnd(Position position, Outcome outcome) {
@@ -238,6 +262,7 @@ public final class PartitionReads {
     private @Nullable PartitionLogs logs;
     private @Nullable WhenceException failure;
     private int count;
+    private @Nullable BitSet deferred;
 
     private Topic(String name) {
       this.name = name;
@@ -289,6 +314,33 @@ public final class PartitionReads {
             count);
       }
       return OptionalInt.of(count);
+    }
+
+    /**
+     * Marks a partition for {@link #confirmDeferred}. Returns false if it is not known to exist.
+     */
+    public boolean defer(int partition) {
+      if (partition >= count) {
+        return false;
+      }
+      if (deferred == null) {
+        deferred = new BitSet(count);
+      }
+      deferred.set(partition);
+      hasDeferred = true;
+      return true;
+    }
+
+    public boolean isDeferred(int partition) {
+      return deferred != null && deferred.get(partition);
+    }
+
+    private void listDeferred(List<TopicPartition> partitions) {
+      if (deferred != null) {
+        for (int i = deferred.nextSetBit(0); i >= 0; i = deferred.nextSetBit(i + 1)) {
+          partitions.add(new TopicPartition(name, i));
+        }
+      }
     }
 
     public LogSnapshot snapshot(int partition) {

@@ -45,6 +45,10 @@ public final class SnapshotTable {
     size = 0;
   }
 
+  boolean isEmpty() {
+    return size == 0;
+  }
+
   /** Returns the slot for {@link #get} and {@link #set}. {@code topic} is a non-negative index. */
   int slot(int topic, int partition) {
     return slot(key(topic, partition));

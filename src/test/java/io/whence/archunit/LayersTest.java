@@ -50,7 +50,7 @@ class LayersTest {
       kafka: model text
       source.kafka.fetch: kafka record
       source.kafka.fetch.direct: source.kafka.fetch remote
-      source.kafka.replica: source source.kafka.fetch log.follower
+      source.kafka.replica: source source.kafka.fetch.direct log.follower
       source.kafka.index: source.kafka.replica
       source.kafka: source.kafka.index source.kafka.fetch.direct
       commit: source

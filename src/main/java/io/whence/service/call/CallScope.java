@@ -91,7 +91,7 @@ public record CallScope(
   private <S extends LogSource> S ready(S source) {
     caller().trace().source(source.name());
     // A Kafka source reports readiness per partition.
-    if (!source.isReady() && !source.isFollower()) {
+    if (!source.isFollower() && !source.isReady()) {
       throw WhenceException.of(
           ErrorReason.NOT_READY,
           "source '" + source.name() + "' is still loading; retry later",

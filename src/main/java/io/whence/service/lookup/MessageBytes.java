@@ -103,16 +103,50 @@ final class MessageBytes {
     bytes[begun - 1] = (byte) (position - begun);
   }
 
-  private void varint(long value) {
+  /** Begins a length-delimited field of any size. Grows the buffer. */
+  int beginLong(int field) {
+    ensure(1 + LENGTH_BYTES);
+    lengthDelimited(field, 0);
+    position += LENGTH_BYTES - 1;
+    return position;
+  }
+
+  /** Writes the length, and moves the content over the reserved bytes that it did not need. */
+  void endLong(int begun) {
+    int length = position - begun;
+    position = begun - LENGTH_BYTES;
+    varint(length);
+    System.arraycopy(bytes, begun, bytes, position, length);
+    position += length;
+  }
+
+  /** Writes {@code count} values, {@code stride} apart, as a packed field. Grows the buffer. */
+  void packed(int field, long[] values, int first, int stride, int count, boolean zigZag) {
+    int begun = beginLong(field);
+    ensure(count * MAX_NUMBER_BYTES);
     byte[] to = bytes;
     int at = position;
+    for (int i = 0; i < count; i++) {
+      long value = values[first + i * stride];
+      at = varint(to, at, zigZag ? CodedOutputStream.encodeZigZag64(value) : value);
+    }
+    position = at;
+    endLong(begun);
+  }
+
+  private void varint(long value) {
+    position = varint(bytes, position, value);
+  }
+
+  private static int varint(byte[] to, int start, long value) {
+    int at = start;
     long rest = value;
     while ((rest & ~SEVEN_BITS) != 0) {
       to[at++] = (byte) ((rest & SEVEN_BITS) | MORE);
       rest >>>= 7;
     }
     to[at++] = (byte) rest;
-    position = at;
+    return at;
   }
 
   /** Returns how many bytes a number takes without its tag. */

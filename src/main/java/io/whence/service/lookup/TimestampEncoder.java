@@ -1,16 +1,32 @@
 package io.whence.service.lookup;
 
-import io.whence.model.Outcome;
+import static io.whence.service.lookup.TimestampResults.BOUNDARY_OFFSET;
+import static io.whence.service.lookup.TimestampResults.END_OFFSET;
+import static io.whence.service.lookup.TimestampResults.LEADER_EPOCH;
+import static io.whence.service.lookup.TimestampResults.LOG_START_OFFSET;
+import static io.whence.service.lookup.TimestampResults.OFFSET;
+import static io.whence.service.lookup.TimestampResults.ORIGIN;
+import static io.whence.service.lookup.TimestampResults.OUTCOME;
+import static io.whence.service.lookup.TimestampResults.PARTITION;
+import static io.whence.service.lookup.TimestampResults.RECORD_OFFSET;
+import static io.whence.service.lookup.TimestampResults.STALENESS_MS;
+import static io.whence.service.lookup.TimestampResults.START_CUT;
+import static io.whence.service.lookup.TimestampResults.TIMESTAMP_MS;
+import static io.whence.service.lookup.TimestampResults.TIMESTAMP_TYPE;
+import static io.whence.service.lookup.TimestampResults.WIDTH;
+
 import io.whence.model.Position;
-import io.whence.resolve.PositionAnswer;
-import io.whence.service.request.Protos;
 import io.whence.service.request.Target;
+import io.whence.v1.IndexedBound;
+import io.whence.v1.IndexedError;
 import io.whence.v1.LogBounds;
+import io.whence.v1.Outcome;
 import io.whence.v1.PartitionError;
 import io.whence.v1.RecordInfo;
 import io.whence.v1.ResolveTimestampResponse;
 import io.whence.v1.StreamResolveTimestampResponse;
 import io.whence.v1.TimestampAnswer;
+import io.whence.v1.TimestampColumns;
 import io.whence.v1.TimestampQueryResult;
 
 /**
@@ -67,32 +83,58 @@ public final class TimestampEncoder {
     out.number(TimestampQueryResult.PARTITION_COUNT_FIELD_NUMBER, count);
   }
 
-  void answer(int partition, Target target, PositionAnswer answer, long stalenessMs) {
+  /** Writes one row as a nested message. */
+  void answer(TimestampResults rows, int row, Target target) {
+    TimestampAnswer message = rows.message(row);
+    if (message != null) {
+      out.message(TimestampQueryResult.ANSWERS_FIELD_NUMBER, message);
+      return;
+    }
     out.ensure(MAX_ANSWER_BYTES);
     int begun = out.beginShort(TimestampQueryResult.ANSWERS_FIELD_NUMBER);
-    out.numberUnlessZero(TimestampAnswer.PARTITION_FIELD_NUMBER, partition);
-    out.number(TimestampAnswer.OUTCOME_FIELD_NUMBER, Protos.outcome(answer.outcome()).getNumber());
-    writeFound(target, answer);
-    if (answer.isStartCut()) {
-      out.flag(TimestampAnswer.START_CUT_FIELD_NUMBER);
-    }
-    if (answer.hasRecord() && answer.recordMs() > serverTimeMs) {
+    out.numberUnlessZero(TimestampAnswer.PARTITION_FIELD_NUMBER, rows.get(row, PARTITION));
+    out.number(TimestampAnswer.OUTCOME_FIELD_NUMBER, rows.get(row, OUTCOME));
+    writeFound(rows, row, target);
+    out.numberUnlessZero(TimestampAnswer.START_CUT_FIELD_NUMBER, rows.get(row, START_CUT));
+    if (rows.hasRecord(row) && rows.get(row, TIMESTAMP_MS) > serverTimeMs) {
       out.flag(TimestampAnswer.FUTURE_TIMESTAMP_FIELD_NUMBER);
     }
     if (target.position() instanceof Position.AllAfter) {
-      out.number(TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, answer.boundaryOffset());
+      out.number(TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, rows.get(row, BOUNDARY_OFFSET));
     }
-    out.number(TimestampAnswer.ORIGIN_FIELD_NUMBER, Protos.origin(answer.origin()).getNumber());
-    out.number(TimestampAnswer.STALENESS_MS_FIELD_NUMBER, stalenessMs);
+    out.number(TimestampAnswer.ORIGIN_FIELD_NUMBER, rows.get(row, ORIGIN));
+    out.number(TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.get(row, STALENESS_MS));
     out.endShort(begun);
   }
 
-  void answer(TimestampAnswer answer) {
-    out.message(TimestampQueryResult.ANSWERS_FIELD_NUMBER, answer);
+  /** Writes the rows {@code [first, first + count)} as packed arrays. */
+  void columns(TimestampResults rows, int first, int count, Target target) {
+    int begun = out.beginLong(TimestampQueryResult.COLUMNS_FIELD_NUMBER);
+    for (int column = PARTITION; column < WIDTH && count > 0; column++) {
+      if (column != BOUNDARY_OFFSET || target.position() instanceof Position.AllAfter) {
+        out.packed(column, rows.cells(), first * WIDTH + column, WIDTH, count, isZigZag(column));
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      TimestampAnswer message = rows.message(first + i);
+      if (message != null && message.hasError()) {
+        out.message(
+            TimestampColumns.ERRORS_FIELD_NUMBER,
+            IndexedError.newBuilder().setIndex(i).setError(message.getError()).build());
+      } else if (message != null && message.hasBounded()) {
+        out.message(
+            TimestampColumns.BOUNDED_FIELD_NUMBER,
+            IndexedBound.newBuilder().setIndex(i).setBounded(message.getBounded()).build());
+      }
+    }
+    out.endLong(begun);
   }
 
-  void failedAnswer(int partition, PartitionError error) {
-    answer(TimestampAnswers.failed(partition, error));
+  private static boolean isZigZag(int column) {
+    return switch (column) {
+      case PARTITION, OUTCOME, TIMESTAMP_TYPE, START_CUT, ORIGIN -> false;
+      default -> true;
+    };
   }
 
   /** Writes the error of a whole query. */
@@ -142,36 +184,34 @@ public final class TimestampEncoder {
     return out.array().length;
   }
 
-  private void writeFound(Target target, PositionAnswer answer) {
-    boolean found = answer.outcome() == Outcome.FOUND;
+  private void writeFound(TimestampResults rows, int row, Target target) {
+    boolean found = rows.get(row, OUTCOME) == Outcome.OUTCOME_FOUND_VALUE;
     if (found) {
-      out.number(TimestampAnswer.OFFSET_FIELD_NUMBER, answer.offset());
+      out.number(TimestampAnswer.OFFSET_FIELD_NUMBER, rows.get(row, OFFSET));
     }
-    if (answer.hasRecord()) {
-      writeRecord(answer);
+    if (rows.hasRecord(row)) {
+      writeRecord(rows, row);
     }
     int bounds = out.beginShort(TimestampAnswer.BOUNDS_FIELD_NUMBER);
-    out.numberUnlessZero(LogBounds.LOG_START_OFFSET_FIELD_NUMBER, answer.logStartOffset());
-    out.numberUnlessZero(LogBounds.END_OFFSET_FIELD_NUMBER, answer.endOffset());
+    out.numberUnlessZero(LogBounds.LOG_START_OFFSET_FIELD_NUMBER, rows.get(row, LOG_START_OFFSET));
+    out.numberUnlessZero(LogBounds.END_OFFSET_FIELD_NUMBER, rows.get(row, END_OFFSET));
     out.endShort(bounds);
-    if (found && target.timed() && answer.hasRecord() && answer.recordMs() >= 0) {
+    if (found && target.timed() && rows.get(row, TIMESTAMP_MS) >= 0) {
       out.number(
           TimestampAnswer.DISTANCE_MS_FIELD_NUMBER,
-          TimestampAnswers.distance(answer.recordMs(), target.timestampMs()));
+          TimestampAnswers.distance(rows.get(row, TIMESTAMP_MS), target.timestampMs()));
     }
   }
 
-  private void writeRecord(PositionAnswer answer) {
+  private void writeRecord(TimestampResults rows, int row) {
     int record = out.beginShort(TimestampAnswer.RECORD_FIELD_NUMBER);
-    out.numberUnlessZero(RecordInfo.OFFSET_FIELD_NUMBER, answer.recordOffset());
-    if (answer.recordMs() >= 0) {
-      out.number(RecordInfo.TIMESTAMP_MS_FIELD_NUMBER, answer.recordMs());
+    out.numberUnlessZero(RecordInfo.OFFSET_FIELD_NUMBER, rows.get(row, RECORD_OFFSET));
+    if (rows.get(row, TIMESTAMP_MS) >= 0) {
+      out.number(RecordInfo.TIMESTAMP_MS_FIELD_NUMBER, rows.get(row, TIMESTAMP_MS));
     }
-    out.numberUnlessZero(
-        RecordInfo.TIMESTAMP_TYPE_FIELD_NUMBER,
-        Protos.timestampType(answer.timestampType()).getNumber());
-    if (answer.leaderEpoch() >= 0) {
-      out.number(RecordInfo.LEADER_EPOCH_FIELD_NUMBER, answer.leaderEpoch());
+    out.numberUnlessZero(RecordInfo.TIMESTAMP_TYPE_FIELD_NUMBER, rows.get(row, TIMESTAMP_TYPE));
+    if (rows.get(row, LEADER_EPOCH) >= 0) {
+      out.number(RecordInfo.LEADER_EPOCH_FIELD_NUMBER, rows.get(row, LEADER_EPOCH));
     }
     out.endShort(record);
   }

@@ -21,24 +21,22 @@ import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
 import io.whence.service.request.ScanProtos;
-import io.whence.service.request.Target;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampRequest;
 import io.whence.v1.TimestampAnswer;
-import io.whence.v1.TimestampQuery;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ResolveTimestamp request. It walks the partitions in request order and encodes each result
+ * One ResolveTimestamp request. It walks the partitions in request order and stores each result
  * without allocating; {@link #resolvePartition} is the core. It can pause before any partition and
- * resume on another thread. After a broker round trip it restarts with new snapshots. Thread
- * safety: one thread at a time.
+ * resume on another thread. Partitions that need a broker are deferred, and only those are resolved
+ * again after the round trip. Thread safety: one thread at a time.
  */
 public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   /**
@@ -63,7 +61,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private boolean onWorker;
   private long sourceStalenessMs;
   private int nextQuery;
-  private @Nullable Cursor cursor;
+  private int nextIndex;
+  private boolean firstPass;
+  private @Nullable TimestampResponseWriter writer;
 
   public TimestampLookup(
       PartitionResolver resolver,
@@ -102,13 +102,22 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     if (workspace == null && !prepare(slice)) {
       return Step.YIELD;
     }
-    while (cursor != null || nextQuery < request.getQueriesCount()) {
-      Step step = resolveQuery(slice);
+    while (nextQuery < request.getQueriesCount()) {
+      Step step = resolveQuery(queries.rows(nextQuery, reads()), slice);
       if (step != Step.DONE) {
         return step;
       }
+      nextQuery++;
+      nextIndex = 0;
     }
-    return Step.DONE;
+    if (reads().awaitsConfirmation() || (fallback != null && !fallback.isResolved())) {
+      return Step.NEEDS_IO;
+    }
+    if (writer == null) {
+      space().encoder().begin(reads().source().name(), scope.serverTimeMs());
+      writer = new TimestampResponseWriter(space(), queries.planned(), request.getColumnar());
+    }
+    return writer.write(scope, slice) ? Step.DONE : Step.YIELD;
   }
 
   @Override
@@ -116,16 +125,15 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     scope.cancellation().check();
     onWorker = true;
     mayUseLargeBuffers = true;
-    Uni<Void> roundTrip;
-    // A worker reads files itself, so it stops only for a log end that needs confirmation.
-    if (advance(TimeSlice.unlimited()) == Step.NEEDS_IO) {
-      roundTrip = reads().confirm(() -> queries.partitionsToConfirm(reads()), scope.brokerWait());
-    } else if (fallback != null && !fallback.isResolved()) {
-      roundTrip = fallback.resolveAll(queries.lookups(reads()));
-    } else {
+    // A worker reads files itself, so it stops only for a round trip.
+    if (advance(TimeSlice.unlimited()) == Step.DONE) {
       return Uni.createFrom().voidItem();
     }
-    return roundTrip.invoke(this::beginResponse).chain(this::finish);
+    Uni<Void> roundTrip =
+        fallback == null
+            ? reads().confirmDeferred(scope.brokerWait())
+            : fallback.resolveAll(queries.lookups(reads()));
+    return roundTrip.invoke(() -> beginPass(false)).chain(this::finish);
   }
 
   @Override
@@ -141,7 +149,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   public void reset() {
     releaseWorkspace();
     reads = null;
-    cursor = null;
+    writer = null;
     queries = new TimestampQueries(request, scope);
   }
 
@@ -165,7 +173,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       }
     }
     workspace = workspaces.take();
-    beginResponse();
+    workspace.results().reset(queries.partitionCount());
+    reads().useTable(space().snapshots(), queries.partitionCount());
+    beginPass(true);
     return true;
   }
 
@@ -175,92 +185,77 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return queue;
   }
 
-  private void beginResponse() {
-    cursor = null;
+  private void beginPass(boolean first) {
+    firstPass = first;
     nextQuery = 0;
-    space().tally().clear();
-    // After the fallback, a newer snapshot could lack offsets that the previous pass found locally.
-    if (fallback == null) {
-      space().clear();
-      reads().useTable(space().snapshots(), queries.partitionCount());
-    }
+    nextIndex = 0;
     sourceStalenessMs = reads().source().stalenessMs();
-    space().encoder().begin(reads().source().name(), scope.serverTimeMs());
   }
 
-  private Step resolveQuery(TimeSlice slice) {
-    Cursor at = cursor;
-    if (at == null) {
+  private Step resolveQuery(QueryRows query, TimeSlice slice) {
+    if (nextIndex == 0 && scope.shouldYield(slice)) {
+      return Step.YIELD;
+    }
+    boolean confirmFirst = firstPass && reads().alwaysConfirms(query.target().position());
+    for (; nextIndex < query.count(); nextIndex++) {
       if (scope.shouldYield(slice)) {
         return Step.YIELD;
       }
-      at = beginQuery(nextQuery++);
-      cursor = at;
+      int partition = query.partition(nextIndex);
+      if (confirmFirst && query.topic().defer(partition)) {
+        continue;
+      }
+      if (isDue(query, partition)) {
+        if (nextIndex % LookAhead.MAX_LOGS == 0) {
+          prefetch(query);
+        }
+        if (!resolvePartition(query, partition, query.firstRow() + nextIndex, slice)) {
+          return Step.NEEDS_IO;
+        }
+      }
     }
-    for (; at.next < at.count; at.next++) {
-      if (scope.shouldYield(slice)) {
-        return Step.YIELD;
-      }
-      if (at.next % LookAhead.MAX_LOGS == 0) {
-        prefetch(at);
-      }
-      if (!resolvePartition(at, slice)) {
-        return Step.NEEDS_IO;
-      }
-    }
-    space().encoder().endResult();
-    cursor = null;
     return Step.DONE;
   }
 
-  private Cursor beginQuery(int index) {
-    TimestampQuery query = request.getQueries(index);
-    Target target = queries.target(index);
-    PartitionReads.Topic topic = reads().topic(query.getTopic());
-    space().encoder().beginResult(index, query.getTopic(), target);
-    int listed = query.getPartitionsCount();
-    try {
-      topic
-          .check(listed, query.hasExpectPartitionCount(), query.getExpectPartitionCount())
-          .ifPresent(space().encoder()::partitionCount);
-      return new Cursor(query, target, topic, topic.cost(listed));
-    } catch (WhenceException e) {
-      space().encoder().failedResult(PartitionGuard.queryError(e));
-      space().tally().failed(target.kind());
-      return new Cursor(query, target, topic, 0);
-    }
+  /**
+   * Later passes repeat every lookup of a deferred partition, so that they share a snapshot (I4).
+   */
+  private boolean isDue(QueryRows query, int partition) {
+    return firstPass || query.topic().isDeferred(partition);
   }
 
   /** Touches the indexes of the next partitions together, so that their cache misses overlap. */
-  private void prefetch(Cursor at) {
-    int end = Math.min(at.next + LookAhead.MAX_LOGS, at.count);
-    if (end - at.next < 2) {
+  private void prefetch(QueryRows query) {
+    int end = Math.min(nextIndex + LookAhead.MAX_LOGS, query.count());
+    if (end - nextIndex < 2) {
       return;
     }
     LookAhead ahead = space().lookAhead();
-    for (int i = at.next; i < end; i++) {
+    for (int i = nextIndex; i < end; i++) {
       try {
-        ahead.add(at.topic.snapshot(at.partition(i)));
+        if (isDue(query, query.partition(i))) {
+          ahead.add(query.topic().snapshot(query.partition(i)));
+        }
       } catch (RuntimeException e) {
-        // resolvePartition reports the failure.
+        break; // resolvePartition reports the failure.
       }
     }
-    ahead.look(at.target.position(), isolation);
+    ahead.look(query.target().position(), isolation);
   }
 
   /**
-   * Resolves from memory, then from the log, then from the broker. Returns false if it needs I/O
-   * first.
+   * Resolves from memory, then from the log, or defers the partition. Returns false if it must move
+   * to a worker to read files.
    */
-  private boolean resolvePartition(Cursor at, TimeSlice slice) {
-    int partition = at.partition(at.next);
-    Position position = at.target.position();
+  private boolean resolvePartition(QueryRows query, int partition, int row, TimeSlice slice) {
+    PartitionReads.Topic topic = query.topic();
+    Position position = query.target().position();
     PositionAnswer answer = space().answer();
     try {
-      if (fallback != null && writeFromBroker(fallback, at, partition)) {
+      if (fallback != null && takeFromBroker(fallback, query, partition, row)) {
         return true;
       }
-      LogSnapshot log = at.topic.snapshot(partition);
+      LogSnapshot log = topic.snapshot(partition);
       if (!resolver.resolveFromMemory(log, position, isolation, answer)) {
         if (!onWorker) {
           return false;
@@ -268,64 +263,57 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         scope.cancellation().check();
         answer.set(resolver.resolveFromLog(log, position, isolation, scope.cancellation()));
       }
-      long stalenessMs = at.topic.stalenessMs(partition, sourceStalenessMs);
-      if (!reads().isFresh(at.topic, partition, position, answer.outcome(), stalenessMs)) {
-        return false;
+      long stalenessMs = topic.stalenessMs(partition, sourceStalenessMs);
+      if (reads().isFresh(topic, partition, position, answer.outcome(), stalenessMs)) {
+        space().results().set(row, partition, answer, stalenessMs);
+      } else if (!topic.defer(partition)) {
+        throw new IllegalStateException("a snapshot of a partition that does not exist");
       }
-      write(at, partition, answer, stalenessMs);
     } catch (RuntimeException e) {
-      if (!reads().canFallBack(e) || (fallback != null && fallback.isResolved())) {
-        writeError(at, partition, e);
-        slice.checkNext();
-      } else if (reads().hasConfirmed()) {
-        deferToBroker(at, partition);
-      } else {
-        return false;
+      if (!reads().canFallBack(e) || !deferToBroker(query, partition)) {
+        fail(query, partition, row, e);
       }
+      slice.checkNext();
     }
     return true;
   }
 
-  /** Writes nothing; {@link #finish} repeats the pass once the brokers have responded. */
-  private void deferToBroker(Cursor at, int partition) {
+  /** Returns false if the brokers cannot serve the partition. */
+  private boolean deferToBroker(QueryRows query, int partition) {
+    if (!reads().hasConfirmed()) {
+      return query.topic().defer(partition);
+    }
     if (fallback == null) {
       fallback =
           new BrokerFallback(
               new LogViews(reads(), scanLimits, scope.brokerWait()),
               isolation,
               scope.serverTimeMs());
+    } else if (fallback.isResolved()) {
+      return false;
     }
-    fallback.add(new TopicPartition(at.query.getTopic(), partition));
+    fallback.add(new TopicPartition(query.query().getTopic(), partition));
+    return true;
   }
 
-  private boolean writeFromBroker(BrokerFallback results, Cursor at, int partition) {
-    TimestampAnswer answer =
-        results.result(
-            new BrokerFallback.Lookup(
-                new TopicPartition(at.query.getTopic(), partition), at.target));
+  private boolean takeFromBroker(BrokerFallback results, QueryRows query, int partition, int row) {
+    TopicPartition name = new TopicPartition(query.query().getTopic(), partition);
+    TimestampAnswer answer = results.result(new BrokerFallback.Lookup(name, query.target()));
     if (answer != null) {
-      space().encoder().answer(answer);
-      space().tally().count(at.target.kind(), answer.getOutcome(), answer.getOrigin());
+      space().results().set(row, answer);
     }
     return answer != null;
   }
 
-  private void write(Cursor at, int partition, PositionAnswer answer, long stalenessMs) {
-    space().encoder().answer(partition, at.target, answer, stalenessMs);
-    space()
-        .tally()
-        .count(at.target.kind(), Protos.outcome(answer.outcome()), Protos.origin(answer.origin()));
-  }
-
   /** Fails one partition. Only an expired deadline fails the whole call. */
-  private void writeError(Cursor at, int partition, RuntimeException failure) {
+  private void fail(QueryRows query, int partition, int row, RuntimeException failure) {
     if (failure instanceof WhenceException known
         && known.reason() == ErrorReason.DEADLINE_EXCEEDED) {
       throw failure;
     }
-    PartitionError error = PartitionGuard.error(scope, at.query.getTopic(), partition, failure);
-    space().encoder().failedAnswer(partition, error);
-    space().tally().failed(at.target.kind());
+    PartitionError error =
+        PartitionGuard.error(scope, query.query().getTopic(), partition, failure);
+    space().results().set(row, TimestampAnswers.failed(partition, error));
   }
 
   private PartitionReads reads() {
@@ -345,26 +333,6 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     if (workspace != null) {
       workspaces.give(workspace);
       workspace = null;
-    }
-  }
-
-  /** The position within the current query. */
-  private static final class Cursor {
-    private final TimestampQuery query;
-    private final Target target;
-    private final PartitionReads.Topic topic;
-    private final int count;
-    private int next;
-
-    Cursor(TimestampQuery query, Target target, PartitionReads.Topic topic, int count) {
-      this.query = query;
-      this.target = target;
-      this.topic = topic;
-      this.count = count;
-    }
-
-    int partition(int index) {
-      return query.getPartitionsCount() == 0 ? index : query.getPartitions(index);
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.whence.service.lookup;
 
-import io.whence.model.TopicPartition;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.TimeSlice;
 import io.whence.service.request.BadRequests;
@@ -12,10 +11,9 @@ import io.whence.service.request.TimePoints;
 import io.whence.source.PartitionReads;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.TimestampQuery;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -33,6 +31,8 @@ final class TimestampQueries {
   private final TimePoints times;
   private final PartitionBudget budget;
   private Target[] targets = new Target[1];
+  private final List<QueryRows> planned = new ArrayList<>(1);
+  private int rowCount;
   private int validated;
   private int counted;
 
@@ -87,20 +87,19 @@ final class TimestampQueries {
     return budget.taken();
   }
 
-  Target target(int index) {
-    return targets[index];
+  /** Returns a query's rows. The first call for each query must be in request order. */
+  QueryRows rows(int index, PartitionReads reads) {
+    if (index == planned.size()) {
+      TimestampQuery query = queries.get(index);
+      planned.add(QueryRows.of(query, targets[index], reads.topic(query.getTopic()), rowCount));
+      rowCount += planned.get(index).count();
+    }
+    return planned.get(index);
   }
 
-  /** Returns the partitions whose result could depend on their leader's log end. */
-  Set<TopicPartition> partitionsToConfirm(PartitionReads reads) {
-    Set<TopicPartition> partitions = new LinkedHashSet<>();
-    for (int i = 0; i < queries.size(); i++) {
-      TimestampQuery query = queries.get(i);
-      if (reads.mayNeedConfirmation(targets[i].position())) {
-        partitions.addAll(reads.topic(query.getTopic()).select(query.getPartitionsList()));
-      }
-    }
-    return partitions;
+  /** Returns the queries for which {@link #rows} was called. */
+  List<QueryRows> planned() {
+    return planned;
   }
 
   /** Lists every lookup of the request. */

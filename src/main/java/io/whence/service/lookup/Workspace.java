@@ -8,15 +8,26 @@ import io.whence.source.SnapshotTable;
 /** Reusable buffers for timestamp lookups. Thread safety: one thread at a time. */
 public final class Workspace {
   private static final int MAX_KEPT_BYTES = 1 << 20;
+  private static final int MAX_KEPT_ROWS = 1 << 14;
 
   private final TimestampEncoder encoder = new TimestampEncoder();
+  private final TimestampResults results = new TimestampResults();
   private final SnapshotTable snapshots = new SnapshotTable();
   private final AnswerTally tally = new AnswerTally();
   private final PositionAnswer answer = new PositionAnswer();
   private final LookAhead lookAhead = new LookAhead();
 
-  public TimestampEncoder encoder() {
+  /** Returns how many results fit without allocating. */
+  public int capacity() {
+    return results.capacity();
+  }
+
+  TimestampEncoder encoder() {
     return encoder;
+  }
+
+  TimestampResults results() {
+    return results;
   }
 
   SnapshotTable snapshots() {
@@ -38,8 +49,9 @@ public final class Workspace {
   /** Clears the state, and returns whether the workspace is small enough to pool. */
   boolean clear() {
     snapshots.clear();
+    results.reset(0);
     tally.clear();
     lookAhead.clear();
-    return encoder.capacityBytes() <= MAX_KEPT_BYTES;
+    return encoder.capacityBytes() <= MAX_KEPT_BYTES && results.capacity() <= MAX_KEPT_ROWS;
   }
 }

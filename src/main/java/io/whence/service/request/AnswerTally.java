@@ -30,8 +30,13 @@ public final class AnswerTally {
   }
 
   public void count(PositionKind position, Outcome outcome, Origin origin) {
-    lookups[origin.getNumber()]++;
-    counts[position.getNumber() * OUTCOMES.length + outcome.getNumber()]++;
+    count(position, outcome.getNumber(), origin.getNumber());
+  }
+
+  /** Counts a result by its protobuf enum numbers. */
+  public void count(PositionKind position, int outcome, int origin) {
+    lookups[origin]++;
+    counts[position.getNumber() * OUTCOMES.length + outcome]++;
   }
 
   public void report(CallScope scope, int partitions) {

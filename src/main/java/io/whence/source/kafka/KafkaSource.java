@@ -32,6 +32,7 @@ import io.whence.source.TopicInfo;
 import io.whence.source.kafka.fetch.FetchLane;
 import io.whence.source.kafka.fetch.FetchLimits;
 import io.whence.source.kafka.fetch.direct.LeaderClient;
+import io.whence.source.kafka.fetch.direct.LogEndClient;
 import io.whence.source.kafka.index.BackfillPlanner;
 import io.whence.source.kafka.index.Backfills;
 import io.whence.source.kafka.index.IndexDemand;
@@ -84,6 +85,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final ClusterAdmin admin;
   private final ClusterReader reader;
   private final LeaderClient leaders;
+  private final LogEndClient logEnds;
   private final SourceTasks tasks;
   private final Lanes lanes;
   private final StartOffsets configured;
@@ -118,6 +120,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
             options.limits().scanBytes(),
             options.resources().threads(),
             options.resources().events()::fetchedForLookups);
+    this.logEnds = newLogEndClient();
     this.health = new FollowingHealth(options.timing().maxStaleness(), System::nanoTime);
     this.deleter = new DelayedDeleter(options.resources().scheduler(), DELETE_DELAY);
     this.tasks =
@@ -158,6 +161,11 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         starts::ask,
         options.resources().threads(),
         failure -> options.resources().events().taskFailed(name, failure));
+  }
+
+  private LogEndClient newLogEndClient() {
+    return new LogEndClient(
+        options.client(), options.timing().request(), options.resources().threads());
   }
 
   private FetchLane startLane(String suffix) {
@@ -427,7 +435,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
-    CatchUp catchUp = new CatchUp(admin, limit(wait.cancellation()), wait);
+    CatchUp catchUp = new CatchUp(logEnds::submit, admin, limit(wait.cancellation()), wait);
     for (TopicPartition partition : partitions) {
       topicOf(partition).ifPresent(topic -> catchUp.add(topic, partition));
     }
@@ -479,6 +487,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     boolean isClosed = true;
     try {
       leaders.close();
+      logEnds.close();
       compactions.close();
       refresh.close();
       boolean indexerStopped = indexer.awaitStop();

@@ -98,9 +98,7 @@ class LoopQueueTest extends TimestampLookupFixture {
     int fromMemory = resolver.fromMemory;
     assertThat(fromMemory).isEqualTo(3 * 299);
     Workspace givenBack = workspaces.take();
-    assertThat(givenBack.encoder().capacityBytes())
-        .isGreaterThan(299 * 30)
-        .isGreaterThan(workspaces.take().encoder().capacityBytes());
+    assertThat(givenBack.capacity()).isGreaterThan(299).isGreaterThan(workspaces.take().capacity());
     workspaces.give(givenBack);
 
     loop.runAll();

@@ -9,6 +9,7 @@ import io.whence.model.WhenceException;
 import io.whence.remote.FakeBrokers;
 import io.whence.resolve.LogResolver;
 import io.whence.testkit.ProbedSource;
+import io.whence.v1.LatestPosition;
 import io.whence.v1.Origin;
 import io.whence.v1.Outcome;
 import io.whence.v1.Position;
@@ -69,11 +70,52 @@ class FreshnessTest extends TimestampLookupFixture {
     loop.runWork();
 
     assertThat(asked)
-        .containsExactly(new TopicPartition("followed", 1), new TopicPartition("followed", 0));
+        .containsExactlyInAnyOrder(
+            new TopicPartition("followed", 1), new TopicPartition("followed", 0));
     assertThat(answered().stream().map(TimestampAnswer::getOutcome))
         .containsExactly(Outcome.OUTCOME_EMPTY, Outcome.OUTCOME_FOUND, Outcome.OUTCOME_FOUND);
     assertThat(answered().get(1).getBounds().getEndOffset()).isEqualTo(1);
     assertThat(told).containsExactlyInAnyOrder("at_or_after found 2", "at_or_after empty 1");
+  }
+
+  @Test
+  void oneIdlePartition_isTheOnlyOneConfirmed() {
+    leader.append("real", 1, 1_690_000_000_001L);
+    ask(false);
+    leader.append("real", 1, 1_690_000_000_002L);
+    loop.runWork();
+
+    assertThat(asked).containsExactly(new TopicPartition("followed", 0));
+    assertThat(answered())
+        .extracting(answer -> answer.getBounds().getEndOffset())
+        .containsExactly(1L, 1L);
+  }
+
+  @Test
+  void confirmedPartition_repeatsItsEarlierResultsOnTheNewSnapshot() {
+    leader.append("real", 0, 1_690_000_000_001L);
+    TimestampQuery latest =
+        query("followed", 0).toBuilder()
+            .setPosition(Position.newBuilder().setLatest(LatestPosition.getDefaultInstance()))
+            .build();
+    ask(request(query("followed", 0), latest).toBuilder().setColumnar(true).build());
+    loop.runWork();
+
+    assertThat(answered()).isEmpty();
+    assertThat(response().getResultsList())
+        .extracting(result -> result.getColumns().getEndOffset(0))
+        .containsExactly(2L, 2L);
+  }
+
+  @Test
+  void zeroMaxStaleness_confirmsAReplicaThatIsLessThanAMillisecondOld() {
+    leader.append("real", 0, 1_690_000_000_001L);
+    logs.stalenessMs(0);
+    ask(request(query("followed", 0, Integer.MAX_VALUE)).toBuilder().setMaxStalenessMs(0).build());
+    loop.runWork();
+
+    assertThat(asked).containsExactly(new TopicPartition("followed", 0));
+    assertThat(reasons(response(), 0)).containsExactly("", "ERROR_REASON_UNKNOWN_PARTITION");
   }
 
   @Test

@@ -16,10 +16,13 @@ import io.whence.model.WhenceException;
 import io.whence.resolve.PositionAnswer;
 import io.whence.service.call.CallErrors;
 import io.whence.service.request.Target;
+import io.whence.v1.BoundedResult;
 import io.whence.v1.PartitionError;
 import io.whence.v1.PositionKind;
 import io.whence.v1.ResolveTimestampResponse;
 import io.whence.v1.StreamResolveTimestampResponse;
+import io.whence.v1.TimestampAnswer;
+import io.whence.v1.TimestampColumns;
 import io.whence.v1.TimestampQueryResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -48,6 +51,7 @@ class TimestampEncoderTest {
       List.of("", "t", "orders", "größe", "订单", "\uD83D\uDE00", "x".repeat(127), "y".repeat(5000));
 
   private final TimestampEncoder encoder = new TimestampEncoder();
+  private final TimestampResults rows = new TimestampResults();
   private long stalenessMs;
   private final PositionAnswer answer = new PositionAnswer();
 
@@ -87,11 +91,13 @@ class TimestampEncoderTest {
             .setPositionKind(target.kind())
             .setTargetTimestampMs(5)
             .setPartitionCount(count);
+    rows.reset(1);
     encoder.begin("s", 3);
     encoder.beginResult(0, "t", target);
     encoder.partitionCount(count);
     for (int i = 0; i < count; i++) {
-      encoder.answer(i, target, answer, 4);
+      rows.set(0, i, answer, 4);
+      encoder.answer(rows, 0, target);
       result.addAnswers(oracle.answer(i, target, resolution));
     }
     encoder.endResult();
@@ -123,9 +129,11 @@ class TimestampEncoderTest {
             true,
             Origin.LOG_SCAN);
     answer.set(resolution);
+    rows.reset(1);
     encoder.begin("", 0);
     encoder.beginResult(0, "", target);
-    encoder.answer(-1, target, answer, -1);
+    rows.set(0, -1, answer, -1);
+    encoder.answer(rows, 0, target);
     encoder.endResult();
     ResolveTimestampResponse response =
         ResolveTimestampResponse.parseFrom(bytes(encoder.response()));
@@ -134,12 +142,86 @@ class TimestampEncoderTest {
         .isEqualTo(new TimestampAnswers(0, -1).answer(-1, target, resolution));
   }
 
+  @Test
+  void columns_holdTheSameValuesAsAnswers() throws IOException {
+    long seed = System.nanoTime();
+    System.out.println("TimestampEncoderTest seed " + seed);
+    Random random = new Random(seed);
+    for (int round = 0; round < 200; round++) {
+      Target target = target(random);
+      int first = random.nextInt(3);
+      int count = round == 0 ? 5_000 : random.nextInt(150);
+      rows.reset(first + count);
+      TimestampColumns.Builder expected = TimestampColumns.newBuilder();
+      for (int i = 0; i < count; i++) {
+        addToColumns(storeAny(random, first + i, target), target, expected);
+      }
+      encoder.begin("s", 3);
+      encoder.beginResult(0, "t", target);
+      encoder.columns(rows, first, count, target);
+      encoder.endResult();
+      assertThat(
+              ResolveTimestampResponse.parseFrom(bytes(encoder.response()))
+                  .getResults(0)
+                  .getColumns())
+          .isEqualTo(expected.build());
+    }
+  }
+
+  private TimestampAnswer storeAny(Random random, int row, Target target) {
+    Resolution resolution = resolution(random);
+    TimestampAnswer message =
+        new TimestampAnswers(3, number(random)).answer((int) number(random), target, resolution);
+    rows.set(row, TimestampAnswers.failed(0, error(random))); // A later pass overwrites rows.
+    if (random.nextInt(4) > 0) {
+      answer.set(resolution);
+      rows.set(row, message.getPartition(), answer, message.getStalenessMs());
+      return message;
+    }
+    message =
+        random.nextBoolean()
+            ? TimestampAnswers.failed(row, error(random))
+            : message.toBuilder()
+                .setBounded(BoundedResult.newBuilder().setRemainingOffsets(row))
+                .build();
+    rows.set(row, message);
+    return message;
+  }
+
+  private static void addToColumns(
+      TimestampAnswer row, Target target, TimestampColumns.Builder to) {
+    boolean failed = row.hasError();
+    if (failed) {
+      to.addErrorsBuilder().setIndex(to.getPartitionCount()).setError(row.getError());
+    }
+    if (row.hasBounded()) {
+      to.addBoundedBuilder().setIndex(to.getPartitionCount()).setBounded(row.getBounded());
+    }
+    if (target.position() instanceof Position.AllAfter) {
+      to.addBoundaryOffset(failed ? -1 : row.getBoundaryOffset());
+    }
+    var record = row.getRecord();
+    to.addPartition(row.getPartition())
+        .addOutcome(row.getOutcome())
+        .addOffset(row.hasOffset() ? row.getOffset() : -1)
+        .addRecordOffset(row.hasRecord() ? record.getOffset() : -1)
+        .addTimestampMs(record.hasTimestampMs() ? record.getTimestampMs() : -1)
+        .addTimestampType(record.getTimestampType())
+        .addLeaderEpoch(record.hasLeaderEpoch() ? record.getLeaderEpoch() : -1)
+        .addLogStartOffset(failed ? -1 : row.getBounds().getLogStartOffset())
+        .addEndOffset(failed ? -1 : row.getBounds().getEndOffset())
+        .addStartCut(row.getStartCut())
+        .addOrigin(row.getOrigin())
+        .addStalenessMs(failed ? -1 : row.getStalenessMs());
+  }
+
   private ResolveTimestampResponse encodeAny(Random random) {
-    long serverTimeMs = number(random);
+    long serverTimeMs = number(random) & Long.MAX_VALUE;
     stalenessMs = number(random);
     String source = text(random);
     ResolveTimestampResponse.Builder expected =
         ResolveTimestampResponse.newBuilder().setSource(source).setServerTimeMs(serverTimeMs);
+    rows.reset(1);
     encoder.begin(source, serverTimeMs);
     int results = random.nextInt(5);
     for (int i = 0; i < results; i++) {
@@ -188,12 +270,14 @@ class TimestampEncoderTest {
     int partition = (int) number(random);
     if (random.nextInt(10) == 0) {
       PartitionError error = error(random);
-      encoder.failedAnswer(partition, error);
+      rows.set(0, TimestampAnswers.failed(partition, error));
+      encoder.answer(rows, 0, target);
       expected.addAnswers(TimestampAnswers.failed(partition, error));
     } else {
       Resolution resolution = resolution(random);
       answer.set(resolution);
-      encoder.answer(partition, target, answer, stalenessMs);
+      rows.set(0, partition, answer, stalenessMs);
+      encoder.answer(rows, 0, target);
       expected.addAnswers(oracle.answer(partition, target, resolution));
     }
   }

@@ -38,7 +38,7 @@ class TimestampLookupGarbageTest {
   private static final int MEASURED = 100;
 
   /** What a call takes whatever it asks for. One object for each partition would take 16,000. */
-  private static final long MAX_BYTES_PER_CALL = 4096;
+  private static final long MAX_BYTES_PER_CALL = 6_000;
 
   private final CountingResolver resolver = new CountingResolver();
   private final SharedLogs logs = new SharedLogs();

@@ -43,17 +43,20 @@ public class EncodeBenchmark {
           Origin.MEMORY);
 
   private final TimestampEncoder encoder = new TimestampEncoder();
+  private final TimestampResults rows = new TimestampResults();
   private final PositionAnswer answer = new PositionAnswer();
 
   /** Writes a response with 1,000 answers. */
   @Benchmark
   public int encodeThousand() {
     answer.set(FOUND);
+    rows.reset(1);
     encoder.begin("embedded", TARGET_MS + 1_000_000);
     encoder.beginResult(0, "orders", TARGET);
     encoder.partitionCount(PARTITIONS);
     for (int partition = 0; partition < PARTITIONS; partition++) {
-      encoder.answer(partition, TARGET, answer, 0);
+      rows.set(0, partition, answer, 0);
+      encoder.answer(rows, 0, TARGET);
     }
     encoder.endResult();
     return encoder.response().hashCode();

@@ -10,19 +10,21 @@ import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.FetchedBounds;
+import io.whence.source.kafka.fetch.direct.LogEndBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Confirms that replicas have reached their leaders' high watermarks. It sends one ListOffsets
- * request per leader, then waits for the running fetchers to reach those offsets. Thread safety:
- * one thread at a time.
+ * request per leader, shared with concurrent calls, then waits for the running fetchers to reach
+ * those offsets. Thread safety: one thread at a time.
  */
 public final class CatchUp {
   static final String NOT_NOW = "cannot be fetched: ";
@@ -33,13 +35,20 @@ public final class CatchUp {
   private final BrokerWait wait;
   private final long startNanos = System.nanoTime();
 
-  /** The bounds last fetched before ListOffsets was sent. */
-  private final Map<FollowedPartition, FetchedBounds> partitions = new LinkedHashMap<>();
-
-  private final Map<FollowedPartition, LeaderOffset> ends = new HashMap<>();
+  private final Consumer<LogEndBatch> logEnds;
+  private final LogEndBatch batch = new LogEndBatch(this::listWithAdmin);
+  private final List<Pending> partitions = new ArrayList<>();
+  private final Map<FollowedPartition, LeaderOffset> behind = new HashMap<>();
   private final Map<TopicPartition, WhenceException> failures = new HashMap<>();
 
-  public CatchUp(Leaders leaders, Duration timeout, BrokerWait wait) {
+  /** {@code before} holds the bounds last fetched before ListOffsets was sent. */
+  private record Pending(
+      FollowedPartition partition, FetchedBounds before, LogEndBatch.Entry end) {}
+
+  /** {@code leaders} lists the log ends that {@code logEnds} declines. */
+  public CatchUp(
+      Consumer<LogEndBatch> logEnds, Leaders leaders, Duration timeout, BrokerWait wait) {
+    this.logEnds = logEnds;
     this.leaders = leaders;
     this.deadline = Deadline.in(timeout);
     this.wait = wait;
@@ -53,7 +62,16 @@ public final class CatchUp {
     if (fault.isPresent()) {
       fail(partition, fault.get().reason(), NOT_NOW + fault.get().message());
     } else if (partition.isCaughtUp()) {
-      partition.bounds().ifPresent(bounds -> partitions.put(partition, bounds));
+      partition
+          .bounds()
+          .ifPresent(
+              bounds ->
+                  partitions.add(
+                      new Pending(
+                          partition,
+                          bounds,
+                          batch.add(
+                              partition.partition(), partition.topicId(), bounds.leaderEpoch()))));
     } else {
       fail(partition, ErrorReason.NOT_READY, "has not caught up with its leader yet; retry later");
     }
@@ -75,64 +93,83 @@ public final class CatchUp {
     if (partitions.isEmpty()) {
       return Uni.createFrom().item(failures);
     }
-    return wait.await(deadline.remaining(), this::listOffsets, Map::values)
-        .invoke(
-            responses ->
-                partitions.forEach((partition, before) -> readEnd(partition, before, responses)))
+    return wait.await(deadline.remaining(), this::listOffsets, List::of)
+        .invoke(() -> partitions.forEach(this::readEnd))
         .chain(this::awaitFetchers)
-        .invoke(() -> ends.forEach(this::complete))
+        .invoke(() -> behind.forEach(this::complete))
         .replaceWith(failures)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(
             overload -> {
-              partitions
-                  .keySet()
-                  .forEach(p -> failures.putIfAbsent(p.partition(), (WhenceException) overload));
+              partitions.forEach(
+                  p -> failures.putIfAbsent(p.end.partition(), (WhenceException) overload));
               return failures;
             });
   }
 
-  private Map<TopicPartition, CompletableFuture<LeaderOffset>> listOffsets() {
-    Map<TopicPartition, Position> positions = new HashMap<>();
-    partitions.keySet().forEach(partition -> positions.put(partition.partition(), END));
-    return leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, deadline.remaining());
+  private CompletableFuture<Void> listOffsets() {
+    logEnds.accept(batch);
+    return batch.done();
   }
 
-  private void readEnd(
-      FollowedPartition partition,
-      FetchedBounds before,
-      Map<TopicPartition, CompletableFuture<LeaderOffset>> responses) {
+  private void listWithAdmin(List<LogEndBatch.Entry> entries) {
+    Map<TopicPartition, Position> positions = new HashMap<>();
+    entries.forEach(entry -> positions.put(entry.partition(), END));
+    Map<TopicPartition, CompletableFuture<LeaderOffset>> responses;
     try {
-      LeaderOffset end =
-          LeaderResponses.get(partition, "ListOffsets", responses.get(partition.partition()));
-      if (end.isBefore(before)) {
-        fail(
-            partition,
-            ErrorReason.LEADER_UNAVAILABLE,
-            "has an older log end than previously observed, so its leader changed or the topic was recreated; retry");
-      } else {
-        ends.put(partition, end);
-      }
-    } catch (WhenceException e) {
-      failures.put(partition.partition(), e);
+      responses = leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, deadline.remaining());
+    } catch (RuntimeException e) {
+      entries.forEach(entry -> entry.fail(e));
+      return;
+    }
+    for (LogEndBatch.Entry entry : entries) {
+      var unused =
+          Objects.requireNonNull(responses.get(entry.partition()))
+              .whenComplete(
+                  (end, failure) -> {
+                    if (failure == null) {
+                      entry.complete(end.offset(), end.leaderEpoch());
+                    } else {
+                      entry.fail(failure);
+                    }
+                  });
+    }
+  }
+
+  private void readEnd(Pending pending) {
+    FollowedPartition partition = pending.partition;
+    if (!pending.end.isDone()) {
+      failures.put(partition.partition(), LeaderResponses.timedOut(partition.id(), "ListOffsets"));
+      return;
+    }
+    Throwable failure = pending.end.failure();
+    LeaderOffset end = new LeaderOffset(pending.end.offset(), -1, pending.end.leaderEpoch());
+    if (failure != null) {
+      failures.put(
+          partition.partition(), LeaderResponses.failed(partition.id(), "ListOffsets", failure));
+    } else if (end.isBefore(pending.before)) {
+      fail(
+          partition,
+          ErrorReason.LEADER_UNAVAILABLE,
+          "has an older log end than previously observed, so its leader changed or the topic was recreated; retry");
+    } else if (partition.hasReached(end)) {
+      partition.completeAsOf(startNanos);
+    } else {
+      behind.put(partition, end);
     }
   }
 
   private Uni<?> awaitFetchers() {
-    List<CompletableFuture<?>> behind = new ArrayList<>();
-    ends.forEach(
-        (partition, end) -> {
-          if (!partition.hasReached(end)) {
-            behind.add(partition.whenReached(end));
-          }
-        });
-    return behind.isEmpty()
-        ? Uni.createFrom().voidItem()
-        : wait.await(deadline.remaining(), () -> behind, futures -> futures)
-            // Without a permit, only the partitions that are still behind fail.
-            .onFailure(BrokerWait::isOverloaded)
-            .recoverWithNull()
-            .eventually(() -> behind.forEach(future -> future.complete(null)));
+    if (behind.isEmpty()) {
+      return Uni.createFrom().voidItem();
+    }
+    List<CompletableFuture<?>> fetches = new ArrayList<>();
+    behind.forEach((partition, end) -> fetches.add(partition.whenReached(end)));
+    return wait.await(deadline.remaining(), () -> fetches, futures -> futures)
+        // Without a permit, only the partitions that are still behind fail.
+        .onFailure(BrokerWait::isOverloaded)
+        .recoverWithNull()
+        .eventually(() -> fetches.forEach(future -> future.complete(null)));
   }
 
   private void complete(FollowedPartition partition, LeaderOffset end) {

@@ -19,24 +19,27 @@ public final class LeaderResponses {
 
   /** Returns the response to the Kafka request named {@code api}, or throws a partition error. */
   static <T> T get(
-      FollowedPartition partition, String api, @Nullable CompletableFuture<T> response) {
-    return get(partition.id(), api, response);
-  }
-
-  static <T> T get(
       ClusterPartition partition, String api, @Nullable CompletableFuture<T> response) {
     if (!Objects.requireNonNull(response, api).isDone()) {
-      throw partition.failure(
-          ErrorReason.LEADER_UNAVAILABLE,
-          "received no " + api + " response in time; check the broker and retry");
+      throw timedOut(partition, api);
     }
     try {
       return response.join();
     } catch (CompletionException e) {
-      FetchFault fault = LeaderFailures.of(e);
-      throw partition.failure(
-          fault.reason(), "could not be queried with " + api + ": " + fault.message());
+      throw failed(partition, api, e);
     }
+  }
+
+  static WhenceException timedOut(ClusterPartition partition, String api) {
+    return partition.failure(
+        ErrorReason.LEADER_UNAVAILABLE,
+        "received no " + api + " response in time; check the broker and retry");
+  }
+
+  static WhenceException failed(ClusterPartition partition, String api, Throwable cause) {
+    FetchFault fault = LeaderFailures.of(cause);
+    return partition.failure(
+        fault.reason(), "could not be queried with " + api + ": " + fault.message());
   }
 
   /**

@@ -9,6 +9,7 @@ import io.whence.source.BrokerWait;
 import io.whence.source.kafka.FollowedCluster;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.FetchedBounds;
+import io.whence.source.kafka.fetch.direct.LogEndBatch;
 import io.whence.testkit.BrokerWaits;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -50,7 +51,7 @@ class CatchUpTest {
 
   /** Returns why it could not catch up; empty if it has. */
   private Optional<ErrorReason> failure() {
-    CatchUp catchUp = new CatchUp(leaders, TestPartitions.LIMIT, wait);
+    CatchUp catchUp = new CatchUp(LogEndBatch::decline, leaders, TestPartitions.LIMIT, wait);
     catchUp.add(partition);
     Map<Integer, ErrorReason> failures = new TreeMap<>();
     catchUp

@@ -103,7 +103,7 @@ final class LeaderSession {
         });
   }
 
-  private static void rejectIf(Optional<AuthenticationException> failure) {
+  static void rejectIf(Optional<AuthenticationException> failure) {
     if (failure.isPresent()) {
       throw failure.get();
     }

@@ -1,0 +1,42 @@
+package io.whence.service.lookup;
+
+import io.whence.model.WhenceException;
+import io.whence.service.request.PartitionGuard;
+import io.whence.service.request.Target;
+import io.whence.source.PartitionReads;
+import io.whence.v1.PartitionError;
+import io.whence.v1.TimestampQuery;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One query and its rows in {@link TimestampResults}. Thread safety: immutable.
+ *
+ * @param partitionCount the topic's partition count, if known
+ * @param error set if the whole query failed, in which case it has no rows
+ */
+record QueryRows(
+    TimestampQuery query,
+    Target target,
+    PartitionReads.Topic topic,
+    int firstRow,
+    int count,
+    OptionalInt partitionCount,
+    @Nullable PartitionError error) {
+  static QueryRows of(
+      TimestampQuery query, Target target, PartitionReads.Topic topic, int firstRow) {
+    int listed = query.getPartitionsCount();
+    try {
+      OptionalInt partitions =
+          topic.check(listed, query.hasExpectPartitionCount(), query.getExpectPartitionCount());
+      return new QueryRows(query, target, topic, firstRow, topic.cost(listed), partitions, null);
+    } catch (WhenceException e) {
+      return new QueryRows(
+          query, target, topic, firstRow, 0, OptionalInt.empty(), PartitionGuard.queryError(e));
+    }
+  }
+
+  int partition(int index) {
+    return query.getPartitionsCount() == 0 ? index : query.getPartitions(index);
+  }
+}

@@ -1,0 +1,80 @@
+package io.whence.service.lookup;
+
+import io.whence.service.call.CallScope;
+import io.whence.service.call.TimeSlice;
+import io.whence.service.request.Target;
+import io.whence.v1.PartitionError;
+import java.util.List;
+
+/**
+ * Encodes and counts a request's completed results in time slices. Thread safety: one thread at a
+ * time.
+ */
+final class TimestampResponseWriter {
+  /** The rows that cost about as much to encode as one lookup unit of a time slice should. */
+  private static final int ROWS_PER_UNIT = 8;
+
+  private final Workspace space;
+  private final List<QueryRows> queries;
+  private final boolean columnar;
+  private int nextQuery;
+  private int nextIndex;
+
+  TimestampResponseWriter(Workspace space, List<QueryRows> queries, boolean columnar) {
+    this.space = space;
+    this.queries = queries;
+    this.columnar = columnar;
+  }
+
+  /** Returns false if the slice ended first. */
+  boolean write(CallScope scope, TimeSlice slice) {
+    while (nextQuery < queries.size()) {
+      if (scope.shouldYield(slice)) {
+        return false;
+      }
+      QueryRows query = queries.get(nextQuery);
+      if (nextIndex == 0) {
+        begin(query);
+      }
+      int end = Math.min(query.count(), nextIndex + ROWS_PER_UNIT);
+      writeRows(query.target(), query.firstRow() + nextIndex, query.firstRow() + end);
+      nextIndex = end;
+      if (end == query.count()) {
+        space.encoder().endResult();
+        nextQuery++;
+        nextIndex = 0;
+      }
+    }
+    return true;
+  }
+
+  private void begin(QueryRows query) {
+    TimestampEncoder encoder = space.encoder();
+    encoder.beginResult(nextQuery, query.query().getTopic(), query.target());
+    if (query.partitionCount().isPresent()) {
+      encoder.partitionCount(query.partitionCount().getAsInt());
+    }
+    PartitionError error = query.error();
+    if (error != null) {
+      encoder.failedResult(error);
+      space.tally().failed(query.target().kind());
+    } else if (columnar) {
+      encoder.columns(space.results(), query.firstRow(), query.count(), query.target());
+    }
+  }
+
+  private void writeRows(Target target, int first, int end) {
+    TimestampResults rows = space.results();
+    for (int row = first; row < end; row++) {
+      space
+          .tally()
+          .count(
+              target.kind(),
+              (int) rows.get(row, TimestampResults.OUTCOME),
+              (int) rows.get(row, TimestampResults.ORIGIN));
+      if (!columnar) {
+        space.encoder().answer(rows, row, target);
+      }
+    }
+  }
+}
