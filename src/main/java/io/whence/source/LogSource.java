@@ -38,6 +38,11 @@ public interface LogSource {
   /** Returns warnings for the operator, such as unreadable directories. */
   List<String> warnings();
 
+  /** Returns the write side; empty if the source is read-only. */
+  default Optional<SourceWriter> writer() {
+    return Optional.empty();
+  }
+
   /** Returns all topics, by name. */
   List<TopicInfo> topics();
 

@@ -42,14 +42,16 @@ public final class SourceCatalog {
   }
 
   /** Returns the source of this name if it can be written to. */
-  public WritableLogSource writable(String name) {
+  public LogSource writable(String name) {
     LogSource source = source(name);
-    if (source instanceof WritableLogSource writable) {
-      return writable;
+    if (source.writer().isPresent()) {
+      return source;
     }
+    String remedy =
+        source.isFollower() ? ", or set whence.kafka." + source.name() + ".writable=true" : "";
     throw WhenceException.of(
         ErrorReason.READ_ONLY_SOURCE,
-        "source: '" + source.name() + "' is read-only; write to an embedded source",
+        "source: '" + source.name() + "' is read-only; write to an embedded source" + remedy,
         "source",
         source.name());
   }

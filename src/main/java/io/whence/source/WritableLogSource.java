@@ -1,47 +1,24 @@
 package io.whence.source;
 
-import io.whence.log.leader.AppendBatch;
-import io.whence.model.OffsetRange;
-import io.whence.model.TopicId;
+import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * A source whose logs can be written. Thread safety: thread-safe.
+ * A source that owns and writes its logs. Thread safety: thread-safe.
  *
  * <p>Internal topics are written through {@link InternalTopic} only; {@link #createTopic}, {@link
  * #deleteTopic}, {@link #append} and {@link #trim} refuse their names with {@code INTERNAL_TOPIC}.
  */
-public interface WritableLogSource extends LogSource {
-  /**
-   * Makes a topic with empty partitions; durable when it returns.
-   *
-   * @param config settings by Kafka's names; unknown ones and bad values are refused
-   */
-  TopicInfo createTopic(String topic, int partitionCount, Map<String, String> config);
-
-  /**
-   * Removes a topic with its records; durable when it returns.
-   *
-   * @param expected removes it only if it has this id
-   */
-  TopicInfo deleteTopic(String topic, Optional<TopicId> expected);
-
-  /**
-   * Appends one batch. Doesn't wait: the stage completes when the batch is on disk, with the
-   * offsets of its records, or fails with a {@link io.whence.model.WhenceException} when it is not
-   * in the log.
-   */
-  CompletionStage<OffsetRange> append(TopicPartition partition, AppendBatch batch);
-
-  /**
-   * Raises the log start offset; durable when it returns.
-   *
-   * @return the log start offset as it is now
-   */
-  long trim(TopicPartition partition, long beforeOffset);
+public interface WritableLogSource extends LogSource, SourceWriter {
+  @Override
+  default Optional<SourceWriter> writer() {
+    return Optional.of(this);
+  }
 
   /**
    * Returns a topic that only the server writes, if it exists.
@@ -58,4 +35,21 @@ public interface WritableLogSource extends LogSource {
    * @param config settings by Kafka's names; unknown ones and bad values are refused
    */
   InternalTopic createInternalTopic(String name, int partitionCount, Map<String, String> config);
+
+  /** Advances one log start offset durably, and returns the resulting offset. */
+  long trim(TopicPartition partition, long beforeOffset);
+
+  @Override
+  default List<CompletableFuture<Long>> trim(List<Trim> trims, Cancellation cancellation) {
+    List<CompletableFuture<Long>> results = new ArrayList<>();
+    for (Trim trim : trims) {
+      try {
+        cancellation.check();
+        results.add(CompletableFuture.completedFuture(trim(trim.partition(), trim.beforeOffset())));
+      } catch (RuntimeException e) {
+        results.add(CompletableFuture.failedFuture(e));
+      }
+    }
+    return results;
+  }
 }

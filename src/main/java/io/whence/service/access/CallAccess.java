@@ -13,7 +13,6 @@ import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
-import io.whence.source.WritableLogSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,10 +80,7 @@ public final class CallAccess {
     List<LogSource> visible = new ArrayList<>();
     for (LogSource source : catalog.all()) {
       if (allows(Permission.LOOKUP, Resource.source(source.name()))) {
-        visible.add(
-            source instanceof WritableLogSource writable
-                ? new WritableSourceView(writable, this)
-                : new SourceView(source, this));
+        visible.add(new SourceView(source, this));
       }
     }
     if (visible.isEmpty() && isRestricted()) {

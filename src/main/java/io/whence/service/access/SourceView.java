@@ -21,6 +21,7 @@ import io.whence.source.ReadRange;
 import io.whence.source.RecordScan;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceKind;
+import io.whence.source.SourceWriter;
 import io.whence.source.TopicInfo;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +35,7 @@ import java.util.Optional;
  * Partition logs are not wrapped, so a lookup pays for one check per topic. Thread safety:
  * thread-safe.
  */
-sealed class SourceView implements LogSource permits WritableSourceView {
+final class SourceView implements LogSource {
   private final LogSource source;
   private final CallAccess access;
 
@@ -79,6 +80,11 @@ sealed class SourceView implements LogSource permits WritableSourceView {
   @Override
   public List<String> warnings() {
     return access.redact(name(), source.warnings());
+  }
+
+  @Override
+  public Optional<SourceWriter> writer() {
+    return source.writer().map(writer -> new WriterView(source, writer, access));
   }
 
   @Override
@@ -195,7 +201,7 @@ sealed class SourceView implements LogSource permits WritableSourceView {
     return source.stalenessMs(partition);
   }
 
-  Resource resource(String topic) {
+  private Resource resource(String topic) {
     return Resource.topic(name(), topic);
   }
 

@@ -10,7 +10,7 @@ import io.whence.service.access.CallAccess;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
-import io.whence.source.WritableLogSource;
+import io.whence.source.SourceWriter;
 import java.util.List;
 
 /**
@@ -66,9 +66,9 @@ public record CallScope(
     return ready(catalog(name).source(name));
   }
 
-  /** Like {@link #source}, but requires a writable source. */
-  public WritableLogSource writable(String name) {
-    return ready(catalog(name).writable(name));
+  /** Returns a source's write side, or throws {@code READ_ONLY_SOURCE}. */
+  public SourceWriter writer(String name) {
+    return ready(catalog(name).writable(name)).writer().orElseThrow();
   }
 
   public GroupOffsets groupOffsets(LogSource source) {

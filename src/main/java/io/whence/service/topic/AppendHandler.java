@@ -8,7 +8,7 @@ import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
-import io.whence.source.WritableLogSource;
+import io.whence.source.SourceWriter;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;
@@ -26,12 +26,12 @@ public final class AppendHandler {
 
   public static Uni<AppendResponse> append(AppendRequest request, CallScope scope) {
     List<AppendBatch> batches = AppendBatches.of(request, scope.limits());
-    WritableLogSource source = scope.writable(request.getSource());
+    SourceWriter writer = scope.writer(request.getSource());
     scope.listener().onPartitions(scope.rpc(), batches.size());
     List<CompletableFuture<AppendResult>> results = new ArrayList<>(batches.size());
     for (int i = 0; i < batches.size(); i++) {
       scope.cancellation().check();
-      results.add(entry(request.getEntries(i), batches.get(i), source, scope));
+      results.add(entry(request.getEntries(i), batches.get(i), writer, scope));
     }
     return Uni.createFrom()
         .completionStage(CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)))
@@ -45,8 +45,8 @@ public final class AppendHandler {
   }
 
   private static CompletableFuture<AppendResult> entry(
-      AppendEntry entry, AppendBatch batch, WritableLogSource source, CallScope scope) {
-    return stage(entry, batch, source)
+      AppendEntry entry, AppendBatch batch, SourceWriter writer, CallScope scope) {
+    return stage(entry, batch, writer)
         .handle(
             (range, failure) ->
                 failure == null
@@ -67,9 +67,9 @@ public final class AppendHandler {
   }
 
   private static CompletionStage<OffsetRange> stage(
-      AppendEntry entry, AppendBatch batch, WritableLogSource source) {
+      AppendEntry entry, AppendBatch batch, SourceWriter writer) {
     try {
-      return source.append(new TopicPartition(entry.getTopic(), entry.getPartition()), batch);
+      return writer.append(new TopicPartition(entry.getTopic(), entry.getPartition()), batch);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -50,6 +50,9 @@ public final class ReadHandler {
     LogSource source = scope.source(request.getSource());
     TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
     Optional<TopicId> topicId = source.topic(request.getTopic()).topicId();
+    ReadYourWrites.confirm(
+            source, partition.topic(), List.of(partition.partition()), scope.cancellation())
+        .requireConfirmed(partition);
     LogSnapshot log = source.snapshotForRead(partition, scope.cancellation());
     LogBounds bounds = log.bounds(isolation);
     long offset = offset(request, bounds);

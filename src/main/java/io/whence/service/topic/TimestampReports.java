@@ -13,7 +13,6 @@ import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.source.LogSource;
 import io.whence.source.TopicInfo;
-import io.whence.source.WritableLogSource;
 import io.whence.v1.TimestampEffect;
 import io.whence.v1.TimestampReport;
 import io.whence.v1.UnusualRecords;
@@ -93,7 +92,8 @@ final class TimestampReports {
   record RetentionRule(boolean deletesByAge, boolean futureBlocks) {
     static RetentionRule of(LogSource source, Map<String, String> config) {
       return new RetentionRule(
-          source instanceof WritableLogSource
+          source.writer().isPresent()
+              && !source.isFollower()
               && Long.parseLong(value(LogSetting.RETENTION_MS, config)) >= 0,
           !value(LogSetting.RETENTION_FUTURE_TIMESTAMPS, config).equals("ignore"));
     }

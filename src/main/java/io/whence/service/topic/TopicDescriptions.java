@@ -53,6 +53,8 @@ public final class TopicDescriptions {
         DescribeTopicResponse.newBuilder()
             .setTopic(TopicHandlers.summary(source, topic))
             .putAllConfig(topic.config());
+    // Best effort: a description is most useful while brokers are failing.
+    ReadYourWrites.confirm(source, topic.name(), partitions, scope.cancellation());
     PartitionLogs logs = source.logsOrBounds(topic.name(), partitions, scope.cancellation());
     Map<Integer, PartitionDescription> described = new HashMap<>();
     TimestampReports reports = new TimestampReports(scope, source, topic);

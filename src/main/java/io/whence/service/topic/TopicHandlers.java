@@ -8,8 +8,8 @@ import io.whence.service.request.FieldPath;
 import io.whence.service.request.QueryChecks;
 import io.whence.source.LogSource;
 import io.whence.source.SourceKind;
+import io.whence.source.SourceWriter;
 import io.whence.source.TopicInfo;
-import io.whence.source.WritableLogSource;
 import io.whence.v1.CreateTopicRequest;
 import io.whence.v1.CreateTopicResponse;
 import io.whence.v1.DeleteTopicRequest;
@@ -37,9 +37,11 @@ public final class TopicHandlers {
     }
     int count = request.hasPartitionCount() ? request.getPartitionCount() : 1;
     QueryChecks.requireBetween1And(MAX_PARTITIONS, count, FieldPath.of("partition_count"));
-    WritableLogSource source = scope.writable(request.getSource());
-    TopicInfo created = source.createTopic(request.getTopic(), count, request.getConfigMap());
-    return CreateTopicResponse.newBuilder().setTopic(summary(source, created)).build();
+    SourceWriter writer = scope.writer(request.getSource());
+    TopicInfo created = writer.createTopic(request.getTopic(), count, request.getConfigMap());
+    return CreateTopicResponse.newBuilder()
+        .setTopic(summary(scope.source(request.getSource()), created))
+        .build();
   }
 
   public static DeleteTopicResponse delete(DeleteTopicRequest request, CallScope scope) {
@@ -47,9 +49,11 @@ public final class TopicHandlers {
       throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
     }
     Optional<TopicId> expected = topicId(request.getTopicId());
-    WritableLogSource source = scope.writable(request.getSource());
-    TopicInfo removed = source.deleteTopic(request.getTopic(), expected);
-    return DeleteTopicResponse.newBuilder().setTopic(summary(source, removed)).build();
+    SourceWriter writer = scope.writer(request.getSource());
+    TopicInfo removed = writer.deleteTopic(request.getTopic(), expected);
+    return DeleteTopicResponse.newBuilder()
+        .setTopic(summary(scope.source(request.getSource()), removed))
+        .build();
   }
 
   public static ListTopicsResponse list(ListTopicsRequest request, CallScope scope) {

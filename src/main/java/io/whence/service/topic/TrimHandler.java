@@ -1,6 +1,7 @@
 package io.whence.service.topic;
 
 import io.whence.model.TopicPartition;
+import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
@@ -8,11 +9,14 @@ import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.QueryChecks;
-import io.whence.source.WritableLogSource;
+import io.whence.source.SourceWriter;
 import io.whence.v1.TrimEntry;
 import io.whence.v1.TrimLogRequest;
 import io.whence.v1.TrimLogResponse;
 import io.whence.v1.TrimResult;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** Handles TrimLog, which advances log start offsets. */
 public final class TrimHandler {
@@ -20,12 +24,15 @@ public final class TrimHandler {
 
   public static TrimLogResponse trim(TrimLogRequest request, CallScope scope) {
     check(request, scope.limits());
-    WritableLogSource source = scope.writable(request.getSource());
+    SourceWriter writer = scope.writer(request.getSource());
     scope.listener().onPartitions(scope.rpc(), request.getEntriesCount());
     TrimLogResponse.Builder response = TrimLogResponse.newBuilder();
-    for (TrimEntry entry : request.getEntriesList()) {
-      scope.cancellation().check();
-      response.addResults(result(entry, source, scope));
+    List<CompletableFuture<Long>> outcomes =
+        writer.trim(
+            request.getEntriesList().stream().map(TrimHandler::toTrim).toList(),
+            scope.cancellation());
+    for (int i = 0; i < outcomes.size(); i++) {
+      response.addResults(result(request.getEntries(i), outcomes.get(i), scope));
     }
     return response.build();
   }
@@ -46,22 +53,24 @@ public final class TrimHandler {
     }
   }
 
-  private static TrimResult result(TrimEntry entry, WritableLogSource source, CallScope scope) {
-    return PartitionGuard.answer(
-        scope,
-        entry.getTopic(),
-        entry.getPartition(),
-        () ->
-            start(entry)
-                .setLogStartOffset(
-                    source.trim(
-                        new TopicPartition(entry.getTopic(), entry.getPartition()),
-                        entry.getBeforeOffset()))
-                .build(),
-        error -> start(entry).setError(error).build());
+  private static TrimResult result(
+      TrimEntry entry, CompletableFuture<Long> outcome, CallScope scope) {
+    TrimResult.Builder result =
+        TrimResult.newBuilder().setTopic(entry.getTopic()).setPartition(entry.getPartition());
+    try {
+      return result.setLogStartOffset(outcome.join()).build();
+    } catch (CompletionException e) {
+      scope.cancellation().check();
+      return result
+          .setError(
+              PartitionGuard.error(
+                  scope, entry.getTopic(), entry.getPartition(), CallErrors.unwrap(e)))
+          .build();
+    }
   }
 
-  private static TrimResult.Builder start(TrimEntry entry) {
-    return TrimResult.newBuilder().setTopic(entry.getTopic()).setPartition(entry.getPartition());
+  private static SourceWriter.Trim toTrim(TrimEntry entry) {
+    return new SourceWriter.Trim(
+        new TopicPartition(entry.getTopic(), entry.getPartition()), entry.getBeforeOffset());
   }
 }

@@ -54,7 +54,7 @@ class ViewsTest {
           new AuditLog(lines::add, Runnable::run, () -> 0));
 
   @ParameterizedTest
-  @ValueSource(classes = {SourceView.class, WritableSourceView.class, GroupOffsetsView.class})
+  @ValueSource(classes = {SourceView.class, WriterView.class, GroupOffsetsView.class})
   void view_overridesEveryInterfaceMethod(Class<?> view) {
     assertThat(view.getMethods())
         .filteredOn(method -> method.getDeclaringClass().isInterface())

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -109,6 +110,7 @@ class AppendHandlerTest {
             new Class<?>[] {WritableLogSource.class},
             (proxy, method, args) ->
                 switch (method.getName()) {
+                  case "writer" -> Optional.of(proxy);
                   case "name" -> "only";
                   case "isReady" -> true;
                   case "append" -> disk.apply((TopicPartition) args[0]);

@@ -1,0 +1,38 @@
+package io.whence.source;
+
+import io.whence.log.leader.AppendBatch;
+import io.whence.model.Cancellation;
+import io.whence.model.OffsetRange;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Changes a source's topics. A change is durable once it is acknowledged. A failure means that
+ * nothing changed, unless {@link io.whence.model.WhenceException#isOutcomeUnknown} is true. Thread
+ * safety: thread-safe.
+ */
+public interface SourceWriter {
+  /** A request to advance a log start offset. */
+  record Trim(TopicPartition partition, long beforeOffset) {}
+
+  /** Creates an empty topic. {@code config} uses Kafka's setting names. */
+  TopicInfo createTopic(String topic, int partitionCount, Map<String, String> config);
+
+  /** Deletes a topic and its records, provided that it has the expected ID. */
+  TopicInfo deleteTopic(String topic, Optional<TopicId> expected);
+
+  /** Appends one batch atomically, without blocking. Batches of a partition keep their order. */
+  CompletionStage<OffsetRange> append(TopicPartition partition, AppendBatch batch);
+
+  /**
+   * Applies trims in order, skipping the remainder after a cancellation.
+   *
+   * @return for each trim, a completed future with the resulting log start offset or the failure
+   */
+  List<CompletableFuture<Long>> trim(List<Trim> trims, Cancellation cancellation);
+}
