@@ -1,6 +1,7 @@
 package io.whence.app;
 
 import io.quarkus.arc.DefaultBean;
+import io.quarkus.runtime.StartupEvent;
 import io.quarkus.runtime.configuration.MemorySize;
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.LimitsConfig;
@@ -25,8 +26,11 @@ import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallThreads;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.WorkerPool;
+import io.whence.service.peer.Peers;
 import io.whence.service.watch.WatchLimits;
 import io.whence.service.watch.Watches;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.security.SecureRandom;
@@ -107,19 +111,30 @@ class Wiring {
 
   @Produces
   @Singleton
-  Dispatcher dispatcher(
+  CallThreads threads(Workers workers, EventLoopExecutor eventLoops) {
+    return new CallThreads(workers, eventLoops, System::nanoTime);
+  }
+
+  /** Runs first, because metrics are served while the sources load. */
+  void watchWorkers(
+      @Observes @Priority(1) StartupEvent event,
       Workers workers,
-      EventLoopExecutor eventLoops,
+      CallMetrics metrics,
+      Dispatcher dispatcher) {
+    workers.watch(metrics, dispatcher::callsInFlight);
+  }
+
+  @Produces
+  @Singleton
+  Dispatcher dispatcher(
+      CallThreads threads,
       InstantSource clock,
       CallLimits limits,
       Sources sources,
       CallMetrics metrics,
-      AccessControl access) {
-    CallThreads threads = new CallThreads(workers, eventLoops, System::nanoTime);
-    Dispatcher dispatcher =
-        new Dispatcher(threads, clock, limits, sources::sources, metrics, access);
-    workers.watch(metrics, dispatcher::callsInFlight);
-    return dispatcher;
+      AccessControl access,
+      Peers peers) {
+    return new Dispatcher(threads, clock, limits, sources::sources, metrics, access, peers);
   }
 
   @Produces

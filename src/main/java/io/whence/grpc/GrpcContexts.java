@@ -72,7 +72,7 @@ public final class GrpcContexts {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  private static String header(Metadata headers, Metadata.Key<String> key) {
+  static String header(Metadata headers, Metadata.Key<String> key) {
     Iterable<String> values = headers.getAll(key);
     return values == null ? "" : String.join(",", values);
   }

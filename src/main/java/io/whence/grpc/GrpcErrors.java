@@ -2,10 +2,12 @@ package io.whence.grpc;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.Duration;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.Durations;
 import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -14,6 +16,7 @@ import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.Overload;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Maps error reasons to gRPC status codes and details. docs/errors.md is checked against this
@@ -87,6 +90,27 @@ public final class GrpcErrors {
       status.addDetails(Any.pack(RetryInfo.newBuilder().setRetryDelay(delay).build()));
     }
     return StatusProto.toStatusRuntimeException(status.build());
+  }
+
+  /**
+   * Reverses {@link #status}. Returns empty if the status has no reason that this version knows.
+   */
+  static Optional<WhenceException> parse(Status status, Metadata trailers) {
+    try {
+      for (Any detail : StatusProto.fromStatusAndTrailers(status, trailers).getDetailsList()) {
+        if (detail.is(ErrorInfo.class)) {
+          ErrorInfo info = detail.unpack(ErrorInfo.class);
+          return Optional.of(
+              WhenceException.withMetadata(
+                  ErrorReason.valueOf(info.getReason()),
+                  String.valueOf(status.getDescription()),
+                  info.getMetadataMap()));
+        }
+      }
+      return Optional.empty();
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
   }
 
   private static ErrorInfo errorInfo(WhenceException failure) {

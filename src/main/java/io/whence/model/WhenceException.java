@@ -41,6 +41,12 @@ public final class WhenceException extends RuntimeException {
     return new WhenceException(reason, message, factsByName(facts), null);
   }
 
+  /** Recreates a failure that another node reported. */
+  public static WhenceException withMetadata(
+      ErrorReason reason, String message, Map<String, String> metadata) {
+    return new WhenceException(reason, message, Map.copyOf(metadata), null);
+  }
+
   /** Makes a failure with a cause, whose stack trace is kept for the log of the server. */
   public static WhenceException causedBy(
       Throwable cause, ErrorReason reason, String message, Object... facts) {

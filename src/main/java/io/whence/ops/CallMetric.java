@@ -8,7 +8,7 @@ enum CallMetric implements Metric {
       "whence.calls",
       Kind.TIMER,
       "Duration of completed calls; a stream is one call. `status` is the gRPC status"
-          + " the client saw. `rpc` is `other` for health, reflection and unknown methods.",
+          + " the client saw. `rpc` is `other` for health, reflection, peer and unknown methods.",
       "rpc",
       "status"),
   ANSWERS(
@@ -21,7 +21,7 @@ enum CallMetric implements Metric {
   LOOKUPS(
       "whence.lookups",
       Kind.COUNTER,
-      "Offsets found, by path: `memory`, `log_scan` (read from the log) or `broker`.",
+      "Offsets found, by path: `memory`, `log_scan` (read from the log), `peer` or `broker`.",
       "rpc",
       "path"),
   PARTITIONS_PER_CALL(

@@ -137,6 +137,7 @@ interface Metric {
             GroupMetric.values(),
             KafkaMetric.values(),
             LagMetric.values(),
+            PeerMetric.values(),
             TlsMetric.values())
         .flatMap(Stream::of)
         .toList();

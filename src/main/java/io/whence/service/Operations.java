@@ -76,6 +76,7 @@ import io.whence.v1.TrimLogResponse;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 
@@ -117,9 +118,13 @@ public final class Operations {
   public final Operation<TrimLogRequest, TrimLogResponse> trimLog =
       write("TrimLog", ADMIN, sync(TrimHandler::trim), TrimLogResponse::getResultsCount);
 
+  /** The methods that only other members of a cluster may call. */
+  public final List<PeerRoute> peerRoutes;
+
   public Operations(
       PartitionResolver resolver, Watches watches, ResetPlans plans, InstantSource clock) {
     Workspaces workspaces = new Workspaces();
+    peerRoutes = peerRoutes();
 
     resolveTimestamp =
         new Operation.Sliced<>(
@@ -150,6 +155,10 @@ public final class Operations {
             RESET,
             new ApplyResetHandler(plans)::apply,
             ApplyResetResponse::getPartitionsCount);
+  }
+
+  private static List<PeerRoute> peerRoutes() {
+    return List.of();
   }
 
   private static <Q, R> Operation<Q, R> lookup(

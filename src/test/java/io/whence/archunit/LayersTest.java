@@ -63,7 +63,8 @@ class LayersTest {
       v1:
       auth: model
       service.access: auth commit.format
-      service.call: service.access v1
+      service.peer: source v1
+      service.call: service.access service.peer
       service.request: service.call resolve
       service.lookup: service.request
       service.watch: service.lookup

@@ -52,7 +52,7 @@ class PackagesTest {
   private static Map<String, List<String>> classNames(JavaClasses classes) {
     return classes.stream()
         .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
-        .filter(type -> !type.getPackageName().equals("io.whence.v1"))
+        .filter(type -> !type.getPackageName().startsWith("io.whence.v1"))
         .collect(
             Collectors.groupingBy(
                 JavaClass::getPackageName,

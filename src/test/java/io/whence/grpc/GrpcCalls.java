@@ -21,6 +21,7 @@ import io.whence.service.call.Operation;
 import io.whence.service.call.RequestContext;
 import io.whence.service.call.SlicedTask;
 import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.peer.Peers;
 import io.whence.service.watch.WatchHarness;
 import io.whence.service.watch.WatchLimits;
 import io.whence.service.watch.Watches;
@@ -101,7 +102,8 @@ public final class GrpcCalls {
         BrokerWaits.inline(context),
         limits,
         listener,
-        AccessControl.NONE.authorize(request).join());
+        AccessControl.NONE.authorize(request).join(),
+        Peers.NONE);
   }
 
   public static InputStream bytes(EncodedMessage message) {

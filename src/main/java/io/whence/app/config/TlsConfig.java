@@ -16,6 +16,9 @@ public interface TlsConfig {
   /** PEM CAs. If set, clients need a certificate signed by one of them (mutual TLS). */
   Optional<Path> clientCa();
 
+  /** Host name to verify in the certificates of cluster peers. Default: their advertised host. */
+  Optional<String> peerName();
+
   /**
    * Interval between reloads of the TLS files. Changes apply to new connections; invalid files are
    * logged and ignored.

@@ -66,6 +66,10 @@ class GrpcTls {
     return Optional.ofNullable(configuration).map(GrpcTlsConfiguration::context);
   }
 
+  Optional<SslContext> peerContext() {
+    return Optional.ofNullable(configuration).map(GrpcTlsConfiguration::peerContext);
+  }
+
   private double secondsLeft() {
     return configuration == null ? Double.NaN : configuration.validity().toSeconds();
   }

@@ -20,8 +20,11 @@ import io.whence.app.config.GrpcConfig;
 import io.whence.app.threads.EventLoopExecutor;
 import io.whence.grpc.GrpcContexts;
 import io.whence.grpc.HealthWatches;
+import io.whence.grpc.PeerGrpcService;
 import io.whence.grpc.StreamDeadlines;
 import io.whence.ops.CallMetrics;
+import io.whence.service.Operations;
+import io.whence.service.call.Dispatcher;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +64,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
           .intercept(GrpcContexts::recordCaller);
       // The last one is the first to see a call.
       Arc.container().instance(Tracing.class).get().interceptor().ifPresent(builder::intercept);
+      addPeerService(builder);
       GrpcTls tls = Arc.container().instance(GrpcTls.class).get();
       tls.context().ifPresent(builder::sslContext);
       handle.secured(tls.mode());
@@ -68,6 +72,16 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
     } catch (RuntimeException e) {
       handle.failed(e);
       throw e;
+    }
+  }
+
+  /** Bypasses Quarkus, so that reflection and health checks do not list the internal service. */
+  private static void addPeerService(NettyServerBuilder builder) {
+    if (Arc.container().instance(CheckedConfig.class).get().values().cluster().name().isPresent()) {
+      builder.addService(
+          PeerGrpcService.bind(
+              Arc.container().instance(Dispatcher.class).get(),
+              Arc.container().instance(Operations.class).get().peerRoutes));
     }
   }
 

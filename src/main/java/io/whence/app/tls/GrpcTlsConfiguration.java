@@ -34,6 +34,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   private final InstantSource clock;
   private final Runnable onFailedReload;
   private final SwappedSslContext context;
+  private final SwappedSslContext peerContext;
   private volatile ServerCredentials credentials;
   private volatile Instant expiry;
   private volatile Optional<Instant> clientCaExpiry;
@@ -49,6 +50,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     this.expiry = credentials.expiry();
     this.clientCaExpiry = credentials.clientCaExpiry();
     this.context = new SwappedSslContext(made(credentials));
+    this.peerContext = new SwappedSslContext(forPeers(credentials));
   }
 
   /**
@@ -64,6 +66,11 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   /** Returns what connections are encrypted with; it changes with {@link #reload}. */
   public SslContext context() {
     return context;
+  }
+
+  /** Returns the client context for connections to peers. It also changes with {@link #reload}. */
+  public SslContext peerContext() {
+    return peerContext;
   }
 
   public boolean isMutual() {
@@ -130,10 +137,12 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   /** All or nothing: what can't be used is as if it had never been read, and is tried again. */
   private void takeOver(ServerCredentials read) throws TlsFault {
     SslContext next = made(read);
+    SslContext nextForPeers = forPeers(read);
     expiry = read.expiry();
     clientCaExpiry = read.clientCaExpiry();
     credentials = read;
     context.swap(next);
+    peerContext.swap(nextForPeers);
     lastFault = "";
     LOG.infof("certificates reloaded: file=%s expires=%s", files.certificate(), expiry);
   }
@@ -148,11 +157,9 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
 
   private static SslContext made(ServerCredentials credentials) throws TlsFault {
     try {
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(credentials.keyStore(), new char[0]);
+
       SslContextBuilder builder =
-          GrpcSslContexts.configure(SslContextBuilder.forServer(keys), SslProvider.JDK)
+          GrpcSslContexts.configure(SslContextBuilder.forServer(keys(credentials)), SslProvider.JDK)
               .protocols(PROTOCOLS);
       KeyStore clients = credentials.trustStore();
       if (clients != null) {
@@ -167,5 +174,24 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     } catch (SSLException e) {
       throw credentials.key().fault("cannot be used: " + e.getMessage());
     }
+  }
+
+  private static SslContext forPeers(ServerCredentials credentials) throws TlsFault {
+    try {
+      return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+          .protocols(PROTOCOLS)
+          .keyManager(keys(credentials))
+          .trustManager(credentials.peerTrustAnchors())
+          .build();
+    } catch (GeneralSecurityException | SSLException e) {
+      throw credentials.key().fault("cannot be used: " + e.getMessage());
+    }
+  }
+
+  private static KeyManagerFactory keys(ServerCredentials credentials)
+      throws GeneralSecurityException, TlsFault {
+    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(credentials.keyStore(), new char[0]);
+    return keys;
   }
 }

@@ -9,6 +9,7 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -179,6 +180,15 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
     } catch (GeneralSecurityException e) {
       throw clientCa.fault("cannot be used: " + e.getMessage(), e);
     }
+  }
+
+  /** A peer must present this node's certificate, or one from its issuers or a client CA. */
+  List<X509Certificate> peerTrustAnchors() throws TlsFault {
+    List<X509Certificate> anchors = new ArrayList<>(certificate.certificates());
+    if (clientCa != null) {
+      anchors.addAll(clientCa.certificates());
+    }
+    return anchors;
   }
 
   private static KeyStore emptyStore() {

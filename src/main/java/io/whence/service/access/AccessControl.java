@@ -5,6 +5,8 @@ import io.whence.auth.Policy;
 import io.whence.auth.Principal;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
+import io.whence.source.LogSource;
+import io.whence.source.SourceCatalog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
@@ -51,6 +53,35 @@ public final class AccessControl {
         .authenticate(request.credentials())
         .exceptionallyCompose(failure -> unauthenticated(request, failure))
         .thenApply(principal -> admit(request, principal, current.policy()));
+  }
+
+  /**
+   * Authenticates a caller of the peer service, with or without a policy. A failure is audited, and
+   * does not reveal whether the source exists.
+   */
+  public PeerIdentity authenticatePeer(
+      AccessRequest request, SourceCatalog catalog, String source, String token) {
+    return catalog.all().stream()
+        .filter(candidate -> candidate.name().equals(source))
+        .findFirst()
+        .flatMap(LogSource::cluster)
+        .flatMap(
+            cluster ->
+                cluster
+                    .authenticate(token)
+                    .map(member -> new PeerIdentity(source, cluster, member)))
+        .orElseThrow(
+            () ->
+                new CallAccess(request, Principal.ANONYMOUS, null, audit)
+                    .denied(
+                        WhenceException.of(
+                            ErrorReason.UNAUTHENTICATED,
+                            "the peer service accepts only current members of the same cluster and source")));
+  }
+
+  /** Returns the rules for peer calls, which the entry node has already authorized and audited. */
+  public AccessControl forPeers() {
+    return new AccessControl(null, readOnly, AuditLog.NONE, nanoClock);
   }
 
   private CompletableFuture<Principal> unauthenticated(AccessRequest request, Throwable failure) {

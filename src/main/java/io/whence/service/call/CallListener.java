@@ -30,4 +30,15 @@ public interface CallListener {
 
   /** A call or partition failed with an internal error. */
   default void onFault(String rpc) {}
+
+  /** Returns a listener for forwarded calls, whose results the entry node counts. */
+  default CallListener faultsOnly() {
+    CallListener all = this;
+    return new CallListener() {
+      @Override
+      public void onFault(String rpc) {
+        all.onFault(rpc);
+      }
+    };
+  }
 }

@@ -7,6 +7,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.service.access.CallAccess;
+import io.whence.service.peer.Peers;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
@@ -27,7 +28,8 @@ public record CallScope(
     BrokerWait brokerWait,
     CallLimits limits,
     CallListener listener,
-    CallAccess access) {
+    CallAccess access,
+    Peers peers) {
   public Caller caller() {
     return context.caller();
   }

@@ -3,6 +3,7 @@ package io.whence.service.call;
 import io.whence.auth.Credentials;
 import io.whence.auth.Permission;
 import io.whence.service.access.AccessRequest;
+import io.whence.service.access.PeerIdentity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -14,16 +15,36 @@ import org.jspecify.annotations.Nullable;
  * @param address the remote address, or null if unknown
  * @param connection holds the client's quotas
  * @param requestId the {@code x-request-id} header for the audit log, or empty
+ * @param peer set only by {@link Dispatcher#authenticatePeer}
  */
 public record Caller(
     @Nullable SocketAddress address,
     Connection connection,
     CallTrace trace,
     Credentials credentials,
-    String requestId) {
+    String requestId,
+    @Nullable PeerIdentity peer) {
+  public Caller(
+      @Nullable SocketAddress address,
+      Connection connection,
+      CallTrace trace,
+      Credentials credentials,
+      String requestId) {
+    this(address, connection, trace, credentials, requestId, null);
+  }
 
   public Caller(@Nullable SocketAddress address, Connection connection) {
     this(address, connection, CallTrace.NONE, Credentials.NONE, "");
+  }
+
+  /** Returns whether another node forwarded the call. */
+  public boolean isPeer() {
+    return peer != null;
+  }
+
+  /** A peer's connection carries the calls of many clients, so each call gets its own quotas. */
+  Caller asPeer(PeerIdentity identity) {
+    return new Caller(address, connection.sibling(), trace, credentials, requestId, identity);
   }
 
   AccessRequest accessRequest(String rpc, Permission permission, AccessRequest.Kind kind) {

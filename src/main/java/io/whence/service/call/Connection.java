@@ -6,6 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Quota usage for the lifetime of one client connection. Thread safety: thread-safe. */
 public final class Connection {
 
+  private final AtomicLong unreadBytesOfAll;
+  private final AtomicLong heldBytesOfAll;
   private final UnreadAnswers unread;
   private final HeldRequests held;
   private final AtomicInteger callsInFlight = new AtomicInteger();
@@ -19,8 +21,15 @@ public final class Connection {
 
   /** Creates a connection that also charges these server-wide counters. */
   public Connection(AtomicLong unreadBytesOfAll, AtomicLong heldBytesOfAll) {
+    this.unreadBytesOfAll = unreadBytesOfAll;
+    this.heldBytesOfAll = heldBytesOfAll;
     unread = new UnreadAnswers(unreadBytesOfAll);
     held = new HeldRequests(heldBytesOfAll);
+  }
+
+  /** Returns unused quotas that charge the same server-wide counters. */
+  Connection sibling() {
+    return new Connection(unreadBytesOfAll, heldBytesOfAll);
   }
 
   public UnreadAnswers unread() {

@@ -2,10 +2,13 @@ package io.whence.service.call;
 
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
+import io.whence.auth.Permission;
 import io.whence.model.WhenceException;
 import io.whence.service.access.AccessControl;
 import io.whence.service.access.AccessRequest;
 import io.whence.service.access.CallAccess;
+import io.whence.service.access.PeerIdentity;
+import io.whence.service.peer.Peers;
 import io.whence.source.BrokerWait;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -39,7 +42,10 @@ public final class Dispatcher {
   private final Supplier<OpenSources> sources;
   private final CallListener listener;
   private final CallAdmission admission;
+  private final AccessControl control;
+  private final Peers peers;
   private final CallGate gate;
+  private final CallGate peerGate;
   private final Semaphore lookupWaits = new Semaphore(MAX_BROKER_WAITS);
   private final Semaphore writeWaits = new Semaphore(MAX_BROKER_WAITS);
 
@@ -53,7 +59,7 @@ public final class Dispatcher {
     this(threads, clock, limits, sources, listener, AccessControl.NONE);
   }
 
-  /** Creates a dispatcher. {@code sources} throws {@code NOT_READY} until the sources are open. */
+  /** Creates a dispatcher that forwards nothing. */
   public Dispatcher(
       CallThreads threads,
       InstantSource clock,
@@ -61,6 +67,21 @@ public final class Dispatcher {
       Supplier<OpenSources> sources,
       CallListener listener,
       AccessControl access) {
+    this(threads, clock, limits, sources, listener, access, Peers.NONE);
+  }
+
+  /** Creates a dispatcher. {@code sources} throws {@code NOT_READY} until the sources are open. */
+  public Dispatcher(
+      CallThreads threads,
+      InstantSource clock,
+      CallLimits limits,
+      Supplier<OpenSources> sources,
+      CallListener listener,
+      AccessControl access,
+      Peers peers) {
+    this.control = access;
+    this.peers = peers;
+    this.peerGate = new CallGate(access.forPeers(), threads, listener);
     this.gate = new CallGate(access, threads, listener);
     this.threads = threads;
     this.slices = new SliceScheduler(threads);
@@ -69,6 +90,19 @@ public final class Dispatcher {
     this.sources = sources;
     this.listener = listener;
     this.admission = new CallAdmission(limits);
+  }
+
+  /**
+   * Returns the caller of a peer method as a member of a cluster, or throws {@code
+   * UNAUTHENTICATED}.
+   */
+  public Caller authenticatePeer(String rpc, Caller caller, String source, String token) {
+    AccessRequest request = caller.accessRequest(rpc, Permission.LOOKUP, AccessRequest.Kind.QUERY);
+    return caller.asPeer(control.authenticatePeer(request, sources.get().catalog(), source, token));
+  }
+
+  private CallGate gate(Caller caller) {
+    return caller.isPeer() ? peerGate : gate;
   }
 
   /** Runs a unary call on subscription. */
@@ -89,7 +123,7 @@ public final class Dispatcher {
                 .handler()
                 .apply(request, scope(rpc, WorkerPool.LOOKUPS, clock.millis(), context, access));
     return Multi.createFrom()
-        .<R>deferred(() -> gate.stream(call, context, start))
+        .<R>deferred(() -> gate(context.caller()).stream(call, context, start))
         .onFailure()
         .transform(failure -> CallErrors.report(rpc, failure, listener));
   }
@@ -184,15 +218,17 @@ public final class Dispatcher {
             context,
             task -> threads.resume(pool, context, task),
             pool == WorkerPool.WRITES ? writeWaits : lookupWaits);
+    PeerIdentity peer = context.caller().peer();
     return new CallScope(
         rpc,
         arrivalMs,
         context,
-        sources.get(),
+        peer == null ? sources.get() : sources.get().only(peer.source()),
         wait,
         limits,
-        context.caller().trace().decorate(listener),
-        access);
+        peer == null ? context.caller().trace().decorate(listener) : listener.faultsOnly(),
+        access,
+        peer == null ? peers : Peers.NONE);
   }
 
   private static <Q, R> Uni<R> runOnWorker(
@@ -271,10 +307,11 @@ public final class Dispatcher {
     }
 
     private Uni<R> authorizeAndExecute(Q request, RequestContext context) {
-      return gate.call(
-          accessRequest(operation, caller),
-          context,
-          access -> execute(operation, request, arrivalMs, context, access));
+      return gate(caller)
+          .call(
+              accessRequest(operation, caller),
+              context,
+              access -> execute(operation, request, arrivalMs, context, access));
     }
 
     public void release() {

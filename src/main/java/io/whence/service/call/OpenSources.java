@@ -2,6 +2,7 @@ package io.whence.service.call;
 
 import io.whence.commit.GroupOffsets;
 import io.whence.source.SourceCatalog;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -12,5 +13,12 @@ import java.util.Map;
 public record OpenSources(SourceCatalog catalog, Map<String, GroupOffsets> groupOffsets) {
   public OpenSources {
     groupOffsets = Map.copyOf(groupOffsets);
+  }
+
+  OpenSources only(String source) {
+    GroupOffsets groups = groupOffsets.get(source);
+    return new OpenSources(
+        new SourceCatalog(List.of(catalog.source(source))),
+        groups == null ? Map.of() : Map.of(source, groups));
   }
 }

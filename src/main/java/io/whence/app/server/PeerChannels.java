@@ -1,0 +1,50 @@
+package io.whence.app.server;
+
+import com.google.common.net.HostAndPort;
+import io.grpc.netty.NettyChannelBuilder;
+import io.vertx.core.Vertx;
+import io.vertx.core.impl.VertxInternal;
+import io.whence.app.config.CheckedConfig;
+import io.whence.app.config.GrpcConfig;
+import io.whence.cluster.Cluster;
+import io.whence.cluster.Member;
+import io.whence.grpc.GrpcPeerChannel;
+import io.whence.service.peer.PeerChannel;
+import jakarta.inject.Provider;
+import jakarta.inject.Singleton;
+import java.net.InetSocketAddress;
+
+/** Opens channels to peers on the server's event loops, with its TLS settings. Thread-safe. */
+@Singleton
+class PeerChannels implements PeerChannel.Factory {
+  private final GrpcConfig config;
+
+  /** Lazy, so that the server provider is the first to report unusable certificates. */
+  private final Provider<GrpcTls> tls;
+
+  private final VertxInternal vertx;
+
+  PeerChannels(CheckedConfig checked, Provider<GrpcTls> tls, Vertx vertx) {
+    this.config = checked.values().grpc();
+    this.tls = tls;
+    this.vertx = (VertxInternal) vertx;
+  }
+
+  @Override
+  public PeerChannel open(String source, Cluster cluster, Member member) {
+    return new GrpcPeerChannel(
+        source, cluster, member, this::builder, config.maxConcurrentCallsPerConnection());
+  }
+
+  private NettyChannelBuilder builder(String address) {
+    HostAndPort target = HostAndPort.fromString(address);
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(target.getHost(), target.getPortOrDefault(config.port()))
+            .eventLoopGroup(vertx.getEventLoopGroup())
+            .channelFactory(vertx.transport().channelFactory(false), InetSocketAddress.class)
+            .flowControlWindow((int) config.flowControlWindow().asLongValue());
+    tls.get().peerContext().ifPresentOrElse(builder::sslContext, builder::usePlaintext);
+    config.tls().peerName().ifPresent(builder::overrideAuthority);
+    return builder;
+  }
+}

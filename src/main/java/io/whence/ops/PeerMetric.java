@@ -1,0 +1,40 @@
+package io.whence.ops;
+
+import java.util.List;
+
+/** The metrics of requests to other nodes. */
+enum PeerMetric implements Metric {
+  REQUESTS(
+      "whence.peer.requests",
+      Kind.TIMER,
+      "Requests to other nodes, excluding pings and watches: `ok`, `rejected` or `unreachable`.",
+      "source",
+      "result"),
+  HEDGES(
+      "whence.peer.hedges",
+      Kind.COUNTER,
+      "Slow peer requests that were repeated on other replicas.",
+      "source"),
+  UNSERVED(
+      "whence.peer.unserved.partitions",
+      Kind.COUNTER,
+      "Partitions that no peer could serve from its index.",
+      "source"),
+  UNREACHABLE(
+      "whence.peer.unreachable",
+      Kind.GAUGE,
+      "Cluster members whose last ping from this node failed.",
+      "source");
+
+  @SuppressWarnings("ImmutableEnumChecker") // A record of strings whose list never changes.
+  private final Spec spec;
+
+  PeerMetric(String name, Kind kind, String meaning, String... labels) {
+    spec = new Spec(name, kind, meaning, List.of(labels));
+  }
+
+  @Override
+  public Spec spec() {
+    return spec;
+  }
+}

@@ -1,0 +1,162 @@
+package io.whence.service.peer;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import io.whence.cluster.Member;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Another member and its reachability. A slow or failed request triggers a ping, which separates a
+ * node that is busy or waiting for a broker from one that is dead or paused. A failed ping fails
+ * all outstanding requests, and routing skips the member until a ping succeeds. Thread-safe.
+ */
+public final class Peer {
+  /** After this long, a request is hedged and its peer is pinged. */
+  public static final Duration SLOW = Duration.ofMillis(100);
+
+  private static final Logger LOG = Logger.getLogger("io.whence.cluster");
+  private static final String PEER = "peer";
+
+  /** A member that is joining or leaving fails a few pings. */
+  private static final int FAILURES_BEFORE_LOGGING = 5;
+
+  private final String source;
+  private final Member member;
+  private final PeerChannel channel;
+  private final PeerListener listener;
+  private final Duration pingTimeout;
+  private final AtomicBoolean pinging = new AtomicBoolean();
+  private final AtomicInteger failedPings = new AtomicInteger();
+  private volatile boolean suspect;
+
+  Peer(
+      String source,
+      Member member,
+      PeerChannel channel,
+      PeerListener listener,
+      Duration pingTimeout) {
+    this.source = source;
+    this.member = member;
+    this.channel = channel;
+    this.listener = listener;
+    this.pingTimeout = pingTimeout;
+  }
+
+  /** Returns the failure of a request without a response. The peer may have executed it. */
+  public static WhenceException unreachable(Member member, String cause) {
+    return WhenceException.of(
+        ErrorReason.LEADER_UNAVAILABLE,
+        "cannot reach node '%s' at %s: %s".formatted(member.id(), member.address(), cause),
+        PEER,
+        member.id());
+  }
+
+  public static boolean isUnreachable(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof WhenceException known && known.metadata().containsKey(PEER);
+  }
+
+  public Member member() {
+    return member;
+  }
+
+  /** Returns false if the last ping failed. */
+  public boolean isAvailable() {
+    return failedPings.get() == 0;
+  }
+
+  /** Returns whether a request was slow or failed, and no ping has succeeded since. */
+  boolean isSuspect() {
+    return suspect;
+  }
+
+  /** Sends a request. The result completes on a network thread. */
+  public <Q extends Message, R extends Message> CompletableFuture<R> call(
+      PeerMethod<Q, R> method, Q request, Duration timeout) {
+    long startNanos = System.nanoTime();
+    CompletableFuture<R> response = channel.call(method, request, timeout);
+    whenSlow(response, this::suspect);
+    var unused =
+        response.whenComplete((ignored, failure) -> ended(failure, System.nanoTime() - startNanos));
+    return response;
+  }
+
+  /** See {@link PeerChannel#stream}. */
+  public <Q extends Message, R extends Message> CompletableFuture<?> stream(
+      PeerMethod<Q, R> method, Q request, Consumer<R> onMessage) {
+    return channel.stream(method, request, onMessage);
+  }
+
+  /** Runs a non-blocking action if a response is still outstanding after {@link #SLOW}. */
+  static void whenSlow(CompletableFuture<?> response, Runnable action) {
+    var unused =
+        response
+            .handle((ignored, failure) -> false)
+            .completeOnTimeout(true, SLOW.toNanos(), TimeUnit.NANOSECONDS)
+            .thenAccept(
+                slow -> {
+                  if (slow) {
+                    action.run();
+                  }
+                });
+  }
+
+  private void ended(@Nullable Throwable failure, long nanos) {
+    if (failure != null && isUnreachable(failure)) {
+      listener.onRequest(source, "unreachable", nanos);
+      suspect();
+    } else {
+      listener.onRequest(source, failure == null ? "ok" : "rejected", nanos);
+    }
+  }
+
+  private void suspect() {
+    suspect = true;
+    if (isAvailable()) {
+      ping();
+    }
+  }
+
+  /** Starts a ping unless one is outstanding. */
+  void ping() {
+    if (pinging.compareAndSet(false, true)) {
+      var unused =
+          channel
+              .call(PeerMethod.PING, Empty.getDefaultInstance(), pingTimeout)
+              .whenComplete((ignored, failure) -> pinged(failure));
+    }
+  }
+
+  private void pinged(@Nullable Throwable failure) {
+    if (failure == null) {
+      suspect = false;
+      if (failedPings.getAndSet(0) >= FAILURES_BEFORE_LOGGING) {
+        LOG.infof("node is reachable again: source=%s node=%s", source, member.id());
+      }
+    } else {
+      if (failedPings.incrementAndGet() == FAILURES_BEFORE_LOGGING) {
+        LOG.errorf(
+            "%s; if it is running, check its whence.cluster.advertise and TLS settings. Lookups use"
+                + " other replicas or the brokers: source=%s",
+            failure.getMessage(), source);
+      }
+      channel.disconnect();
+    }
+    pinging.set(false);
+  }
+
+  void close() {
+    failedPings.incrementAndGet(); // Keeps the failing calls from reconnecting for a ping.
+    channel.disconnect();
+  }
+}

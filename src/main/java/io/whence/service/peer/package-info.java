@@ -1,0 +1,9 @@
+/**
+ * Sends requests to the other nodes of a cluster.
+ *
+ * <p>Entry point: {@link io.whence.service.peer.Peers}.
+ */
+@NullMarked
+package io.whence.service.peer;
+
+import org.jspecify.annotations.NullMarked;
