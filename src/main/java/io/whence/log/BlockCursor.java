@@ -30,9 +30,10 @@ public final class BlockCursor {
 
   private int blocksOf = -1;
 
-  BlockCursor(LogSnapshot log, IsolationLevel isolation, Cancellation cancellation) {
+  BlockCursor(
+      LogSnapshot log, LogBounds bounds, IsolationLevel isolation, Cancellation cancellation) {
     this.log = log;
-    this.bounds = log.bounds(isolation);
+    this.bounds = bounds;
     this.committedOnly = isolation == IsolationLevel.READ_COMMITTED;
     this.cancellation = cancellation;
   }
@@ -288,7 +289,10 @@ public final class BlockCursor {
   }
 
   private boolean isVisible() {
+    // Checking the segment first avoids loading a block index outside the bounds.
     return isInSegment()
+        && index().baseOffset() < bounds.endOffset()
+        && index().nextOffset() > bounds.logStartOffset()
         && startOffset() < bounds.endOffset()
         && endOffset() > bounds.logStartOffset();
   }

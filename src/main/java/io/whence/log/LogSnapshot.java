@@ -265,7 +265,12 @@ public final class LogSnapshot {
 
   /** Returns a cursor over the blocks that may hold visible records. */
   public BlockCursor blocks(IsolationLevel isolation, Cancellation cancellation) {
-    return new BlockCursor(this, isolation, cancellation);
+    return blocks(bounds(isolation), isolation, cancellation);
+  }
+
+  /** Returns a cursor that is limited to a part of {@link #bounds}. */
+  public BlockCursor blocks(LogBounds part, IsolationLevel isolation, Cancellation cancellation) {
+    return new BlockCursor(this, part, isolation, cancellation);
   }
 
   /**

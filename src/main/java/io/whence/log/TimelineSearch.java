@@ -62,6 +62,38 @@ public final class TimelineSearch {
         logStartOffset);
   }
 
+  public int segmentCount() {
+    return last + 1;
+  }
+
+  public long baseOffset(int at) {
+    return segment(at).index().baseOffset();
+  }
+
+  public long nextOffset(int at) {
+    return segment(at).index().nextOffset();
+  }
+
+  /** Returns a segment's timeline if it is in memory and ordered, and otherwise null. */
+  public @Nullable SegmentTimeline ordered(int at) {
+    TimelineSlot slot = segment(at).slot();
+    SegmentTimeline timeline = slot.timeline();
+    if (timeline == null && timestamps(at).maxDisorderMs() == 0) {
+      slot.want();
+    }
+    return timeline != null && timeline.isOrdered() ? timeline : null;
+  }
+
+  /** Returns the first segment that may have a record at or after a time. */
+  public int firstSegmentReaching(long timestampMs) {
+    return firstMaxMs >= timestampMs ? 0 : sealed.firstReaching(timestampMs);
+  }
+
+  /** Returns the last segment that may have a record at or before a time; -1 for none. */
+  public int lastSegmentReaching(long timestampMs) {
+    return lastMinMs <= timestampMs ? last : sealed.lastReaching(timestampMs);
+  }
+
   private SegmentView segment(int i) {
     if (lastSegment != null && i == last) {
       return lastSegment;
@@ -69,7 +101,8 @@ public final class TimelineSearch {
     return sealed.segment(i);
   }
 
-  private TimestampHealth timestamps(int i) {
+  /** Summarizes a segment's visible records and any below the log start. */
+  public TimestampHealth timestamps(int i) {
     return segment(i).index().timestamps();
   }
 
@@ -185,7 +218,8 @@ public final class TimelineSearch {
     return Result.NONE;
   }
 
-  private int segmentOf(long offset) {
+  /** Returns the first segment that ends above an offset, or else the last one. */
+  public int segmentOf(long offset) {
     int low = 0;
     int high = last;
     while (low < high) {

@@ -12,13 +12,19 @@ import java.util.Arrays;
  * @param timestampMs their timestamps, negative for none
  * @param count how many of the arrays are records
  * @param marks of these records, and perhaps of earlier ones
+ * @param ordered whether all have timestamps and these never decrease
  */
 @SuppressWarnings("ArrayRecordComponent")
-record RecordTail(long[] offsets, long[] timestampMs, int count, RecordMarks marks) {
-  static final RecordTail EMPTY = new RecordTail(new long[0], new long[0], 0, RecordMarks.NONE);
+record RecordTail(
+    long[] offsets, long[] timestampMs, int count, RecordMarks marks, boolean ordered) {
+  static final RecordTail EMPTY =
+      new RecordTail(new long[0], new long[0], 0, RecordMarks.NONE, true);
 
   /** Returns the first record at or after a time; the count if there is none. */
   int firstAtOrAfter(long ms) {
+    if (ordered) {
+      return countBelow(timestampMs, ms);
+    }
     int record = 0;
     while (record < count && timestampMs[record] < ms) {
       record++;
@@ -28,6 +34,9 @@ record RecordTail(long[] offsets, long[] timestampMs, int count, RecordMarks mar
 
   /** Returns the last record at or before a time; -1 if there is none. */
   int lastAtOrBefore(long ms) {
+    if (ordered && ms < Long.MAX_VALUE) {
+      return countBelow(timestampMs, ms + 1) - 1;
+    }
     int record = count - 1;
     while (record >= 0 && (timestampMs[record] > ms || timestampMs[record] < 0)) {
       record--;
@@ -37,6 +46,9 @@ record RecordTail(long[] offsets, long[] timestampMs, int count, RecordMarks mar
 
   /** Returns the first of the records with the largest timestamp; -1 if none has one. */
   int firstOfLargest() {
+    if (ordered && count > 0) {
+      return countBelow(timestampMs, timestampMs[count - 1]);
+    }
     long maxMs = -1;
     int largest = -1;
     for (int record = 0; record < count; record++) {
@@ -48,35 +60,53 @@ record RecordTail(long[] offsets, long[] timestampMs, int count, RecordMarks mar
     return largest;
   }
 
-  RecordTail startingAt(long offset) {
-    int gone = 0;
-    while (gone < count && offsets[gone] < offset) {
-      gone++;
+  /** Returns the first record at or above an offset; the count if there is none. */
+  int firstFrom(long offset) {
+    return countBelow(offsets, offset);
+  }
+
+  private int countBelow(long[] sorted, long value) {
+    if (count == 0 || sorted[0] >= value) {
+      return 0;
     }
+    int low = 1;
+    int high = count;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (sorted[middle] < value) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  RecordTail startingAt(long offset) {
+    int gone = firstFrom(offset);
     return gone == 0
         ? this
         : new RecordTail(
             Arrays.copyOfRange(offsets, gone, count),
             Arrays.copyOfRange(timestampMs, gone, count),
             count - gone,
-            marks);
+            marks,
+            isOrderedFrom(gone));
   }
 
   Timeline pack() {
     if (count == 0) {
       return Timeline.EMPTY;
     }
-    boolean ordered = isOrdered();
-    return new Timeline(
-        new Figures(offsets[0], timestampMs[0], offsets[count - 1], ordered),
-        ordered ? runs() : ascending(),
-        ordered ? null : descending(),
-        marks);
+    Figures figures = new Figures(offsets[0], timestampMs[0], offsets[count - 1], ordered);
+    return ordered
+        ? runs().toTimeline(figures, marks)
+        : new Timeline(figures, ascending(), descending(), null, marks);
   }
 
-  private boolean isOrdered() {
+  private boolean isOrderedFrom(int first) {
     long lastMs = 0;
-    for (int record = 0; record < count; record++) {
+    for (int record = first; record < count; record++) {
       if (timestampMs[record] < lastMs) {
         return false;
       }
@@ -85,12 +115,12 @@ record RecordTail(long[] offsets, long[] timestampMs, int count, RecordMarks mar
     return true;
   }
 
-  private Steps runs() {
+  private RunsWriter runs() {
     RunsWriter runs = new RunsWriter();
     for (int record = 0; record < count; record++) {
       runs.add(timestampMs[record], offsets[record], offsets[record]);
     }
-    return runs.toSteps();
+    return runs;
   }
 
   private Steps ascending() {

@@ -5,6 +5,8 @@ import io.whence.timeline.Timeline.Columns;
 /** Packs the runs of ordered records; joins those of one time. Thread safety: single-writer. */
 final class RunsWriter {
   private final StepsWriter steps = new StepsWriter(Columns.RUNS);
+  private final Holes.Writer holes = new Holes.Writer();
+  private boolean holesKnown = true;
   private long runMs = -1;
   private long firstOffset;
   private long lastOffset;
@@ -17,14 +19,29 @@ final class RunsWriter {
       }
       runMs = timestampMs;
       firstOffset = first;
+    } else if (first > lastOffset + 1) {
+      holes.add(lastOffset + 1, first);
     }
     lastOffset = last;
   }
 
-  Steps toSteps() {
+  /** Adds all records of an ordered part. */
+  void add(Timeline part) {
+    for (int row = 0; row < part.ascendingCount(); row++) {
+      add(part.ascendingMs(row), part.ascendingOffset(row), part.descendingOffset(row));
+    }
+    Holes inner = part.holes();
+    if (inner == null) {
+      holesKnown = false;
+    } else {
+      holes.addFrom(inner, 0);
+    }
+  }
+
+  Timeline toTimeline(Timeline.Figures figures, RecordMarks marks) {
     if (runMs >= 0) {
       steps.add(runMs, firstOffset, 0);
     }
-    return steps.toSteps();
+    return new Timeline(figures, steps.toSteps(), null, holesKnown ? holes.build() : null, marks);
   }
 }

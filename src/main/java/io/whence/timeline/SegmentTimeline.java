@@ -28,6 +28,11 @@ public final class SegmentTimeline {
   /** The part, if that is all there is. */
   private final @Nullable Timeline only;
 
+  /** The number of records before each part and before the tail; empty if that is unknown. */
+  private final long[] countsBefore;
+
+  private final boolean ordered;
+
   SegmentTimeline(List<Timeline> parts, RecordTail tail) {
     this.parts = parts.stream().filter(part -> !part.isEmpty()).toArray(Timeline[]::new);
     this.tail = tail;
@@ -38,6 +43,8 @@ public final class SegmentTimeline {
       maxMs[i] = this.parts[i].maxMs();
     }
     this.only = only();
+    this.countsBefore = countParts();
+    this.ordered = tailContinuesOrder();
   }
 
   private SegmentTimeline(SegmentTimeline grown, RecordTail tail) {
@@ -46,6 +53,27 @@ public final class SegmentTimeline {
     this.maxMs = grown.maxMs;
     this.tail = tail;
     this.only = only();
+    this.countsBefore = grown.countsBefore;
+    this.ordered = tailContinuesOrder();
+  }
+
+  private long[] countParts() {
+    long[] counts = new long[parts.length + 1];
+    for (int i = 0; i < parts.length; i++) {
+      if (parts[i].holes() == null || (i > 0 && minMs[i] < maxMs[i - 1])) {
+        return Steps.NO_SUMS;
+      }
+      counts[i + 1] = counts[i] + parts[i].countBelow(parts[i].figures().lastOffset() + 1);
+    }
+    return counts;
+  }
+
+  private boolean tailContinuesOrder() {
+    return countsBefore.length > 0
+        && tail.ordered()
+        && (parts.length == 0
+            || tail.count() == 0
+            || tail.timestampMs()[0] >= maxMs[parts.length - 1]);
   }
 
   private @Nullable Timeline only() {
@@ -66,6 +94,70 @@ public final class SegmentTimeline {
 
   public boolean isEmpty() {
     return parts.length == 0 && tail.count() == 0;
+  }
+
+  /**
+   * Returns whether the timestamps never decrease and this timeline describes every record. Only
+   * then may {@link #countBefore}, {@link #countBelow} and {@link #firstFrom} be called.
+   */
+  public boolean isOrdered() {
+    return ordered;
+  }
+
+  /** Counts the records before a time. */
+  public long countBefore(long timestampMs) {
+    for (int i = 0; i < parts.length; i++) {
+      if (maxMs[i] >= timestampMs) {
+        return countsBefore[i] + parts[i].countBefore(timestampMs);
+      }
+    }
+    return countsBefore[parts.length] + tail.firstAtOrAfter(timestampMs);
+  }
+
+  /** Counts the records below an offset. */
+  public long countBelow(long offset) {
+    int i = partOf(offset);
+    return countsBefore[i]
+        + (i < parts.length ? parts[i].countBelow(offset) : tail.firstFrom(offset));
+  }
+
+  /** Finds the first record at or above an offset. */
+  public boolean firstFrom(long offset, TimelineHit hit) {
+    int i = partOf(offset);
+    return i < parts.length
+        ? parts[i].firstFrom(offset, hit)
+        : setTail(tail.firstFrom(offset), hit);
+  }
+
+  /** Returns the first part with a record at or above an offset, or else the number of parts. */
+  private int partOf(long offset) {
+    // Each record uses an offset, so the counts rule out later parts without touching them. The
+    // second loop only moves if offsets are unused.
+    long span = parts.length == 0 ? 0 : offset - parts[0].figures().firstOffset();
+    int i = 0;
+    while (i < parts.length && countsBefore[i + 1] <= span) {
+      i++;
+    }
+    while (i > 0 && parts[i - 1].figures().lastOffset() >= offset) {
+      i--;
+    }
+    return i;
+  }
+
+  /**
+   * Fills in what older files lack, by assuming that records with equal timestamps have consecutive
+   * offsets. The result counts too many records exactly if that is false.
+   */
+  public SegmentTimeline assumingNoHoles() {
+    return new SegmentTimeline(
+        parts().stream()
+            .map(
+                part ->
+                    part.figures().ordered() && part.holes() == null
+                        ? part.withHoles(Holes.NONE)
+                        : part)
+            .toList(),
+        tail);
   }
 
   /** Looks at what a search at a time is likely to look at, and returns nothing of meaning. */
@@ -237,26 +329,35 @@ public final class SegmentTimeline {
   /** Returns how many bytes {@link #writeTo} writes. */
   public long writtenBytes() {
     long bytes = Integer.BYTES;
-    for (Timeline part : parts) {
-      bytes += part.writtenBytes();
+    for (Timeline part : writtenParts()) {
+      Holes holes = part.holes();
+      bytes += part.writtenBytes() + (holes == null ? 0 : Integer.BYTES + holes.writtenBytes());
     }
-    return bytes + (tail.count() == 0 ? 0 : tail.pack().writtenBytes());
-  }
-
-  /** Writes it: the number of parts, and the parts; what is in the tail is packed. */
-  public void writeTo(ByteBuffer out) {
-    boolean hasTail = tail.count() > 0;
-    out.putInt(parts.length + (hasTail ? 1 : 0));
-    for (Timeline part : parts) {
-      part.writeTo(out);
-    }
-    if (hasTail) {
-      tail.pack().writeTo(out);
-    }
+    return bytes;
   }
 
   /**
-   * Reads what {@link #writeTo} wrote.
+   * Writes the number of parts and the parts. The int32 index and the holes of each part that knows
+   * them follow; earlier releases neither write nor read those.
+   */
+  public void writeTo(ByteBuffer out) {
+    List<Timeline> all = writtenParts();
+    out.putInt(all.size());
+    all.forEach(part -> part.writeTo(out));
+    for (int i = 0; i < all.size(); i++) {
+      Holes holes = all.get(i).holes();
+      if (holes != null) {
+        holes.writeTo(out.putInt(i));
+      }
+    }
+  }
+
+  private List<Timeline> writtenParts() {
+    return new SegmentTimelineBuilder(this).packedParts();
+  }
+
+  /**
+   * Reads what {@link #writeTo} wrote, which must end at the limit of the buffer.
    *
    * @throws RuntimeException of some kind if that is not what the bytes are
    */
@@ -268,6 +369,10 @@ public final class SegmentTimeline {
     Timeline[] read = new Timeline[count];
     for (int i = 0; i < count; i++) {
       read[i] = Timeline.readFrom(in);
+    }
+    while (in.hasRemaining()) {
+      int i = in.getInt();
+      read[i] = read[i].withHoles(Holes.readFrom(in));
     }
     return new SegmentTimeline(List.of(read), RecordTail.EMPTY);
   }

@@ -28,6 +28,7 @@ public final class SegmentTimelineBuilder {
 
   private long[] timestampMs = new long[0];
   private int count;
+  private boolean tailOrdered = true;
   private RecordMarks marks = RecordMarks.NONE;
   private SegmentTimeline packed = SegmentTimeline.EMPTY;
   private boolean packedIsOld;
@@ -66,13 +67,14 @@ public final class SegmentTimelineBuilder {
       offsets = Arrays.copyOf(offsets, capacity);
       timestampMs = Arrays.copyOf(timestampMs, capacity);
     }
+    tailOrdered = count == 0 ? recordMs >= 0 : tailOrdered && recordMs >= timestampMs[count - 1];
     offsets[count] = offset;
     timestampMs[count] = recordMs;
     count++;
   }
 
   private RecordTail tail() {
-    return new RecordTail(offsets, timestampMs, count, marks);
+    return new RecordTail(offsets, timestampMs, count, marks, tailOrdered);
   }
 
   private void packTail() {

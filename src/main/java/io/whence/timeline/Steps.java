@@ -25,6 +25,8 @@ final class Steps {
   /** A slope of 1 row by row, in the fixed-point numbers that slopes are. */
   static final int SLOPE_BITS = 10;
 
+  static final long[] NO_SUMS = {};
+
   private static final int MAX_COLUMNS = 4;
 
   /** So far, the line tells between which rows a time lies, and nothing overflows. */
@@ -224,6 +226,33 @@ final class Steps {
     return words[at + 2 + column]
         + line(slope, inFrame)
         + bits(bit + (long) inFrame * width, width);
+  }
+
+  /** Sums a column other than the first two over the leading rows of a frame. */
+  long sum(int frame, int leadingRows, int column) {
+    int at = frameAt(frame);
+    long widths = words[at];
+    long bit = (long) (at + headerWords(columnCount)) << WORD_BITS_LOG2;
+    for (int before = 0; before < column; before++) {
+      bit += (long) rowsOf(frame) * width(widths, before);
+    }
+    int width = width(widths, column);
+    long sum = words[at + 2 + column] * leadingRows;
+    for (int row = 0; width > 0 && row < leadingRows; row++) {
+      sum += bits(bit + (long) row * width, width);
+    }
+    return sum;
+  }
+
+  /** Returns a column's sum over the rows before each frame, or an empty array if all are 0. */
+  long[] sumsBeforeFrames(int column) {
+    long[] sums = new long[frameCount];
+    long total = 0;
+    for (int frame = 0; frame < frameCount; frame++) {
+      sums[frame] = total;
+      total += sum(frame, rowsOf(frame), column);
+    }
+    return total == 0 ? NO_SUMS : sums;
   }
 
   Steps from(int firstRow) {

@@ -2,6 +2,7 @@ package io.whence.timeline;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * staircase. The last record at or before a time is earlier than all after it: a row of the
  * descending one, which is kept in the order of the log too. Where timestamps never go back and
  * none is missing, both have the same times, and one staircase is enough: its rows are the runs of
- * records of one time, each with the first record and what tells the last.
+ * records of one time, each with the first record and what tells the last. Together with the {@link
+ * Holes}, the runs describe every record, so an ordered timeline can also count records and find
+ * them by offset.
  */
 final class Timeline {
   /** A timeline of no records. */
@@ -21,6 +24,7 @@ final class Timeline {
           new Figures(0, 0, -1, true),
           new StepsWriter(Columns.RUNS).toSteps(),
           null,
+          Holes.NONE,
           RecordMarks.NONE);
 
   private static final int OVERHEAD_BYTES = 112;
@@ -29,6 +33,12 @@ final class Timeline {
   private final Steps ascending;
   private final @Nullable Steps descending;
   private final RecordMarks marks;
+
+  /** Null if the records are not ordered, or come from a file that does not list the holes. */
+  private final @Nullable Holes holes;
+
+  /** The unused offsets between the runs before each frame; empty if there are none at all. */
+  private final long[] gapsBeforeFrames;
 
   /** How many columns the staircases have. */
   static final class Columns {
@@ -58,7 +68,12 @@ final class Timeline {
   record Figures(long firstOffset, long firstMs, long lastOffset, boolean ordered) {}
 
   /** {@code descending} is null if the records are ordered. */
-  Timeline(Figures figures, Steps ascending, @Nullable Steps descending, RecordMarks marks) {
+  Timeline(
+      Figures figures,
+      Steps ascending,
+      @Nullable Steps descending,
+      @Nullable Holes holes,
+      RecordMarks marks) {
     if (figures.ordered() != (descending == null)) {
       throw new IllegalArgumentException("ordered records have one staircase, others have two");
     }
@@ -66,6 +81,51 @@ final class Timeline {
     this.ascending = ascending;
     this.descending = descending;
     this.marks = marks;
+    this.holes = holes;
+    this.gapsBeforeFrames = holes == null ? Steps.NO_SUMS : ascending.sumsBeforeFrames(Columns.GAP);
+  }
+
+  @Nullable Holes holes() {
+    return holes;
+  }
+
+  Timeline withHoles(Holes known) {
+    return new Timeline(figures, ascending, descending, known, marks);
+  }
+
+  /** Counts the records before a time that is at most {@link #maxMs}. Requires the holes. */
+  long countBefore(long timestampMs) {
+    int row = firstAtOrAfter(timestampMs);
+    return countBelow(ascendingOffset(row), row);
+  }
+
+  /** Counts the records below an offset, up to one past the last record. Requires the holes. */
+  long countBelow(long offset) {
+    if (offset <= figures.firstOffset()) {
+      return 0;
+    }
+    if (gapsBeforeFrames.length == 0) {
+      return countBelow(offset, 0);
+    }
+    int row = firstAscendingFrom(offset) - 1;
+    return countBelow(Math.min(offset, descendingOffset(row) + 1), row);
+  }
+
+  private long countBelow(long offset, int row) {
+    long unused = Objects.requireNonNull(holes).countBelow(offset);
+    if (gapsBeforeFrames.length > 0) {
+      int frame = row / Steps.FRAME_ROWS;
+      unused += gapsBeforeFrames[frame] + ascending.sum(frame, row % Steps.FRAME_ROWS, Columns.GAP);
+    }
+    return offset - figures.firstOffset() - unused;
+  }
+
+  /** Finds the first record from an offset that is at most the last one. Requires the holes. */
+  boolean firstFrom(long offset, TimelineHit hit) {
+    int row = firstAscendingFrom(offset);
+    return row > 0 && offset <= descendingOffset(row - 1)
+        ? hit.set(Objects.requireNonNull(holes).skip(offset), ascendingMs(row - 1), marks)
+        : hit.set(ascendingOffset(row), ascendingMs(row), marks);
   }
 
   /** Returns the timeline of the records of several, each behind the one before. */
@@ -80,7 +140,12 @@ final class Timeline {
       return EMPTY;
     }
     Figures rest = new Figures(offset, ascendingMs(row), figures.lastOffset(), figures.ordered());
-    return new Timeline(rest, ascending.from(row), descendingFrom(offset), marks);
+    return new Timeline(
+        rest,
+        ascending.from(row),
+        descendingFrom(offset),
+        holes == null ? null : holes.after(offset),
+        marks);
   }
 
   private @Nullable Steps descendingFrom(long offset) {
@@ -212,6 +277,8 @@ final class Timeline {
     return OVERHEAD_BYTES
         + ascending.sizeInBytes()
         + (descending == null ? 0 : descending.sizeInBytes())
+        + (holes == null ? 0 : holes.sizeInBytes())
+        + gapsBeforeFrames.length * Long.BYTES
         + marks.sizeInBytes();
   }
 
@@ -240,6 +307,6 @@ final class Timeline {
     Figures figures = new Figures(in.getLong(), in.getLong(), in.getLong(), in.get() == 1);
     Steps ascending = Steps.readFrom(in);
     Steps descending = figures.ordered() ? null : Steps.readFrom(in);
-    return new Timeline(figures, ascending, descending, RecordMarks.readFrom(in));
+    return new Timeline(figures, ascending, descending, null, RecordMarks.readFrom(in));
   }
 }

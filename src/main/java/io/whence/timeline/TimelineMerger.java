@@ -16,12 +16,14 @@ final class TimelineMerger {
     if (parts.isEmpty()) {
       return Timeline.EMPTY;
     }
-    boolean ordered = isOrdered();
-    return new Timeline(
-        figures(ordered),
-        ordered ? runs() : ascending(),
-        ordered ? null : descending(),
-        parts.stream().map(Timeline::marks).reduce(RecordMarks.NONE, RecordMarks::plus));
+    RecordMarks marks =
+        parts.stream().map(Timeline::marks).reduce(RecordMarks.NONE, RecordMarks::plus);
+    if (!isOrdered()) {
+      return new Timeline(figures(false), ascending(), descending(), null, marks);
+    }
+    RunsWriter runs = new RunsWriter();
+    parts.forEach(runs::add);
+    return runs.toTimeline(figures(true), marks);
   }
 
   private boolean isOrdered() {
@@ -42,16 +44,6 @@ final class TimelineMerger {
         first.firstMs(),
         parts.get(parts.size() - 1).figures().lastOffset(),
         ordered);
-  }
-
-  private Steps runs() {
-    RunsWriter runs = new RunsWriter();
-    for (Timeline part : parts) {
-      for (int row = 0; row < part.ascendingCount(); row++) {
-        runs.add(part.ascendingMs(row), part.ascendingOffset(row), part.descendingOffset(row));
-      }
-    }
-    return runs.toSteps();
   }
 
   /** Of each part, what is later than all parts before. */

@@ -8,6 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Timelines against a scan of the records, over many shapes of logs. */
@@ -128,6 +130,30 @@ class SegmentTimelineTest {
     }
     checkTime(timeline, records, Long.MAX_VALUE);
     checkTime(timeline, records, 0);
+    checkCounts(timeline, records, random);
+  }
+
+  private static void checkCounts(SegmentTimeline timeline, List<Rec> records, Random random) {
+    boolean ordered =
+        IntStream.range(0, records.size())
+            .allMatch(i -> records.get(i).ms() >= (i == 0 ? 0 : records.get(i - 1).ms()));
+    if (!timeline.isOrdered() || records.isEmpty()) {
+      return;
+    }
+    assertThat(ordered).isTrue();
+    TimelineHit hit = new TimelineHit();
+    for (int i = 0; i < 40; i++) {
+      long ms = time(records, random);
+      assertThat(timeline.countBefore(ms))
+          .isEqualTo(records.stream().filter(r -> r.ms() < ms).count());
+      long offset =
+          Math.max(0, records.get(random.nextInt(records.size())).offset() + random.nextInt(-9, 9));
+      int below = (int) records.stream().filter(r -> r.offset() < offset).count();
+      assertThat(timeline.countBelow(offset)).isEqualTo(below);
+      assertHit(
+          timeline.firstFrom(offset, hit), hit, below < records.size() ? records.get(below) : null);
+    }
+    assertThat(timeline.countBelow(Long.MAX_VALUE)).isEqualTo(records.size());
   }
 
   private static long time(List<Rec> records, Random random) {
@@ -224,12 +250,26 @@ class SegmentTimelineTest {
     assertThat(bytesPerRecord(i -> i + random.nextInt(5000))).isLessThan(0.2);
   }
 
-  private static double bytesPerRecord(java.util.function.LongUnaryOperator time) {
+  @Test
+  void unusedOffsets_memory_staysBelowTwoBytesPerRecord() {
+    Random random = new Random(SEED);
+    long[] offset = new long[1];
+    LongUnaryOperator compacted = i -> offset[0] += 1 + random.nextInt(4);
+    assertThat(bytesPerRecord(i -> i, compacted)).isLessThan(2);
+    assertThat(bytesPerRecord(i -> i / 10, compacted)).isLessThan(2);
+    assertThat(bytesPerRecord(i -> i / 10, i -> i + i / 3)).isLessThan(0.5);
+  }
+
+  private static double bytesPerRecord(LongUnaryOperator time) {
+    return bytesPerRecord(time, i -> i);
+  }
+
+  private static double bytesPerRecord(LongUnaryOperator time, LongUnaryOperator offset) {
     int count = 1_000_000;
     SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
     builder.beginBatch(0, TimestampType.CREATE_TIME, 0);
     for (int i = 0; i < count; i++) {
-      builder.addRecord(i, 1_700_000_000_000L + time.applyAsLong(i));
+      builder.addRecord(offset.applyAsLong(i), 1_700_000_000_000L + time.applyAsLong(i));
     }
     double bytes = (double) builder.build().compacted().sizeInBytes() / count;
     System.out.printf("SegmentTimelineTest %.3f bytes a record%n", bytes);

@@ -237,13 +237,33 @@ public final class TimelineFile {
         && timeline.maxMs() == figures.maxTimestampMs().orElse(-1);
   }
 
+  /**
+   * Older files do not list the unused offsets between records with equal timestamps. The record
+   * count usually proves that there are none. Otherwise, counts need the block index.
+   */
+  private static SegmentTimeline upgraded(SegmentTimeline timeline, Summary summary) {
+    if (timeline.isOrdered()) {
+      return timeline;
+    }
+    SegmentIndex index = summary.index();
+    long recordCount = index.timestamps().recordCount();
+    SegmentTimeline assumed = timeline.assumingNoHoles();
+    boolean usesEveryOffset = recordCount == index.nextOffset() - index.baseOffset();
+    boolean countMatches =
+        summary.timelineStart() <= index.baseOffset()
+            && assumed.isOrdered()
+            && assumed.countBelow(index.nextOffset()) == recordCount;
+    return usesEveryOffset || countMatches ? assumed : timeline;
+  }
+
   private static Optional<SegmentTimeline> decode(ByteBuffer bytes, Summary summary) {
     if (IndexBytes.crcOf(bytes) != summary.timelineCrc()) {
       return Optional.empty();
     }
     try {
       return Optional.of(SegmentTimeline.readFrom(bytes))
-          .filter(timeline -> isOfRecords(timeline, summary));
+          .filter(timeline -> isOfRecords(timeline, summary))
+          .map(timeline -> upgraded(timeline, summary));
     } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException e) {
       return Optional.empty(); // As above.
     }

@@ -1,0 +1,96 @@
+package io.whence.timeline;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unused offsets between records with equal timestamps, which the runs of an ordered timeline
+ * do not show. Compaction, transaction markers and aborted records leave them. Each row holds the
+ * end of a hole, exclusive, and the total size of the holes up to there. Thread safety: immutable.
+ */
+final class Holes {
+  private static final int END = 0;
+  private static final int TOTAL = 1;
+  private static final int COLUMNS = 2;
+
+  static final Holes NONE = new Holes(new StepsWriter(COLUMNS).toSteps());
+
+  private final Steps rows;
+
+  private Holes(Steps rows) {
+    this.rows = rows;
+  }
+
+  /** Counts the unused offsets below an offset. */
+  long countBelow(long offset) {
+    int row = rows.firstAtOrAfter(offset);
+    long before = totalBefore(row);
+    return row == rows.rowCount() ? before : before + Math.max(0, offset - start(row));
+  }
+
+  /** Returns the end of the hole that contains an offset, or else the offset itself. */
+  long skip(long offset) {
+    int row = rows.firstAtOrAfter(offset);
+    return row < rows.rowCount() && start(row) <= offset ? end(row) : offset;
+  }
+
+  private long start(int row) {
+    return end(row) - (totalBefore(row + 1) - totalBefore(row));
+  }
+
+  private long end(int row) {
+    return rows.value(row, END);
+  }
+
+  private long totalBefore(int row) {
+    return row == 0 ? 0 : rows.value(row - 1, TOTAL);
+  }
+
+  /** Returns the holes that follow the record at an offset. */
+  Holes after(long offset) {
+    Writer rest = new Writer();
+    rest.addFrom(this, rows.firstAtOrAfter(offset + 1));
+    return rest.build();
+  }
+
+  int sizeInBytes() {
+    return rows.rowCount() == 0 ? 0 : rows.sizeInBytes();
+  }
+
+  int writtenBytes() {
+    return rows.writtenBytes();
+  }
+
+  void writeTo(ByteBuffer out) {
+    rows.writeTo(out);
+  }
+
+  static Holes readFrom(ByteBuffer in) {
+    Steps rows = Steps.readFrom(in);
+    return rows.rowCount() == 0 ? NONE : new Holes(rows);
+  }
+
+  /** Collects holes in offset order. Thread safety: single-writer. */
+  static final class Writer {
+    private @Nullable StepsWriter rows;
+    private long total;
+
+    void add(long startOffset, long endOffset) {
+      if (rows == null) {
+        rows = new StepsWriter(COLUMNS);
+      }
+      total += endOffset - startOffset;
+      rows.add(endOffset, total);
+    }
+
+    void addFrom(Holes holes, int firstRow) {
+      for (int row = firstRow; row < holes.rows.rowCount(); row++) {
+        add(holes.start(row), holes.end(row));
+      }
+    }
+
+    Holes build() {
+      return rows == null ? NONE : new Holes(rows.toSteps());
+    }
+  }
+}
