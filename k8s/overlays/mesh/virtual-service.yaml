@@ -51,6 +51,8 @@ spec:
         - uri:
             exact: /whence.v1.LogService/DescribeTopic
         - uri:
+            exact: /whence.v1.HistogramService/GetHistogram
+        - uri:
             exact: /whence.v1.LogService/Read
         - uri:
             exact: /whence.v1.GroupOffsetsService/FetchOffset

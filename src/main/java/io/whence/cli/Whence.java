@@ -6,6 +6,7 @@ import io.whence.cli.group.GroupsCommand;
 import io.whence.cli.group.LagCommand;
 import io.whence.cli.group.OffsetsCommand;
 import io.whence.cli.group.ResetCommand;
+import io.whence.cli.histogram.HistogramCommand;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.FailureHandler;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Spec;
       DescribeCommand.class,
       ResolveCommand.class,
       WindowCommand.class,
+      HistogramCommand.class,
       ExportCommand.class,
       OffsetTimeCommand.class,
       WatchCommand.class,

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
@@ -42,6 +43,7 @@ public final class ProtoWarmUp {
           List.of(
               read.getDescriptorForType().getFile(),
               response.getDescriptorForType().getFile(),
+              GetHistogramRequest.getDescriptor().getFile(),
               AppendRequest.getDescriptor().getFile(),
               ExportRecordsRequest.getDescriptor().getFile(),
               CommitOffsetRequest.getDescriptor().getFile());

@@ -25,6 +25,7 @@ public class CallMetrics implements CallListener {
           "ExportRecords",
           "ResolveWindow",
           "ResolveOffset",
+          "GetHistogram",
           "CreateTopic",
           "DeleteTopic",
           "ListTopics",

@@ -23,10 +23,16 @@ final class IndexSearch implements RecordSearch {
   private final BlockCursor blocks;
 
   IndexSearch(LogSnapshot log, IsolationLevel isolation, Cancellation cancellation) {
+    this(log, log.bounds(isolation), isolation, cancellation);
+  }
+
+  /** Searches only a part of the log's bounds. */
+  IndexSearch(
+      LogSnapshot log, LogBounds bounds, IsolationLevel isolation, Cancellation cancellation) {
     this.log = log;
     this.isolation = isolation;
-    this.bounds = log.bounds(isolation);
-    this.blocks = log.blocks(isolation, cancellation);
+    this.bounds = bounds;
+    this.blocks = log.blocks(bounds, isolation, cancellation);
   }
 
   @Override

@@ -1,13 +1,17 @@
 package io.whence.resolve;
 
 import io.whence.log.LogSnapshot;
+import io.whence.log.TimelineSearch;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
 import io.whence.model.OffsetRange;
 import io.whence.model.OffsetResolution;
+import io.whence.model.Origin;
 import io.whence.model.Position;
 import io.whence.model.RecordTimes;
 import io.whence.model.Resolution;
+import io.whence.model.TimeBuckets;
 import io.whence.model.TimeWindow;
 import io.whence.model.TimestampSurvey;
 import io.whence.model.UnreadRecords;
@@ -17,7 +21,8 @@ import io.whence.model.WindowResolution;
  * Resolves lookups against one log snapshot. Every result equals that of a brute-force scan of the
  * visible records (I5), or fails with {@code DAMAGED_LOG}, {@code STORAGE_ERROR} or, on
  * cancellation, {@code DEADLINE_EXCEEDED}. All methods except {@link #resolveFromMemory} may read
- * files and must not run on an event loop. Thread safety: thread-safe.
+ * files and must not run on an event loop. Except for {@link #resolveFromLog} and the survey, they
+ * read only segments whose timeline is disordered or not loaded. Thread safety: thread-safe.
  */
 public final class LogResolver implements PartitionResolver {
   /** Resolves from memory if possible, and otherwise from the log. */
@@ -44,42 +49,36 @@ public final class LogResolver implements PartitionResolver {
   @Override
   public WindowResolution resolveWindow(
       LogSnapshot log, TimeWindow window, IsolationLevel isolation, Cancellation cancellation) {
-    return new WindowResolver(new IndexSearch(log, isolation, cancellation), window).resolve();
+    return new WindowResolver(search(log, isolation, cancellation), window).resolve();
   }
 
   @Override
   public OffsetResolution resolveOffset(
       LogSnapshot log, long offset, IsolationLevel isolation, Cancellation cancellation) {
-    return new OffsetResolver(new IndexSearch(log, isolation, cancellation)).resolve(offset);
+    return new OffsetResolver(search(log, isolation, cancellation)).resolve(offset);
   }
 
-  /** Counts records in the visible part of a range, from block statistics where possible. */
+  /** Counts records in the visible part of a range. */
   public long countRecords(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
-    IndexSearch search = new IndexSearch(log, isolation, cancellation);
     RecordCounter counter = new RecordCounter();
-    visit(search, range.startOffset(), range.endOffset(), counter);
+    count(log, range.startOffset(), range.endOffset(), isolation, cancellation, counter);
     return counter.recordCount();
   }
 
-  /**
-   * Summarizes visible records from a non-negative offset, clamped to the log start. Reads the
-   * first record's block and any block whose statistics are insufficient.
-   */
+  /** Summarizes visible records from a non-negative offset, clamped to the log start. */
   public UnreadRecords unread(
       LogSnapshot log, long fromOffset, IsolationLevel isolation, Cancellation cancellation) {
-    IndexSearch search = new IndexSearch(log, isolation, cancellation);
     UnreadCounter counter = new UnreadCounter();
-    visit(search, fromOffset, search.bounds().endOffset(), counter);
+    count(log, fromOffset, Long.MAX_VALUE, isolation, cancellation, counter);
     return counter.sum();
   }
 
-  /** Summarizes timestamps in the visible part of a range, from block statistics if possible. */
+  /** Summarizes timestamps in the visible part of a range. */
   public RecordTimes times(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
-    IndexSearch search = new IndexSearch(log, isolation, cancellation);
     TimesCounter counter = new TimesCounter();
-    visit(search, range.startOffset(), range.endOffset(), counter);
+    count(log, range.startOffset(), range.endOffset(), isolation, cancellation, counter);
     return counter.sum();
   }
 
@@ -90,18 +89,59 @@ public final class LogResolver implements PartitionResolver {
   public TimestampSurvey surveyTimestamps(LogSnapshot log, long nowMs, Cancellation cancellation) {
     IndexSearch search = new IndexSearch(log, IsolationLevel.READ_UNCOMMITTED, cancellation);
     TimestampSurveyor surveyor = new TimestampSurveyor(nowMs);
-    visit(search, log.firstOffset(), search.bounds().endOffset(), surveyor);
+    if (log.firstOffset() < log.highWatermark()) {
+      search.requireReadable(log.firstOffset(), log.highWatermark());
+      search.visit(new OffsetRange(log.firstOffset(), log.highWatermark()), surveyor);
+    }
     return surveyor.survey();
   }
 
-  private static void visit(
-      IndexSearch search, long startOffset, long endOffset, RangeVisitor visitor) {
-    long start = Math.max(startOffset, search.bounds().logStartOffset());
-    long end = Math.min(endOffset, search.bounds().endOffset());
-    // An empty range succeeds even if adjacent records are unreadable.
-    if (start < end) {
-      search.requireReadable(start, end);
-      search.visit(new OffsetRange(start, end), visitor);
+  /** Counts the local records per bucket. An unindexed head marks buckets instead of failing. */
+  public Histogram histogram(
+      LogSnapshot log, TimeBuckets buckets, IsolationLevel isolation, Cancellation cancellation) {
+    HistogramCounter counter = new HistogramCounter(buckets);
+    LogBounds bounds = log.bounds(isolation);
+    if (log.firstOffset() >= bounds.endOffset()) {
+      return counter.result(log.head(), bounds, Origin.MEMORY);
+    }
+    log.requireReadable(log.firstOffset(), bounds.endOffset(), isolation);
+    TimelineSearch timelines = log.timelines(isolation);
+    if (timelines == null) {
+      IndexSearch search = new IndexSearch(log, isolation, cancellation);
+      search.visit(new OffsetRange(log.firstOffset(), bounds.endOffset()), counter);
+      return counter.result(log.head(), bounds, search.origin());
+    }
+    SegmentSearch search = new SegmentSearch(log, timelines, isolation, cancellation);
+    search.visit(new TimeWindow(buckets.fromMs(), buckets.toMs()), counter);
+    return counter.result(log.head(), bounds, search.origin());
+  }
+
+  private static RangeSearch search(
+      LogSnapshot log, IsolationLevel isolation, Cancellation cancellation) {
+    TimelineSearch timelines = log.timelines(isolation);
+    return timelines == null
+        ? new IndexSearch(log, isolation, cancellation)
+        : new SegmentSearch(log, timelines, isolation, cancellation);
+  }
+
+  private static void count(
+      LogSnapshot log,
+      long startOffset,
+      long endOffset,
+      IsolationLevel isolation,
+      Cancellation cancellation,
+      RangeCounter counter) {
+    long start = Math.max(startOffset, log.logStartOffset());
+    long end = Math.min(endOffset, log.endOffset(isolation));
+    if (start >= end) {
+      return; // An empty range succeeds even if adjacent records are unreadable.
+    }
+    log.requireReadable(start, end, isolation);
+    TimelineSearch timelines = log.timelines(isolation);
+    if (timelines == null) {
+      new IndexSearch(log, isolation, cancellation).visit(new OffsetRange(start, end), counter);
+    } else {
+      new SegmentSearch(log, timelines, isolation, cancellation).visit(start, end, counter);
     }
   }
 }

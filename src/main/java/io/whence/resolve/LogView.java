@@ -13,6 +13,7 @@ import io.whence.model.Position;
 import io.whence.model.RecordStamp;
 import io.whence.model.RecordTimes;
 import io.whence.model.Resolution;
+import io.whence.model.TimeBuckets;
 import io.whence.model.TimeWindow;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WhenceException;
@@ -106,6 +107,21 @@ public final class LogView {
           missed(window.fromMs());
           return search.mark(new WindowResolver(search, window).resolve());
         });
+  }
+
+  /**
+   * Counts indexed records per bucket. It needs the leader only for the bounds of a missing
+   * replica.
+   */
+  public Histogram histogram(TimeBuckets buckets) {
+    Histogram result =
+        local == null
+            ? Histogram.withoutIndex(buckets, remote().bounds())
+            : RESOLVER.histogram(local, buckets, isolation, cancellation);
+    if (local == null || result.unindexedBuckets() > 0) {
+      missed(buckets.fromMs());
+    }
+    return result;
   }
 
   public OffsetResolution offset(PartitionResolver resolver, long offset) {

@@ -7,9 +7,9 @@ import java.util.Optional;
 
 /** Answers offsets. Thread safety: single-writer; one a question. */
 final class OffsetResolver {
-  private final RecordSearch search;
+  private final RangeSearch search;
 
-  OffsetResolver(RecordSearch search) {
+  OffsetResolver(RangeSearch search) {
     this.search = search;
   }
 

@@ -1,11 +1,11 @@
 package io.whence.resolve;
 
-import io.whence.log.BlockCursor;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
+import io.whence.timeline.SegmentTimeline;
 
 /** Counts the visible records of a range. Thread safety: single-writer; one a question. */
-final class RecordCounter implements RangeVisitor {
+final class RecordCounter implements RangeCounter {
   private long recordCount;
 
   long recordCount() {
@@ -13,9 +13,14 @@ final class RecordCounter implements RangeVisitor {
   }
 
   @Override
-  public boolean visitBlock(BlockCursor block) {
-    recordCount += block.recordCount();
+  public boolean visitSummary(long records, long timed, long minMs, long maxMs) {
+    recordCount += records;
     return true;
+  }
+
+  @Override
+  public void visitOrdered(SegmentTimeline timeline, long startOffset, long endOffset) {
+    recordCount += timeline.countBelow(endOffset) - timeline.countBelow(startOffset);
   }
 
   @Override

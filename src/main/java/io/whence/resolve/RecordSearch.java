@@ -1,42 +1,11 @@
 package io.whence.resolve;
 
-import io.whence.model.LogBounds;
-import io.whence.model.OffsetRange;
-import io.whence.model.Origin;
 import io.whence.model.RecordStamp;
-import io.whence.model.TimeWindow;
 import java.util.Optional;
 
-/**
- * The searches over visible records from which all lookups are built. They skip unreadable ranges,
- * so the caller states which offsets its result depends on. An instance serves one lookup.
- */
-interface RecordSearch {
-  LogBounds bounds();
-
-  Origin origin();
-
-  /**
-   * Fails if {@code [startOffset, endOffset)} may have an unknown record at or after {@code
-   * fromMs}.
-   */
-  void requireReadable(long startOffset, long endOffset, long fromMs);
-
-  default void requireReadable(long startOffset, long endOffset) {
-    requireReadable(startOffset, endOffset, Long.MIN_VALUE);
-  }
-
-  default void requireAllReadable() {
-    requireReadable(bounds().logStartOffset(), bounds().endOffset());
-  }
-
+/** Adds the searches that positions need. An instance serves one lookup. */
+interface RecordSearch extends RangeSearch {
   boolean isReadable(long startOffset, long endOffset);
-
-  /** Finds the first record at or above an offset, with or without a timestamp. */
-  Optional<RecordStamp> firstFrom(long startOffset);
-
-  /** Returns whether it is certain that no visible record precedes the one at an offset. */
-  boolean isFirst(long offset);
 
   /** Finds the first record from an offset that is at or after a non-negative timestamp. */
   Optional<RecordStamp> firstAtOrAfter(long startOffset, long timestampMs);
@@ -46,15 +15,8 @@ interface RecordSearch {
   /** Finds the first of the records with the largest timestamp. */
   Optional<RecordStamp> firstOfLargest();
 
-  boolean hasRecords(boolean timedOnly);
-
-  Optional<RecordStamp> firstIn(TimeWindow window);
-
-  Optional<RecordStamp> lastIn(TimeWindow window);
-
-  /** Counts the range from a window's first record through its last. */
-  WindowCounter count(OffsetRange range, TimeWindow window);
-
-  /** Returns whether a timestamp precedes a window that has no records. */
-  boolean hasRecordBefore(TimeWindow window);
+  @Override
+  default boolean hasRecordAtOrAfter(long timestampMs) {
+    return firstAtOrAfter(bounds().logStartOffset(), timestampMs).isPresent();
+  }
 }

@@ -1,12 +1,12 @@
 package io.whence.resolve;
 
-import io.whence.log.BlockCursor;
 import io.whence.model.TimeWindow;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
+import io.whence.timeline.SegmentTimeline;
 
 /** Counts records, and those outside a window. Thread safety: one thread at a time. */
-final class WindowCounter implements RangeVisitor {
+final class WindowCounter implements RangeCounter {
   private final TimeWindow window;
   private long recordCount;
   private long outsideCount;
@@ -29,18 +29,25 @@ final class WindowCounter implements RangeVisitor {
   }
 
   @Override
-  public boolean visitBlock(BlockCursor block) {
-    boolean outside =
-        block.timedCount() == 0
-            || block.maxMs() < window.fromMs()
-            || block.minMs() >= window.toMs();
-    boolean inside = !outside && block.minMs() >= window.fromMs() && block.maxMs() < window.toMs();
+  public boolean visitSummary(long records, long timed, long minMs, long maxMs) {
+    boolean outside = timed == 0 || maxMs < window.fromMs() || minMs >= window.toMs();
+    boolean inside = !outside && minMs >= window.fromMs() && maxMs < window.toMs();
     if (!outside && !inside) {
       return false;
     }
-    recordCount += block.recordCount();
-    outsideCount += block.recordCount() - (inside ? block.timedCount() : 0);
+    recordCount += records;
+    outsideCount += records - (inside ? timed : 0);
     return true;
+  }
+
+  @Override
+  public void visitOrdered(SegmentTimeline timeline, long startOffset, long endOffset) {
+    long start = timeline.countBelow(startOffset);
+    long end = timeline.countBelow(endOffset);
+    long inside =
+        Math.min(end, timeline.countBefore(window.toMs()))
+            - Math.max(start, timeline.countBefore(window.fromMs()));
+    add(end - start, end - start - Math.max(0, inside));
   }
 
   @Override

@@ -9,11 +9,11 @@ import java.util.Optional;
 
 /** Answers windows. Thread safety: single-writer; one a question. */
 final class WindowResolver {
-  private final RecordSearch search;
+  private final RangeSearch search;
   private final TimeWindow window;
   private final long logStartOffset;
 
-  WindowResolver(RecordSearch search, TimeWindow window) {
+  WindowResolver(RangeSearch search, TimeWindow window) {
     this.search = search;
     // Records without a timestamp have negative ones, and are in no window.
     this.window = new TimeWindow(Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
@@ -56,7 +56,7 @@ final class WindowResolver {
       search.requireAllReadable();
       return search.hasRecords(false) ? Outcome.NO_TIMESTAMP : Outcome.EMPTY;
     }
-    if (search.firstAtOrAfter(logStartOffset, window.fromMs()).isEmpty()) {
+    if (!search.hasRecordAtOrAfter(window.fromMs())) {
       return Outcome.AFTER_END;
     }
     boolean noneBefore = !search.hasRecordBefore(window);

@@ -24,6 +24,7 @@ import io.whence.service.group.GroupListing;
 import io.whence.service.group.LagHandler;
 import io.whence.service.group.PlanResetHandler;
 import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.lookup.HistogramHandler;
 import io.whence.service.lookup.OffsetHandler;
 import io.whence.service.lookup.TimestampLookup;
 import io.whence.service.lookup.WindowHandler;
@@ -57,6 +58,8 @@ import io.whence.v1.FetchOffsetRequest;
 import io.whence.v1.FetchOffsetResponse;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
+import io.whence.v1.GetHistogramRequest;
+import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
 import io.whence.v1.ListTopicsRequest;
@@ -90,6 +93,8 @@ public final class Operations {
   public final Operation.Streaming<WatchTimestampRequest, WatchTimestampResponse> watchTimestamp;
   public final Operation<ResolveWindowRequest, ResolveWindowResponse> resolveWindow;
   public final Operation<ResolveOffsetRequest, ResolveOffsetResponse> resolveOffset;
+  public final Operation<GetHistogramRequest, GetHistogramResponse> getHistogram =
+      lookup("GetHistogram", LOOKUP, HistogramHandler::handle);
   public final Operation<FetchOffsetRequest, FetchOffsetResponse> fetchOffset;
   public final Operation<ListGroupsRequest, ListGroupsResponse> listGroups;
   public final Operation<GetGroupLagRequest, GetGroupLagResponse> getGroupLag;

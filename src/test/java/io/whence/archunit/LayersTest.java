@@ -86,7 +86,8 @@ class LayersTest {
       cli.csv: cli.output text
       cli.group: cli.options cli.csv
       cli.export: cli.options
-      cli: cli.export cli.group
+      cli.histogram: cli.options cli.csv
+      cli: cli.export cli.group cli.histogram
       cli.demo: cli
       """;
 

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.whence.v1.GroupOffsetsServiceGrpc;
+import io.whence.v1.HistogramServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.ResolverServiceGrpc;
 import java.util.Collection;
@@ -33,6 +34,7 @@ final class MeshRules {
           "whence.v1.ResolverService/ResolveTimestamp",
           "whence.v1.ResolverService/ResolveWindow",
           "whence.v1.ResolverService/ResolveOffset",
+          "whence.v1.HistogramService/GetHistogram",
           "whence.v1.LogService/ListTopics",
           "whence.v1.LogService/DescribeTopic",
           "whence.v1.LogService/Read",
@@ -177,6 +179,7 @@ final class MeshRules {
   private static Set<String> methods() {
     return Stream.of(
             ResolverServiceGrpc.getServiceDescriptor(),
+            HistogramServiceGrpc.getServiceDescriptor(),
             LogServiceGrpc.getServiceDescriptor(),
             GroupOffsetsServiceGrpc.getServiceDescriptor())
         .map(ServiceDescriptor::getMethods)

@@ -15,6 +15,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.Resolution;
+import io.whence.model.TimeBuckets;
 import io.whence.model.TimeWindow;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -255,6 +256,8 @@ class FollowedHeadOracleTest {
           ask(new Position.AtOrBefore(time()), isolation);
           ask(new Position.AllAfter(time()), isolation);
           askWindow(time(), time(), isolation);
+          RandomQuestions.buckets(time(), time(), random)
+              .ifPresent(buckets -> askHistogram(buckets, isolation));
           long offset = between(random, Math.max(0, from - 20), from + 20);
           askOffset(offset, isolation);
           askUnread(offset, isolation);
@@ -350,6 +353,21 @@ class FollowedHeadOracleTest {
                   assertThat(isProven(window.fromMs()) && isAnyBefore(window.toMs(), isolation))
                       .as("%s %s is known", window, isolation)
                       .isFalse());
+    }
+
+    private void askHistogram(TimeBuckets buckets, IsolationLevel isolation) {
+      Histogram found = resolver.histogram(log, buckets, isolation, Cancellation.NONE);
+      assertThat(found.counts())
+          .as("%s %s", buckets, isolation)
+          .isEqualTo(oracle.histogram(buckets, from, isolation));
+      long[] complete = oracle.histogram(buckets, 0, isolation);
+      for (int i = 0; i < complete.length; i++) {
+        if (i < found.unindexedBuckets()) {
+          assertThat(isProven(buckets.fromMs() + i * buckets.widthMs())).isFalse();
+        } else {
+          assertThat(found.counts()[i]).as("unmarked bucket %d", i).isEqualTo(complete[i]);
+        }
+      }
     }
 
     private boolean isAnyBefore(long timeMs, IsolationLevel isolation) {

@@ -10,12 +10,14 @@ import io.whence.model.Origin;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.Resolution;
+import io.whence.model.TimeBuckets;
 import io.whence.model.TimeWindow;
 import io.whence.model.UnreadRecords;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.OracleRecord;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
 
@@ -135,7 +137,27 @@ final class RandomQuestions {
       long one = ends.get(random.nextInt(ends.size()));
       long other = ends.get(random.nextInt(ends.size()));
       ask(new TimeWindow(Math.min(one, other), Math.max(one, other)), isolation);
+      buckets(one, other, random).ifPresent(buckets -> ask(buckets, isolation));
     }
+  }
+
+  /** Divides the period between two times, unless it is empty or overflows. */
+  static Optional<TimeBuckets> buckets(long one, long other, Random random) {
+    long fromMs = Math.min(one, other);
+    long toMs = Math.max(one, other);
+    return toMs - fromMs > 0
+        ? Optional.of(
+            new TimeBuckets(fromMs, toMs, Math.max(1, (toMs - fromMs) / random.nextInt(1, FEW))))
+        : Optional.empty();
+  }
+
+  private void ask(TimeBuckets buckets, IsolationLevel isolation) {
+    asked++;
+    Histogram histogram = resolver.histogram(snapshot, buckets, isolation, Cancellation.NONE);
+    assertThat(histogram.counts())
+        .as("%s %s", buckets, isolation)
+        .isEqualTo(oracle.histogram(buckets, 0, isolation));
+    assertThat(histogram.unindexedBuckets()).isZero();
   }
 
   private void ask(TimeWindow window, IsolationLevel isolation) {

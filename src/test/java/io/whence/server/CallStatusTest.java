@@ -17,6 +17,7 @@ import io.whence.testkit.BytesMarshaller;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
+import io.whence.v1.HistogramServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.ResolverServiceGrpc;
 import jakarta.inject.Inject;
@@ -63,6 +64,7 @@ class CallStatusTest {
   static Stream<MethodDescriptor<?, ?>> methods() {
     return Stream.of(
             ResolverServiceGrpc.getServiceDescriptor(),
+            HistogramServiceGrpc.getServiceDescriptor(),
             LogServiceGrpc.getServiceDescriptor(),
             ExportServiceGrpc.getServiceDescriptor(),
             GroupOffsetsServiceGrpc.getServiceDescriptor())

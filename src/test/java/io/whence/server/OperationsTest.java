@@ -27,6 +27,7 @@ import io.whence.source.kafka.KafkaEvents;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
+import io.whence.v1.HistogramServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.ResolverServiceGrpc;
 import jakarta.inject.Inject;
@@ -89,6 +90,7 @@ class OperationsTest {
       strings = {
         "",
         ResolverServiceGrpc.SERVICE_NAME,
+        HistogramServiceGrpc.SERVICE_NAME,
         LogServiceGrpc.SERVICE_NAME,
         ExportServiceGrpc.SERVICE_NAME,
         GroupOffsetsServiceGrpc.SERVICE_NAME
@@ -116,6 +118,7 @@ class OperationsTest {
     assertThat(names)
         .contains(
             ResolverServiceGrpc.SERVICE_NAME,
+            HistogramServiceGrpc.SERVICE_NAME,
             LogServiceGrpc.SERVICE_NAME,
             ExportServiceGrpc.SERVICE_NAME,
             GroupOffsetsServiceGrpc.SERVICE_NAME,

@@ -27,6 +27,7 @@ import io.whence.testkit.ProbedSource;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.LatestPosition;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
@@ -103,6 +104,7 @@ class StandaloneServiceTest {
     assertThat(
             Stream.of(
                     ResolveWindowRequest.getDescriptor(),
+                    GetHistogramRequest.getDescriptor(),
                     AppendRequest.getDescriptor(),
                     ExportRecordsRequest.getDescriptor(),
                     CommitOffsetRequest.getDescriptor())

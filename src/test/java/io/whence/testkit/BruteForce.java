@@ -9,6 +9,7 @@ import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.RecordStamp;
 import io.whence.model.Resolution;
+import io.whence.model.TimeBuckets;
 import io.whence.model.TimeWindow;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WindowResolution;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -109,6 +111,27 @@ public final class BruteForce {
   public LogBounds bounds(IsolationLevel isolation) {
     return new LogBounds(
         logStart, isolation == IsolationLevel.READ_COMMITTED ? lastStableOffset : highWatermark);
+  }
+
+  /** Counts the visible records from an offset per bucket. */
+  public long[] histogram(TimeBuckets buckets, long fromOffset, IsolationLevel isolation) {
+    LongStream.Builder counts = LongStream.builder();
+    List<OracleRecord> timed =
+        visible(isolation).stream().filter(r -> r.isTimed() && r.offset() >= fromOffset).toList();
+    long nextMs = buckets.fromMs();
+    while (nextMs < buckets.toMs()) {
+      long startMs = nextMs;
+      long endMs =
+          buckets.toMs() - startMs > buckets.widthMs()
+              ? startMs + buckets.widthMs()
+              : buckets.toMs();
+      counts.add(
+          timed.stream()
+              .filter(r -> r.timestampMs() >= startMs && r.timestampMs() < endMs)
+              .count());
+      nextMs = endMs;
+    }
+    return counts.build().toArray();
   }
 
   /** Answers which offset a position stands for. */

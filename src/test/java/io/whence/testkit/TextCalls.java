@@ -16,6 +16,7 @@ import io.grpc.Status;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.ResolveWindowRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ public record TextCalls(Channel channel, String token) {
   public static final List<Descriptors.MethodDescriptor> RPCS =
       Stream.of(
               ResolveWindowRequest.getDescriptor(),
+              GetHistogramRequest.getDescriptor(),
               AppendRequest.getDescriptor(),
               ExportRecordsRequest.getDescriptor(),
               CommitOffsetRequest.getDescriptor())

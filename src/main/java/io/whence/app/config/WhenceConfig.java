@@ -53,8 +53,8 @@ public interface WhenceConfig {
   /** Index data that is read from files when it is needed. */
   interface IndexCacheConfig {
     /**
-     * Block index cache shared by all sources; 0 disables it. Serves windows, offset lookups, reads
-     * and timestamp lookups that miss memory. 1 GiB of log needs up to 13 MiB.
+     * Block index cache shared by all sources; 0 disables it. Serves reads, and lookups in
+     * disordered or unloaded segments. 1 GiB of log needs up to 13 MiB.
      */
     @WithDefault("64M")
     MemorySize memory();

@@ -4,6 +4,7 @@ import grpc.health.v1.HealthOuterClass.HealthCheckResponse.ServingStatus;
 import io.quarkus.grpc.runtime.health.GrpcHealthStorage;
 import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
+import io.whence.v1.HistogramServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.ResolverServiceGrpc;
 import jakarta.inject.Singleton;
@@ -17,6 +18,7 @@ class HealthSwitch {
       List.of(
           GrpcHealthStorage.DEFAULT_SERVICE_NAME,
           ResolverServiceGrpc.SERVICE_NAME,
+          HistogramServiceGrpc.SERVICE_NAME,
           LogServiceGrpc.SERVICE_NAME,
           ExportServiceGrpc.SERVICE_NAME,
           GroupOffsetsServiceGrpc.SERVICE_NAME);

@@ -5,8 +5,10 @@ import static io.whence.cli.csv.CsvTable.optional;
 
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TimeDisplay;
+import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.OffsetAnswer;
 import io.whence.v1.OffsetQueryResult;
+import io.whence.v1.PartitionHistogram;
 import io.whence.v1.RecordInfo;
 import io.whence.v1.ResolveOffsetResponse;
 import io.whence.v1.ResolveTimestampResponse;
@@ -78,6 +80,23 @@ public record LookupCsv(OutputOptions output, TimeDisplay times) {
             name(answer.getOutcome(), "OUTCOME_"),
             optional(record.hasTimestampMs(), record.getTimestampMs()),
             time(record));
+      }
+    }
+  }
+
+  public void print(GetHistogramResponse response) {
+    CsvTable csv = CsvTable.start(output, "topic,partition,from_ms,to_ms,from_time,records,exact");
+    for (PartitionHistogram partition : response.getPartitionsList()) {
+      for (int bucket = 0; bucket < response.getTotalsCount(); bucket++) {
+        long fromMs = response.getFromMs() + bucket * response.getBucketMs();
+        csv.row(
+            response.getTopic(),
+            partition.getPartition(),
+            fromMs,
+            fromMs + Math.min(response.getBucketMs(), response.getToMs() - fromMs),
+            times.text(fromMs),
+            partition.hasError() ? "" : partition.getCounts(bucket),
+            !partition.hasError() && bucket >= partition.getUnindexedBuckets());
       }
     }
   }

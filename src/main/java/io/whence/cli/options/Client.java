@@ -9,8 +9,11 @@ import io.whence.cli.output.CallFailedException;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ExportServiceGrpc;
+import io.whence.v1.GetHistogramRequest;
+import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc.GroupOffsetsServiceBlockingStub;
+import io.whence.v1.HistogramServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.LogServiceGrpc.LogServiceBlockingStub;
 import io.whence.v1.ResolverServiceGrpc;
@@ -156,6 +159,13 @@ public final class Client implements AutoCloseable {
     } catch (StatusRuntimeException e) {
       throw new CallFailedException(server, e);
     }
+  }
+
+  /** Counts records per time bucket, or throws {@link CallFailedException}. */
+  public GetHistogramResponse histogram(GetHistogramRequest request) {
+    return ask(
+        stub -> stub.getHistogram(request),
+        HistogramServiceGrpc.newBlockingStub(channel).withDeadlineAfter(timeout));
   }
 
   public Duration timeout() {

@@ -73,7 +73,7 @@ public final class OutputOptions {
   }
 
   /** Returns the terminal's width. Output to a pipe or file is unlimited unless COLUMNS is set. */
-  int columns() {
+  public int columns() {
     String columns = System.getProperty("whence.columns", "");
     return columns.matches("[1-9]\\d{0,4}")
         ? Math.max(40, Integer.parseInt(columns))

@@ -37,6 +37,8 @@ record ServerMessages(CommandSpec command) {
           alias("include_timestamp_report", "--timestamps"),
           alias("timestamp_ms", "--timestamp"),
           alias("max_records", "--max"),
+          alias("bucket_ms", "--bucket"),
+          alias("max_buckets", "--buckets"),
           alias("offsets", "--offset", "--from-file"),
           alias("time", "--at"),
           alias("progress_interval", "--progress"),

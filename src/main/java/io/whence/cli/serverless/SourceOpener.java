@@ -5,6 +5,7 @@ import io.whence.service.call.OpenSources;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.OffsetQuery;
 import io.whence.v1.ReadRequest;
 import io.whence.v1.ResolveOffsetRequest;
@@ -70,6 +71,8 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
       return export.getRangesList().stream().map(ExportRange::getTopic);
     } else if (request instanceof DescribeTopicRequest describe) {
       return Stream.of(describe.getTopic());
+    } else if (request instanceof GetHistogramRequest histogram) {
+      return Stream.of(histogram.getTopic());
     }
     return request instanceof ReadRequest read ? Stream.of(read.getTopic()) : Stream.empty();
   }

@@ -4,9 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentView;
+import io.whence.log.TestLogs;
 import io.whence.log.leader.OwnedLog;
+import io.whence.model.Cancellation;
+import io.whence.model.IsolationLevel;
+import io.whence.model.Origin;
+import io.whence.model.TimeWindow;
+import io.whence.model.WindowResolution;
+import io.whence.resolve.LogResolver;
+import io.whence.resolve.WrittenLog;
 import io.whence.testkit.OracleRecord;
+import io.whence.timeline.EarlierTimelines;
 import io.whence.timeline.SegmentTimeline;
+import io.whence.timeline.SegmentTimelineBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -15,10 +25,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TimelineFileTest {
@@ -128,6 +140,36 @@ class TimelineFileTest {
       assertThat(owned.file(0, ".timeline")).exists();
       owned.reopen().assertExact();
       assertThat(owned.snapshot().views().get(0).timeline()).isPresent();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:5 1:5 2:7, true", "0:5 1:5 4:7, true", "0:5 2:5 4:7, false"})
+  void fileOfAnEarlierRelease_countsFromMemory_unlessItHidesHoles(
+      String records, boolean fromMemory) throws IOException {
+    try (TestLogs.Loaded loaded = new WrittenLog(directory).write(records).load()) {
+      SegmentView view = loaded.log().segment(0);
+      TimelineFile file = TimelineFile.ofOwn(directory, 0, 1);
+      file.write(
+          view.index(),
+          BlocksSummary.of(view.index().blocks().load(), 0),
+          EarlierTimelines.withoutHoles(view.timeline().orElseThrow()),
+          0);
+      SegmentTimeline read = file.read(summary -> true).orElseThrow().timeline().orElseThrow();
+      view.slot().set(Optional.of(read));
+
+      WindowResolution window =
+          new LogResolver()
+              .resolveWindow(
+                  loaded.log(),
+                  new TimeWindow(5, 6),
+                  IsolationLevel.READ_UNCOMMITTED,
+                  Cancellation.NONE);
+      assertThat(window.recordCount()).isEqualTo(2);
+      assertThat(window.origin()).isEqualTo(fromMemory ? Origin.MEMORY : Origin.LOG_SCAN);
+      SegmentTimelineBuilder resumed = new SegmentTimelineBuilder(read);
+      resumed.addRecord(9, 9);
+      assertThat(resumed.build().compacted().isOrdered()).isEqualTo(fromMemory);
     }
   }
 

@@ -10,7 +10,12 @@ import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
+import io.whence.model.Origin;
+import io.whence.model.TimeBuckets;
 import io.whence.model.TopicPartition;
+import io.whence.remote.ScanLimits;
+import io.whence.remote.ViewOracle;
+import io.whence.resolve.Histogram;
 import io.whence.source.IndexProgress;
 import io.whence.source.ReadRange;
 import io.whence.source.SourceHealth;
@@ -226,6 +231,32 @@ class IndexCoverageIT {
     await().atMost(LIMIT).until(() -> refreshes.get() > 2);
     assertUnindexed();
     assertThat(directory()).doesNotExist();
+  }
+
+  @Test
+  void onDemand_histogram_isExactFromTheRequestedTime() throws IOException {
+    create("delete");
+    restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
+    TimeBuckets buckets = new TimeBuckets(timeOf(0), nowMs, 100 * HOUR_MS);
+    assertThat(histogram(buckets).unindexedBuckets()).isEqualTo(3);
+
+    source.requestIndex(topic, timeOf(100));
+    awaitIndexFrom(100);
+    await().atMost(LIMIT).until(() -> histogram(buckets).unindexedBuckets() == 1);
+    assertThat(histogram(buckets).origin()).isEqualTo(Origin.MEMORY);
+    send(0, timeOf(150), 1);
+    producer.flush();
+    assertThat(histogram(buckets).counts()).containsExactly(0, 101, 100);
+  }
+
+  private Histogram histogram(TimeBuckets buckets) {
+    return ViewOracle.run(
+            source,
+            List.of(partition),
+            IsolationLevel.READ_COMMITTED,
+            ScanLimits.DEFAULT,
+            view -> view.histogram(buckets))
+        .apply(partition);
   }
 
   @Test

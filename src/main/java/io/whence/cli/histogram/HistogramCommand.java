@@ -1,0 +1,144 @@
+package io.whence.cli.histogram;
+
+import io.whence.cli.csv.LookupCsv;
+import io.whence.cli.options.Client;
+import io.whence.cli.options.DurationText;
+import io.whence.cli.options.IsolationOption;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.SingleTopicOptions;
+import io.whence.cli.options.TimeOptions;
+import io.whence.cli.options.TimeText;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Format;
+import io.whence.cli.output.Formats;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.Tally;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.v1.GetHistogramRequest;
+import io.whence.v1.GetHistogramResponse;
+import io.whence.v1.PartitionHistogram;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Counts a topic's records per time bucket. Thread safety: single-writer. */
+@Command(
+    name = "histogram",
+    description = "Chart a topic's record counts over time.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%n",
+    footer = TimeOptions.HELP)
+@Formats(Format.csv)
+public final class HistogramCommand implements Callable<Integer> {
+  private static final int DEFAULT_BUCKETS = 24;
+  private static final Duration WIDEST_BUCKET = Duration.ofMillis(Long.MAX_VALUE);
+
+  @Mixin private ServerOptions server = new ServerOptions();
+  @Mixin private OutputOptions output = new OutputOptions();
+  @Mixin private SingleTopicOptions topic = new SingleTopicOptions();
+  @Mixin private IsolationOption isolation = new IsolationOption();
+  @Mixin private TimeOptions times = new TimeOptions();
+
+  @Option(
+      names = "--from",
+      required = true,
+      paramLabel = "TIME",
+      description = "Start of the first bucket, inclusive.")
+  private String from = "";
+
+  @Option(
+      names = "--to",
+      paramLabel = "TIME",
+      description = "End of the last bucket, exclusive. Default: now.")
+  private String to = "now";
+
+  @Option(names = "--bucket", paramLabel = "SPAN", description = "Bucket width, such as 5m.")
+  private @Nullable String width;
+
+  @Option(
+      names = "--buckets",
+      paramLabel = "N",
+      description = "Maximum number of buckets. Default: " + DEFAULT_BUCKETS + ".")
+  private @Nullable Integer maxBuckets;
+
+  @Override
+  public Integer call() {
+    TimeText start = TimeText.parse("--from", from, times);
+    TimeText end = TimeText.parse("--to", to, times);
+    TimeDisplay display = times.display();
+    GetHistogramRequest request = request().setFrom(start.point()).setTo(end.point()).build();
+    try (Client client = server.connect()) {
+      GetHistogramResponse response = client.histogram(request);
+      switch (output.format()) {
+        case json -> output.document(response);
+        case csv -> new LookupCsv(output, display).print(response);
+        default -> {
+          Stream.of(start.note(), end.note()).filter(note -> !note.isEmpty()).forEach(output::line);
+          new HistogramChart(output, display).print(response, isolation.words());
+        }
+      }
+      printCaveats(response);
+      if (response.getIncompleteBuckets() > 0) {
+        return ExitCode.SOME_FAILED;
+      }
+      return response.getTotalsList().stream().anyMatch(count -> count > 0)
+          ? ExitCode.ANSWERED
+          : ExitCode.NOTHING_FOUND;
+    }
+  }
+
+  private GetHistogramRequest.Builder request() {
+    GetHistogramRequest.Builder request =
+        GetHistogramRequest.newBuilder()
+            .setSource(server.source())
+            .setTopic(topic.topic())
+            .addAllPartitions(topic.partitions().stream().distinct().toList())
+            .setIsolationLevel(isolation.level())
+            .setAllowUnusualTime(times.allowUnusualTime());
+    if (width == null) {
+      return request.setMaxBuckets(maxBuckets == null ? DEFAULT_BUCKETS : maxBuckets);
+    }
+    if (maxBuckets != null) {
+      throw new BadInputException("--bucket", "--bucket cannot be combined with --buckets");
+    }
+    return request.setBucketMs(parseWidthMs(width));
+  }
+
+  private static long parseWidthMs(String text) {
+    Duration span = DurationText.parse(text).orElse(Duration.ZERO);
+    if (span.isZero()
+        || span.compareTo(WIDEST_BUCKET) > 0
+        || !span.equals(Duration.ofMillis(span.toMillis()))) {
+      throw new BadInputException(
+          "--bucket",
+          "--bucket must be a duration of one or more whole milliseconds, such as 250ms or 5m");
+    }
+    return span.toMillis();
+  }
+
+  private void printCaveats(GetHistogramResponse response) {
+    Tally tally = new Tally();
+    PartitionSet unindexed = new PartitionSet();
+    for (PartitionHistogram partition : response.getPartitionsList()) {
+      if (partition.hasError()) {
+        tally.failed(response.getTopic(), partition.getPartition(), partition.getError());
+      } else if (partition.getUnindexedBuckets() > 0) {
+        unindexed.add(response.getTopic(), partition.getPartition());
+      }
+    }
+    if (!unindexed.isEmpty()) {
+      output.note(
+          "Some counts are lower bounds: the index does not cover this period in "
+              + unindexed
+              + ". If the server indexes on demand, retry when 'whence describe' shows the period."
+              + " 'whence window' can count without an index.");
+    }
+    tally.printFailures(output);
+  }
+}

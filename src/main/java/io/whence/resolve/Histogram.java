@@ -1,0 +1,31 @@
+package io.whence.resolve;
+
+import io.whence.model.LogBounds;
+import io.whence.model.OffsetRange;
+import io.whence.model.Origin;
+import io.whence.model.TimeBuckets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The record counts of one partition. Callers must not modify the array.
+ *
+ * @param counts the number of indexed visible records per bucket
+ * @param unindexedBuckets the number of leading buckets that may also have unindexed records
+ * @param unindexed the offsets of those records; null if all counts are exact
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record Histogram(
+    long[] counts,
+    int unindexedBuckets,
+    @Nullable OffsetRange unindexed,
+    LogBounds bounds,
+    Origin origin) {
+  /** Describes a partition without a replica, given the bounds that its leader reported. */
+  public static Histogram withoutIndex(TimeBuckets buckets, LogBounds bounds) {
+    long[] counts = new long[buckets.count()];
+    OffsetRange all = new OffsetRange(bounds.logStartOffset(), bounds.endOffset());
+    return all.startOffset() == all.endOffset()
+        ? new Histogram(counts, 0, null, bounds, Origin.BROKER)
+        : new Histogram(counts, counts.length, all, bounds, Origin.BROKER);
+  }
+}

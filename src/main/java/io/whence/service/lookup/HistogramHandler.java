@@ -1,0 +1,140 @@
+package io.whence.service.lookup;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.model.IsolationLevel;
+import io.whence.model.OffsetRange;
+import io.whence.model.TimeBuckets;
+import io.whence.model.TimeWindow;
+import io.whence.model.TopicPartition;
+import io.whence.resolve.Histogram;
+import io.whence.service.call.CallScope;
+import io.whence.service.request.AnswerTally;
+import io.whence.service.request.FieldPath;
+import io.whence.service.request.PartitionBudget;
+import io.whence.service.request.PartitionGuard;
+import io.whence.service.request.Protos;
+import io.whence.service.request.ScanProtos;
+import io.whence.source.LogViews;
+import io.whence.source.PartitionReads;
+import io.whence.v1.GetHistogramRequest;
+import io.whence.v1.GetHistogramResponse;
+import io.whence.v1.Outcome;
+import io.whence.v1.PartitionHistogram;
+import io.whence.v1.PositionKind;
+import io.whence.v1.ScanOptions;
+import java.util.List;
+import java.util.function.Function;
+
+/** Handles one GetHistogram call. Thread safety: one thread at a time. */
+public final class HistogramHandler {
+  private final CallScope scope;
+  private final LogViews views;
+  private final IsolationLevel isolation;
+  private final TimeBuckets buckets;
+
+  private HistogramHandler(
+      CallScope scope, LogViews views, IsolationLevel isolation, TimeBuckets buckets) {
+    this.scope = scope;
+    this.views = views;
+    this.isolation = isolation;
+    this.buckets = buckets;
+  }
+
+  public static Uni<GetHistogramResponse> handle(GetHistogramRequest request, CallScope scope) {
+    PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
+    budget.take(request.getPartitionsCount(), FieldPath.of("partitions"));
+    HistogramRequests.checkPartitions(request);
+    IsolationLevel isolation =
+        Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
+    TimeWindow window = HistogramRequests.window(request, scope.serverTimeMs());
+    PartitionReads reads =
+        new PartitionReads(
+            scope.source(request.getSource()),
+            request.getLocalOnly(),
+            PartitionReads.ANY_STALENESS);
+    PartitionReads.Topic topic = reads.topic(request.getTopic());
+    int partitionCount = topic.check(0, false, 0).orElseThrow();
+    if (request.getPartitionsCount() == 0) {
+      budget.take(partitionCount, FieldPath.of("partitions"));
+    }
+    List<TopicPartition> partitions = topic.select(request.getPartitionsList());
+    TimeBuckets buckets = HistogramRequests.buckets(request, window, partitions.size());
+    LogViews views =
+        new LogViews(
+            reads, ScanProtos.limits(ScanOptions.getDefaultInstance()), scope.brokerWait());
+    HistogramHandler call = new HistogramHandler(scope, views, isolation, buckets);
+    // Every partition is confirmed, because the next record appended could fall into any bucket.
+    return reads
+        .confirm(() -> partitions, scope.brokerWait())
+        .chain(() -> views.resolveAll(partitions, call::count))
+        .invoke(views::requestIndexes)
+        .map(results -> call.response(partitions, results))
+        .map(response -> response.setTopic(request.getTopic()).setPartitionCount(partitionCount))
+        .map(GetHistogramResponse.Builder::build);
+  }
+
+  private PartitionHistogram count(TopicPartition partition) {
+    Histogram histogram = views.confirmed(partition, isolation).histogram(buckets);
+    PartitionHistogram.Builder result =
+        PartitionHistogram.newBuilder()
+            .setPartition(partition.partition())
+            .setUnindexedBuckets(histogram.unindexedBuckets())
+            .setBounds(Protos.bounds(histogram.bounds()))
+            .setOrigin(Protos.origin(histogram.origin()))
+            .setStalenessMs(views.stalenessMs(partition, isolation));
+    OffsetRange unindexed = histogram.unindexed();
+    if (unindexed != null) {
+      result.setUnindexed(Protos.range(unindexed));
+    }
+    for (long count : histogram.counts()) {
+      result.addCounts(count);
+    }
+    return result.build();
+  }
+
+  private GetHistogramResponse.Builder response(
+      List<TopicPartition> partitions, Function<TopicPartition, PartitionHistogram> results) {
+    GetHistogramResponse.Builder response =
+        GetHistogramResponse.newBuilder()
+            .setSource(views.reads().source().name())
+            .setServerTimeMs(scope.serverTimeMs())
+            .setFromMs(buckets.fromMs())
+            .setToMs(buckets.toMs())
+            .setBucketMs(buckets.widthMs());
+    AnswerTally tally = new AnswerTally();
+    long[] totals = new long[buckets.count()];
+    int incomplete = 0;
+    for (TopicPartition partition : partitions) {
+      PartitionHistogram result = resultOrError(partition, results);
+      for (int bucket = 0; bucket < result.getCountsCount(); bucket++) {
+        totals[bucket] += result.getCounts(bucket);
+      }
+      incomplete =
+          Math.max(incomplete, result.hasError() ? totals.length : result.getUnindexedBuckets());
+      tally.count(
+          PositionKind.POSITION_KIND_UNSPECIFIED,
+          result.hasError() ? Outcome.OUTCOME_FAILED : Outcome.OUTCOME_FOUND,
+          result.getOrigin());
+      response.addPartitions(result);
+    }
+    for (long total : totals) {
+      response.addTotals(total);
+    }
+    tally.report(scope, partitions.size());
+    return response.setIncompleteBuckets(incomplete);
+  }
+
+  private PartitionHistogram resultOrError(
+      TopicPartition partition, Function<TopicPartition, PartitionHistogram> results) {
+    return PartitionGuard.answer(
+        scope,
+        partition.topic(),
+        partition.partition(),
+        () -> results.apply(partition),
+        error ->
+            PartitionHistogram.newBuilder()
+                .setPartition(partition.partition())
+                .setError(error)
+                .build());
+  }
+}
