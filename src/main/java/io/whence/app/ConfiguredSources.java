@@ -1,6 +1,7 @@
 package io.whence.app;
 
 import io.quarkus.arc.DefaultBean;
+import io.whence.app.config.ClusterSettings;
 import io.whence.app.config.KafkaConfig;
 import io.whence.app.config.WhenceConfig;
 import io.whence.log.file.LogEvents;
@@ -57,7 +58,13 @@ class ConfiguredSources implements SourcePlan {
   private SourceLifecycle followed(String name, KafkaConfig kafka) {
     Path directory = kafka.dir().orElseGet(() -> besideData("-kafka").resolve(name));
     Following shared = new Following(clock, events, memory, kafkaMetrics);
-    return new KafkaLifecycle(name, kafka, directory, config.groups(), shared);
+    return new KafkaLifecycle(
+        name,
+        kafka,
+        directory,
+        config.groups(),
+        shared,
+        ClusterSettings.options(config, name, kafka));
   }
 
   private Path besideData(String suffix) {

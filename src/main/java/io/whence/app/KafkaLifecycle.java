@@ -17,6 +17,7 @@ import io.whence.source.LogSource;
 import io.whence.source.kafka.KafkaOptions;
 import io.whence.source.kafka.KafkaSource;
 import io.whence.source.kafka.index.IndexLimits;
+import io.whence.source.kafka.membership.ClusterOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.jboss.logging.Logger;
@@ -46,6 +48,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private final GroupsConfig groupsConfig;
   private final KafkaMetrics metrics;
   private final Path directory;
+  private final Optional<ClusterOptions> membership;
   private final KafkaOptions.Resources resources;
   private final ScheduledExecutorService scheduler;
   private final ExecutorService committer;
@@ -53,6 +56,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private @Nullable KafkaGroupOffsets groups;
   private @Nullable LagLooks lagLooks;
   private Runnable unwatch = () -> {};
+  private Runnable unwatchCluster = () -> {};
 
   /**
    * Makes a lifecycle; opens nothing yet.
@@ -65,7 +69,9 @@ final class KafkaLifecycle implements SourceLifecycle {
       KafkaConfig config,
       Path directory,
       GroupsConfig groupsConfig,
-      Following shared) {
+      Following shared,
+      Optional<ClusterOptions> membership) {
+    this.membership = membership;
     this.name = name;
     this.config = config;
     this.directory = directory;
@@ -116,9 +122,16 @@ final class KafkaLifecycle implements SourceLifecycle {
                 config.indexRetention(),
                 config.bandwidth().map(MemorySize::asLongValue),
                 config.scanBudget().asLongValue()));
-    KafkaSource opened = KafkaSource.open(name, options);
+    KafkaSource opened = KafkaSource.open(name, options, membership);
     source = opened;
     unwatch = metrics.watch(name, opened::hasToldTopics, opened::health);
+    opened
+        .cluster()
+        .ifPresent(
+            cluster ->
+                unwatchCluster =
+                    metrics.watchCluster(
+                        name, cluster, membership.orElseThrow().replicationFactor()));
     KafkaGroupOffsets offsets = KafkaGroupOffsets.open(groupOptions(client));
     groups = offsets;
     lagLooks = config.lagInterval().isZero() ? null : lagLooks(opened, offsets);
@@ -128,10 +141,12 @@ final class KafkaLifecycle implements SourceLifecycle {
   private LagLooks lagLooks(KafkaSource opened, KafkaGroupOffsets offsets) {
     // Group IDs can contain line breaks.
     Pattern wanted = Pattern.compile(config.lagGroups().orElse(".*"), Pattern.DOTALL);
+    Predicate<String> owned =
+        group -> opened.cluster().map(cluster -> cluster.owns(group)).orElse(true);
     LagSurvey survey =
         new LagSurvey(
             opened,
-            () -> offsets.groups(group -> wanted.matcher(group).matches()),
+            () -> offsets.groups(wanted.asMatchPredicate().and(owned)),
             new LagReader(),
             resources.clock());
     return LagLooks.start(
@@ -184,6 +199,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   public void close() throws IOException {
     try {
       unwatch.run();
+      unwatchCluster.run();
       LagLooks looks = lagLooks;
       if (looks != null) {
         looks.stop();

@@ -31,4 +31,19 @@ public interface Cluster {
 
   /** Returns the live member that a token belongs to. */
   Optional<Member> authenticate(String token);
+
+  /** Returns all nodes with their states, including absent ones, ordered by ID. */
+  default List<Node> nodes() {
+    return members().stream().map(member -> new Node(member, Node.State.WARM)).toList();
+  }
+
+  /** Returns why this node is not an active member of the group; empty if it is. */
+  default Optional<String> problem() {
+    return Optional.empty();
+  }
+
+  /** Returns whether this node owns a consumer group. */
+  default boolean owns(String group) {
+    return owners(group).indexOf(self()) == 0;
+  }
 }

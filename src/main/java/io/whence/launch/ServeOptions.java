@@ -85,6 +85,22 @@ public final class ServeOptions {
   }
 
   @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description = "Share the Kafka sources with the other nodes of cluster NAME.")
+  void cluster(String value) {
+    set("--cluster", "whence.cluster.name", value);
+  }
+
+  @Option(
+      names = "--advertise",
+      paramLabel = "HOST:PORT",
+      description = "Address at which other nodes reach this one. Default: the listen address.")
+  void advertise(String value) {
+    set("--advertise", "whence.cluster.advertise", value);
+  }
+
+  @Option(
       names = "--salvage",
       paramLabel = "NAME",
       description = "Keep the records after a corrupt batch in archive NAME. Repeatable.")

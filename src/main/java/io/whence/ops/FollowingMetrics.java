@@ -3,12 +3,14 @@ package io.whence.ops;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.whence.cluster.Node;
 import io.whence.model.FailureText;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.kafka.ExpectedDownload;
 import io.whence.source.kafka.KafkaEvents;
 import io.whence.source.kafka.fetch.FetchFault;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -216,5 +218,21 @@ final class FollowingMetrics implements KafkaEvents {
   @Override
   public void reread(String name, long bytes) {
     KafkaMetric.BYTES.counter(registry, source, source + "-compaction").increment((double) bytes);
+  }
+
+  @Override
+  public void membershipChanged(String group, List<Node> nodes) {
+    KafkaMetric.CLUSTER_CHANGES.counter(registry, source).increment();
+    LOG.infof(
+        "cluster changed: group=%s nodes=%s",
+        group,
+        nodes.stream()
+            .map(node -> node.member().id() + " " + node.state().name().toLowerCase(Locale.ROOT))
+            .toList());
+  }
+
+  @Override
+  public void membershipFailed(String group, String problem) {
+    LOG.errorf("not an active cluster member, retrying: source=%s: %s", source, problem);
   }
 }

@@ -109,6 +109,36 @@ enum KafkaMetric implements Metric {
       Kind.COUNTER,
       "Refreshes that failed to list topics or to follow some of them.",
       "source"),
+  CLUSTER_JOINED(
+      "whence.cluster.joined",
+      Kind.GAUGE,
+      "1 while this node is an active cluster member, else 0. Only with `--cluster`.",
+      "source"),
+  CLUSTER_MEMBERS(
+      "whence.cluster.members",
+      Kind.GAUGE,
+      "Live nodes in this node's view of the cluster.",
+      "source"),
+  CLUSTER_ABSENT(
+      "whence.cluster.absent.members",
+      Kind.GAUGE,
+      "Nodes that left and keep their partitions until `reassign-delay` ends.",
+      "source"),
+  CLUSTER_WARMING(
+      "whence.cluster.warming.members",
+      Kind.GAUGE,
+      "Live nodes that have not caught up since they started.",
+      "source"),
+  CLUSTER_REPLICATION_FACTOR(
+      "whence.cluster.replication.factor",
+      Kind.GAUGE,
+      "Configured replicas per partition.",
+      "source"),
+  CLUSTER_CHANGES(
+      "whence.cluster.changes",
+      Kind.COUNTER,
+      "Changes to the cluster's nodes or their states. Logged at INFO.",
+      "source"),
   REPAIRS(
       "whence.kafka.repairs",
       Kind.COUNTER,

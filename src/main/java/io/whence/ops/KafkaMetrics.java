@@ -2,6 +2,8 @@ package io.whence.ops;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.whence.cluster.Cluster;
+import io.whence.cluster.Node;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.kafka.KafkaEvents;
@@ -64,6 +66,26 @@ public class KafkaMetrics {
                 health,
                 partitions -> knownMs(partitions.removalsUnseenMs()) / 1000));
     return () -> gauges.forEach(registry::remove);
+  }
+
+  /** Registers the membership gauges of a source, and returns a task that removes them. */
+  public Runnable watchCluster(String source, Cluster cluster, int replicationFactor) {
+    List<Meter> gauges =
+        List.of(
+            KafkaMetric.CLUSTER_JOINED.gauge(
+                registry, () -> cluster.problem().isEmpty() ? 1 : 0, source),
+            KafkaMetric.CLUSTER_MEMBERS.gauge(registry, () -> cluster.members().size(), source),
+            KafkaMetric.CLUSTER_ABSENT.gauge(
+                registry, () -> count(cluster, Node.State.ABSENT), source),
+            KafkaMetric.CLUSTER_WARMING.gauge(
+                registry, () -> count(cluster, Node.State.WARMING), source),
+            KafkaMetric.CLUSTER_REPLICATION_FACTOR.gauge(
+                registry, () -> replicationFactor, source));
+    return () -> gauges.forEach(registry::remove);
+  }
+
+  private static double count(Cluster cluster, Node.State state) {
+    return (double) cluster.nodes().stream().filter(node -> node.state() == state).count();
   }
 
   private static double knownMs(long ms) {

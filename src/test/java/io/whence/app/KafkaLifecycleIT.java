@@ -84,7 +84,8 @@ class KafkaLifecycleIT {
                 InstantSource.system(),
                 LogEvents.NOOP,
                 LogMemory.usual(),
-                new KafkaMetrics(registry)));
+                new KafkaMetrics(registry)),
+            Optional.empty());
     source = lifecycle.open();
   }
 

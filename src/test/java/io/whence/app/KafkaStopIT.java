@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,8 @@ class KafkaStopIT {
         config.kafka().get(name),
         directory.resolve(name),
         config.groups(),
-        new Following(InstantSource.system(), LogEvents.NOOP, LogMemory.usual(), metrics));
+        new Following(InstantSource.system(), LogEvents.NOOP, LogMemory.usual(), metrics),
+        Optional.empty());
   }
 
   private static WhenceConfig config(KafkaBroker broker) {

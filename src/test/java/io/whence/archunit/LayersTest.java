@@ -52,7 +52,8 @@ class LayersTest {
       source.kafka.fetch.direct: source.kafka.fetch remote
       source.kafka.replica: source source.kafka.fetch.direct log.follower
       source.kafka.index: source.kafka.replica
-      source.kafka: source.kafka.index source.kafka.fetch.direct
+      source.kafka.membership: cluster kafka log.file
+      source.kafka: source.kafka.index source.kafka.membership source.kafka.fetch.direct
       commit: source
       commit.format: commit
       commit.rules: commit.format

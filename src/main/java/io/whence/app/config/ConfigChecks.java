@@ -43,6 +43,7 @@ final class ConfigChecks {
     checks.problems.addAll(EncryptionChecks.problems(config.grpc(), config.http()));
     config.archive().forEach(checks::archive);
     config.kafka().forEach(checks::kafka);
+    checks.problems.addAll(ClusterSettings.problems(config));
     checks.distinctNames(config);
     checks.anySource(config);
     return List.copyOf(checks.problems);

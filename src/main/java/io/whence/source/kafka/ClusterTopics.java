@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import io.whence.cluster.Role;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.segment.LogConfig;
@@ -12,6 +13,7 @@ import io.whence.source.kafka.index.Indexer;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.Follower;
+import io.whence.source.kafka.replica.ReplicaDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,7 @@ final class ClusterTopics implements Indexer.Topics {
   /** A topic that is missing so often in a row is gone: one answer may be from a broker behind. */
   private static final int ABSENCES_UNTIL_GONE = 2;
 
+  private static final String OPEN = "open the local replica";
   private static final String DELETE = "delete the local replica";
   private static final int CLOSING_THREADS = 8;
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
@@ -53,11 +57,19 @@ final class ClusterTopics implements Indexer.Topics {
   private final Follower follower;
   private final Map<String, Integer> absences = new TreeMap<>();
   private final Predicate<TopicId> indexed;
+  private final ReleasedReplicas released;
+  private volatile Roles roles = (topic, partition) -> Role.OWNER;
   private final Map<String, FollowedTopic> topics = new ConcurrentSkipListMap<>();
   private volatile Map<String, WhenceException> failures = Map.of();
 
   /** How many partitions the topics had that the cluster had at first; null before. */
   private volatile @Nullable Map<TopicId, Integer> atFirst;
+
+  /** Decides which partitions this node hosts. */
+  @FunctionalInterface
+  interface Roles {
+    Role of(TopicId topic, int partition);
+  }
 
   /** Makes the partition of a log. */
   @FunctionalInterface
@@ -78,6 +90,7 @@ final class ClusterTopics implements Indexer.Topics {
     this.environment = environment;
     this.maker = maker;
     this.follower = follower;
+    this.released = new ReleasedReplicas(follower);
   }
 
   /** Returns the topics, by name. */
@@ -94,8 +107,50 @@ final class ClusterTopics implements Indexer.Topics {
   public synchronized void index(String name, BooleanSupplier closed) throws IOException {
     FollowedTopic known = topics.get(name);
     if (known != null) {
-      publish(name, grown(name, new ClusterAdmin.Topic(known.id(), known.count()), closed));
+      reconcile(name, new ClusterAdmin.Topic(known.id(), known.count()), closed);
     }
+  }
+
+  @Override
+  public boolean owns(TopicId topic, int partition) {
+    return roles.of(topic, partition) == Role.OWNER;
+  }
+
+  /** Opens and releases replicas for a new placement. The next {@link #update} retries failures. */
+  synchronized void assign(Roles assigned, BooleanSupplier closed) {
+    roles = assigned;
+    Map<String, WhenceException> failed = new TreeMap<>(failures);
+    for (FollowedTopic topic : topics.values()) {
+      keep(failed, topic.name(), topic.id(), OPEN, () -> index(topic.name(), closed));
+    }
+    failures = Collections.unmodifiableMap(failed);
+  }
+
+  /** Returns a replica that was released, but is still open for running requests. */
+  Optional<FollowedPartition> released(TopicPartition partition) {
+    return released.find(partition);
+  }
+
+  /** See {@link ReleasedReplicas#closeOlderThan}. */
+  synchronized boolean closeReleased(Duration age) throws IOException {
+    return released.closeOlderThan(age);
+  }
+
+  /**
+   * Deletes the files of closed replicas whose owners are warm, including those of earlier runs.
+   */
+  synchronized void deleteUnassigned(BooleanSupplier closed) throws IOException {
+    FirstFailure failed = new FirstFailure();
+    for (FollowedTopic topic : topics.values()) {
+      for (int number : ReplicaDirectories.stored(directory, topic.id(), topic.name())) {
+        TopicPartition partition = new TopicPartition(topic.name(), number);
+        boolean isOpen = topic.hosts(number) || released.find(partition).isPresent();
+        if (!isOpen && roles.of(topic.id(), number) == Role.NONE && !closed.getAsBoolean()) {
+          failed.keep(() -> ReplicaDirectories.delete(directory, topic.id(), partition));
+        }
+      }
+    }
+    failed.throwIfAny();
   }
 
   @Override
@@ -141,12 +196,7 @@ final class ClusterTopics implements Indexer.Topics {
     absences.remove(name);
     FollowedTopic known = topics.get(name);
     FollowedTopic old = known == null || known.id().equals(seen.id()) ? null : known;
-    keep(
-        failed,
-        name,
-        seen.id(),
-        "open the local replica",
-        () -> publish(name, grown(name, seen, closed)));
+    keep(failed, name, seen.id(), OPEN, () -> reconcile(name, seen, closed));
     if (old != null) {
       if (failed.containsKey(name)) {
         publish(name, null);
@@ -192,44 +242,73 @@ final class ClusterTopics implements Indexer.Topics {
     return gone;
   }
 
-  private FollowedTopic grown(String name, ClusterAdmin.Topic seen, BooleanSupplier closed)
+  /**
+   * Publishes a topic with the replicas that this node should host, or fails and keeps the old
+   * ones.
+   */
+  private void reconcile(String name, ClusterAdmin.Topic seen, BooleanSupplier closed)
       throws IOException {
-    FollowedTopic known = topics.get(name);
-    List<FollowedPartition> before = known == null ? List.of() : known.partitions();
-    boolean isOther = known != null && !known.id().equals(seen.id());
-    List<FollowedPartition> all = new ArrayList<>(isOther ? List.of() : before);
-    if (known != null && !isOther && all.size() >= seen.partitionCount()) {
-      return known;
+    FollowedTopic empty = new FollowedTopic(source, name, seen.id(), 0, List.of());
+    FollowedTopic previous = topics.getOrDefault(name, empty);
+    boolean recreated = !previous.id().equals(seen.id());
+    FollowedTopic known = recreated ? empty : previous;
+    if (recreated) {
+      released.closeTopic(previous.id());
     }
-    if (all.isEmpty() && !indexed.test(seen.id())) {
-      // A lagging broker can report fewer partitions, but a topic never shrinks.
-      int count = Math.max(seen.partitionCount(), known == null || isOther ? 0 : known.count());
-      return new FollowedTopic(source, name, seen.id(), count, List.of());
+    // A lagging broker can report fewer partitions, but a topic never shrinks.
+    int count = Math.max(seen.partitionCount(), known.count());
+    List<FollowedPartition> hosted = new ArrayList<>();
+    List<FollowedPartition> dropped = new ArrayList<>();
+    known.partitions().forEach(replica -> (isNeeded(replica) ? hosted : dropped).add(replica));
+    List<TopicPartition> missing = new ArrayList<>();
+    if (known.isIndexed() || indexed.test(seen.id())) {
+      IntStream.range(0, count)
+          .filter(number -> !known.hosts(number) && owns(seen.id(), number))
+          .mapToObj(number -> new TopicPartition(name, number))
+          .forEach(
+              added -> released.find(added).ifPresentOrElse(hosted::add, () -> missing.add(added)));
     }
+    hosted.addAll(
+        follow(missing, seen.id(), recreated ? previous.partitions() : List.of(), closed));
+    hosted.forEach(released::remove);
+    dropped.forEach(released::add);
+    boolean unchanged = count == known.count() && hosted.equals(known.partitions());
+    publish(name, unchanged ? known : new FollowedTopic(source, name, seen.id(), count, hosted));
+    dropped.forEach(replica -> replica.log().tellWatchers());
+  }
+
+  private boolean isNeeded(FollowedPartition replica) {
+    Role role = roles.of(replica.topicId(), replica.partition().partition());
+    return role == Role.OWNER || (role == Role.STANDBY && replica.isCaughtUp());
+  }
+
+  /** Opens and starts fetching all of the partitions, or none. */
+  private List<FollowedPartition> follow(
+      List<TopicPartition> partitions,
+      TopicId id,
+      List<FollowedPartition> replaced,
+      BooleanSupplier closed)
+      throws IOException {
     List<FollowedPartition> added = new ArrayList<>();
     try {
-      for (int number = all.size(); number < seen.partitionCount(); number++) {
+      for (TopicPartition partition : partitions) {
         if (closed.getAsBoolean()) {
           throw WhenceException.of(ErrorReason.DRAINING, "the server is shutting down");
         }
-        added.add(open(new TopicPartition(name, number), seen.id()));
+        added.add(open(partition, id));
       }
-      if (isOther) {
-        before.forEach(follower::unfollow); // Two of one name can't be followed.
-      }
+      replaced.forEach(follower::unfollow); // A fetcher cannot hold two partitions with one name.
       added.forEach(follower::follow);
+      return added;
     } catch (IOException | RuntimeException e) {
       FirstFailure failures = new FirstFailure();
       added.forEach(partition -> failures.keep(() -> end(partition, FollowedLog::close)));
-      throw e; // Next time all of these are opened anew.
+      throw e;
     }
-    all.addAll(added);
-    return new FollowedTopic(source, name, seen.id(), all.size(), all);
   }
 
   private FollowedPartition open(TopicPartition partition, TopicId id) throws IOException {
-    Path path =
-        directory.resolve(id.toString()).resolve(partition.topic() + "-" + partition.partition());
+    Path path = ReplicaDirectories.path(directory, id, partition);
     Files.createDirectories(path);
     FollowedLog log =
         FollowedLog.open(path, partition, LogConfig.of(Map.of()), environment, source, 0);
@@ -241,6 +320,7 @@ final class ClusterTopics implements Indexer.Topics {
    */
   private void end(FollowedTopic topic) throws IOException {
     FirstFailure failures = new FirstFailure();
+    failures.keep(() -> released.closeTopic(topic.id()));
     for (FollowedPartition partition : topic.partitions()) {
       failures.keep(() -> end(partition, FollowedLog::abandon));
     }
@@ -253,7 +333,7 @@ final class ClusterTopics implements Indexer.Topics {
     }
     FirstFailure failures = new FirstFailure();
     failures.keep(() -> end(topic));
-    failures.keep(() -> ForgottenTopics.delete(directory, topic.id()));
+    failures.keep(() -> ReplicaDirectories.delete(directory, topic.id()));
     failures.throwIfAny();
   }
 
@@ -277,6 +357,7 @@ final class ClusterTopics implements Indexer.Topics {
    */
   boolean close(ThreadFactory threads) throws IOException {
     Queue<FollowedPartition> left = new ConcurrentLinkedQueue<>(partitions());
+    left.addAll(released.all());
     FirstFailure failures = new FirstFailure();
     List<Thread> closers =
         Stream.generate(() -> threads.newThread(() -> closeAll(left, failures)))

@@ -1,13 +1,13 @@
 package io.whence.source.kafka;
 
 import io.whence.model.TopicId;
+import io.whence.source.kafka.replica.ReplicaDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -79,7 +79,7 @@ final class ForgottenTopics {
     FirstFailure failed = new FirstFailure();
     for (TopicId id : gone) {
       if (denials.merge(id, 1, Integer::sum) >= DENIALS_UNTIL_DELETED) {
-        failed.keep(() -> delete(directory, id));
+        failed.keep(() -> ReplicaDirectories.delete(directory, id));
       }
     }
     failed.throwIfAny();
@@ -138,21 +138,6 @@ final class ForgottenTopics {
           .filter(name -> name.matches(".+-\\d+"))
           .map(name -> name.substring(0, name.lastIndexOf('-')))
           .findFirst();
-    }
-  }
-
-  /** Deletes the logs of a topic, which must be closed. */
-  static void delete(Path directory, TopicId id) throws IOException {
-    Path root = directory.resolve(id.toString());
-    if (!Files.exists(root)) {
-      return;
-    }
-    List<Path> all;
-    try (Stream<Path> files = Files.walk(root)) {
-      all = files.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path path : all) {
-      Files.deleteIfExists(path);
     }
   }
 }

@@ -2,12 +2,13 @@ package io.whence.source.kafka;
 
 import io.whence.model.TopicPartition;
 import io.whence.source.kafka.fetch.FetchEvents;
+import io.whence.source.kafka.membership.MembershipEvents;
 
 /**
  * Is told how the following of a cluster goes, and what its lanes do. Called by threads of the
  * source: returns at once.
  */
-public interface KafkaEvents extends FetchEvents {
+public interface KafkaEvents extends FetchEvents, MembershipEvents {
   /** Hears nothing. */
   KafkaEvents NOOP = new KafkaEvents() {};
 

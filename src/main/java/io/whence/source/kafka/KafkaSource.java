@@ -1,6 +1,7 @@
 package io.whence.source.kafka;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.cluster.Cluster;
 import io.whence.kafka.Bandwidth;
 import io.whence.kafka.Deadline;
 import io.whence.log.LogSnapshot;
@@ -37,6 +38,7 @@ import io.whence.source.kafka.index.BackfillPlanner;
 import io.whence.source.kafka.index.Backfills;
 import io.whence.source.kafka.index.IndexDemand;
 import io.whence.source.kafka.index.Indexer;
+import io.whence.source.kafka.membership.ClusterOptions;
 import io.whence.source.kafka.replica.BoundsQuestion;
 import io.whence.source.kafka.replica.CatchUp;
 import io.whence.source.kafka.replica.ClusterPartition;
@@ -103,23 +105,23 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final Bandwidth bandwidth;
   private final IndexDemand demand;
   private final Indexer indexer;
+  private final Optional<Rebalancer> rebalancer;
+  private final Optional<Cluster> cluster;
 
   /** Null if the source never indexes, and therefore has no directory. */
   private final @Nullable DirectoryLock processLock;
 
-  private KafkaSource(String name, KafkaOptions options, @Nullable DirectoryLock processLock) {
+  private KafkaSource(
+      String name,
+      KafkaOptions options,
+      Optional<ClusterOptions> membership,
+      @Nullable DirectoryLock processLock) {
     this.name = name;
     this.processLock = processLock;
     this.options = options;
     this.admin = new ClusterAdmin(options.client(), options.timing().request());
     this.reader = new ClusterReader(name, options.client(), options.timing().request());
-    this.leaders =
-        new LeaderClient(
-            options.client(),
-            options.timing().request(),
-            options.limits().scanBytes(),
-            options.resources().threads(),
-            options.resources().events()::fetchedForLookups);
+    this.leaders = newLeaderClient(options);
     this.logEnds = newLogEndClient();
     this.health = new FollowingHealth(options.timing().maxStaleness(), System::nanoTime);
     this.deleter = new DelayedDeleter(options.resources().scheduler(), DELETE_DELAY);
@@ -144,6 +146,18 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.refresh = newRefresh();
     this.compactions = new Compactions(name, topics::partitions, admin, options, bandwidth);
     this.indexer = newIndexer();
+    Rebalancer.Parts parts = new Rebalancer.Parts(topics, refresh, indexer, demand);
+    this.rebalancer = membership.map(joined -> new Rebalancer(name, options, joined, parts));
+    this.cluster = rebalancer.map(Rebalancer::cluster);
+  }
+
+  private static LeaderClient newLeaderClient(KafkaOptions options) {
+    return new LeaderClient(
+        options.client(),
+        options.timing().request(),
+        options.limits().scanBytes(),
+        options.resources().threads(),
+        options.resources().events()::fetchedForLookups);
   }
 
   private TopicRefresh newRefresh() {
@@ -214,15 +228,22 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
    * @throws IllegalArgumentException if Kafka's client doesn't take the settings
    */
   public static KafkaSource open(String name, KafkaOptions options) throws IOException {
+    return open(name, options, Optional.empty());
+  }
+
+  /** Opens a source that, with {@code membership}, hosts only its share of the partitions. */
+  public static KafkaSource open(
+      String name, KafkaOptions options, Optional<ClusterOptions> membership) throws IOException {
     if (options.start() instanceof StartPoint.Never) {
-      KafkaSource source = new KafkaSource(name, options, null);
+      KafkaSource source = new KafkaSource(name, options, membership, null);
+      source.rebalancer.ifPresent(Rebalancer::start);
       source.refresh.start();
       return source;
     }
     Files.createDirectories(options.directory());
     DirectoryLock processLock = DirectoryLock.take(options.directory());
     try {
-      KafkaSource source = new KafkaSource(name, options, processLock);
+      KafkaSource source = new KafkaSource(name, options, membership, processLock);
       source.start();
       return source;
     } catch (RuntimeException e) {
@@ -237,6 +258,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         new HeadProofs(admin, topics::partitions, tasks, options.timing().request());
     FollowingProgress progress = new FollowingProgress(name, topics::partitions, events);
     DamageRepair repair = new DamageRepair(name, topics::partitions, lanes, events);
+    rebalancer.ifPresent(Rebalancer::start);
     refresh.start();
     tasks.every(TELL_INTERVAL, TELL_INTERVAL, progress::tell);
     tasks.every(START_INTERVAL, START_INTERVAL, starts::ask);
@@ -247,7 +269,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     compactions.start();
     indexer.start();
     new DownloadForecast(name, admin.cleaning(), demand, options)
-        .announceAfter(refresh.firstListing(), topics::partitions);
+        .announceAfter(
+            rebalancer.map(Rebalancer::firstPlacement).orElseGet(refresh::firstListing),
+            topics::partitions);
   }
 
   private void tellOfLastingFaults() {
@@ -265,7 +289,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
+  public Optional<Cluster> cluster() {
+    return cluster;
+  }
+
+  @Override
   public boolean isReady() {
+    if (rebalancer.isPresent()) {
+      return rebalancer.get().isPlaced();
+    }
     return refresh.isListed()
         && (!options.start().isEager()
             || topics.partitions().stream().allMatch(p -> p.isCaughtUp() || p.fault().isPresent()));
@@ -273,6 +305,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public SourceHealth health() {
+    if (rebalancer.isPresent()) {
+      return rebalancer.get().health(health);
+    }
     if (refresh.isListed() && !options.start().isEager()) {
       return health.withOptionalIndex(
           refresh.isReachable(), refresh.problem(), topics.partitions());
@@ -291,6 +326,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public List<String> warnings() {
     List<String> all = new ArrayList<>(refresh.warnings());
+    rebalancer.flatMap(Rebalancer::warning).ifPresent(all::add);
     topicIds.warning().ifPresent(all::add);
     for (FollowedPartition partition : topics.partitions()) {
       FollowingProgress.failing(partition).ifPresent(all::add);
@@ -341,7 +377,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     // A failing replica reports its fault instead.
     List<Integer> healthy =
         partitions.stream()
-            .filter(n -> n >= found.partitions().size() || found.partition(n).fault().isEmpty())
+            .filter(n -> !found.hosts(n) || found.partition(n).fault().isEmpty())
             .toList();
     return LeaderBounds.list(admin, found, healthy, Deadline.in(limit(cancellation)), cancellation);
   }
@@ -359,7 +395,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public boolean isBackfillBlocked(TopicPartition partition) {
     return topicOf(partition)
-        .filter(FollowedTopic::isIndexed)
+        .filter(topic -> topic.hosts(partition.partition()))
         .map(topic -> indexer.isBlocked(topic.partition(partition.partition())))
         .orElse(false);
   }
@@ -437,7 +473,12 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       Collection<TopicPartition> partitions, BrokerWait wait) {
     CatchUp catchUp = new CatchUp(logEnds::submit, admin, limit(wait.cancellation()), wait);
     for (TopicPartition partition : partitions) {
-      topicOf(partition).ifPresent(topic -> catchUp.add(topic, partition));
+      // A replica enters the released set before it leaves its topic, so read the topic first.
+      Optional<FollowedTopic> topic = topicOf(partition);
+      topics
+          .released(partition)
+          .ifPresentOrElse(
+              catchUp::add, () -> topic.ifPresent(found -> catchUp.add(found, partition)));
     }
     return catchUp.confirm();
   }
@@ -483,6 +524,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   public void close() throws IOException {
     refresh.stop(); // It ends while compactions are waited for, and tells of nothing any more.
     indexer.stop();
+    rebalancer.ifPresent(Rebalancer::stop);
     admin.close(); // What asks the cluster just now fails, and ends.
     boolean isClosed = true;
     try {
@@ -491,9 +533,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       compactions.close();
       refresh.close();
       boolean indexerStopped = indexer.awaitStop();
+      boolean rebalancerStopped = rebalancer.map(Rebalancer::awaitStop).orElse(true);
       starts.close();
       lanes.close();
-      isClosed = topics.close(options.resources().threads()) && indexerStopped;
+      isClosed = topics.close(options.resources().threads()) && indexerStopped && rebalancerStopped;
       isClosed &= refresh.hasEnded(); // Else it may be opening a log, which nobody knows yet.
       deleter.deletePending();
     } finally {

@@ -6,12 +6,14 @@ import io.whence.source.kafka.fetch.FetchEvents;
 import io.whence.source.kafka.fetch.FetchLane;
 import io.whence.source.kafka.fetch.FetchLimits;
 import io.whence.source.kafka.index.IndexLimits;
+import io.whence.source.kafka.membership.ClusterOptions;
 import io.whence.source.kafka.replica.StartPoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.regex.Pattern;
@@ -67,25 +69,56 @@ public final class FollowedCluster implements AutoCloseable {
       IndexLimits limits,
       KafkaEvents events)
       throws IOException {
+    return open(
+        options(directory, client, start, topics, refresh, limits, events), Optional.empty());
+  }
+
+  private static FollowedCluster open(KafkaOptions options, Optional<ClusterOptions> membership)
+      throws IOException {
+    return new FollowedCluster(
+        options.resources().scheduler(), KafkaSource.open("cluster", options, membership));
+  }
+
+  /** Opens the source as one node of a Whence cluster. */
+  public static FollowedCluster join(
+      Path directory,
+      Map<String, Object> client,
+      StartPoint start,
+      String topics,
+      IndexLimits limits,
+      KafkaEvents events,
+      ClusterOptions membership)
+      throws IOException {
+    return open(
+        options(directory, client, start, topics, Duration.ofMillis(250), limits, events),
+        Optional.of(membership));
+  }
+
+  private static KafkaOptions options(
+      Path directory,
+      Map<String, Object> client,
+      StartPoint start,
+      String topics,
+      Duration refresh,
+      IndexLimits limits,
+      KafkaEvents events) {
     ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
-    KafkaOptions options =
-        new KafkaOptions(
-            directory,
-            client,
-            new KafkaOptions.Topics(Pattern.compile(topics), Pattern.compile("(?!)")),
-            start,
-            new KafkaOptions.Timing(
-                refresh, Duration.ofSeconds(10), Duration.ofSeconds(10), Duration.ofMillis(500)),
-            2,
-            new KafkaOptions.Resources(
-                InstantSource.system(),
-                scheduler,
-                Thread::new,
-                events,
-                LogEvents.NOOP,
-                LogMemory.usual()),
-            limits);
-    return new FollowedCluster(scheduler, KafkaSource.open("cluster", options));
+    return new KafkaOptions(
+        directory,
+        client,
+        new KafkaOptions.Topics(Pattern.compile(topics), Pattern.compile("(?!)")),
+        start,
+        new KafkaOptions.Timing(
+            refresh, Duration.ofSeconds(10), Duration.ofSeconds(10), Duration.ofMillis(500)),
+        2,
+        new KafkaOptions.Resources(
+            InstantSource.system(),
+            scheduler,
+            Thread::new,
+            events,
+            LogEvents.NOOP,
+            LogMemory.usual()),
+        limits);
   }
 
   /** Returns a lane of a cluster that isn't there. */

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * The topics and times that should be indexed, according to the settings and past queries. An
@@ -59,6 +61,26 @@ public final class IndexDemand {
         Math::min);
     unsaved.put(topic.id(), topic.name());
     return true;
+  }
+
+  /** Returns the times from which the queried ones among these topics are indexed. */
+  public Map<TopicId, Long> export(Collection<FollowedTopic> topics) {
+    return topics.stream()
+        .map(FollowedTopic::id)
+        .filter(requested::containsKey)
+        .collect(Collectors.toMap(id -> id, this::requestedMs));
+  }
+
+  /** Adds the demand that other nodes {@link #export exported}. */
+  public void merge(Collection<FollowedTopic> topics, Map<TopicId, Long> exported) {
+    for (FollowedTopic topic : topics) {
+      Long fromMs = exported.get(topic.id());
+      if (fromMs != null
+          && (!requested.containsKey(topic.id()) || fromMs < requestedMs(topic.id()))) {
+        requested.merge(topic.id(), fromMs, Math::min);
+        unsaved.put(topic.id(), topic.name());
+      }
+    }
   }
 
   /** Returns the names of the topics whose demand grew since the last call. */

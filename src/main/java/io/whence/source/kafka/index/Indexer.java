@@ -2,6 +2,7 @@ package io.whence.source.kafka.index;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
+import io.whence.model.TopicId;
 import io.whence.source.IndexProgress;
 import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.source.kafka.replica.ClusterPartition;
@@ -54,6 +55,9 @@ public final class Indexer {
     /** Returns the partitions that have replicas. */
     List<FollowedPartition> partitions();
 
+    /** Returns whether the placement assigns a partition to this node. */
+    boolean owns(TopicId topic, int partition);
+
     /** Opens the replicas of a topic that the demand now includes. */
     void index(String name, BooleanSupplier closed) throws IOException;
   }
@@ -89,7 +93,9 @@ public final class Indexer {
   public LogWatch watch(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
     ClusterPartition id = topic.identify(partition);
     request(topic, targetMs);
-    return !topic.isIndexed() && demand.extendsTo(targetMs)
+    return !topic.hosts(partition)
+            && topics.owns(topic.id(), partition)
+            && demand.extendsTo(targetMs)
         ? watches.add(id, targetMs, listener)
         : topic.partition(partition).log().watch(targetMs, listener);
   }
@@ -176,10 +182,12 @@ public final class Indexer {
 
   /** Returns the state of a partition's index without blocking. */
   public IndexProgress progress(FollowedTopic topic, int number) {
-    if (!topic.isIndexed()) {
-      return IndexProgress.of(IndexProgress.State.NOT_INDEXED);
-    }
-    FollowedPartition partition = topic.partition(number);
+    return topic.hosts(number)
+        ? progress(topic.partition(number))
+        : IndexProgress.of(IndexProgress.State.NOT_INDEXED);
+  }
+
+  public IndexProgress progress(FollowedPartition partition) {
     if (partition.isCaughtUp()) {
       return backfills.progress(partition);
     }

@@ -34,21 +34,22 @@ final class PendingWatches {
     };
   }
 
-  /** Moves watches to their new replicas, and notifies those whose topic was deleted. */
+  /**
+   * Moves watches to their new replicas, and notifies those whose partition was deleted or moved.
+   */
   void attach(Indexer.Topics topics) {
     for (Pending watch : pending) {
       TopicPartition name = watch.id().partition();
       Optional<FollowedTopic> topic =
           topics.find(name.topic()).filter(found -> found.id().equals(watch.id().topicId()));
-      if (topic.isPresent()) {
-        if (!topic.get().isIndexed()) {
-          continue;
-        }
+      if (topic.isPresent() && topic.get().hosts(name.partition())) {
         LogWatch attached =
             topic.get().partition(name.partition()).log().watch(watch.targetMs(), watch.listener());
         if (!watch.attached().compareAndSet(null, attached)) {
           attached.close();
         }
+      } else if (topic.isPresent() && topics.owns(topic.get().id(), name.partition())) {
+        continue;
       }
       pending.remove(watch);
       watch.listener().run();

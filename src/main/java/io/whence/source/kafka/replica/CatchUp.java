@@ -81,7 +81,7 @@ public final class CatchUp {
    * Adds a partition of a topic, or fails it with {@code NOT_FOLLOWED} if the topic is not indexed.
    */
   public void add(FollowedTopic topic, TopicPartition partition) {
-    if (topic.isIndexed()) {
+    if (topic.hosts(partition.partition())) {
       add(topic.partition(partition.partition()));
     } else {
       failures.put(partition, topic.notIndexed(partition.partition()));

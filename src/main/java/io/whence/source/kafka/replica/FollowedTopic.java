@@ -7,37 +7,77 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
- * A topic of a cluster, with the partitions that are followed. Thread safety: immutable; the
- * partitions are thread-safe.
- *
- * @param source the source name
- * @param name the name
- * @param id tells it from another one of the same name, before or after it
- * @param count the partition count
- * @param partitions all, by number; empty if the topic is not indexed
+ * A Kafka topic and the replicas that this node has of it. Immutable; the replicas are thread-safe.
  */
-public record FollowedTopic(
-    String source, String name, TopicId id, int count, List<FollowedPartition> partitions)
-    implements PartitionLogs {
-  public FollowedTopic {
-    partitions = List.copyOf(partitions);
+public final class FollowedTopic implements PartitionLogs {
+  private final String source;
+  private final String name;
+  private final TopicId id;
+  private final int count;
+  private final List<FollowedPartition> partitions;
+
+  /** Has null elements for the partitions that are not hosted. */
+  private final FollowedPartition[] byNumber;
+
+  /** Creates a topic with {@code count} partitions, of which any subset has replicas. */
+  public FollowedTopic(
+      String source, String name, TopicId id, int count, List<FollowedPartition> replicas) {
+    this.source = source;
+    this.name = name;
+    this.id = id;
+    this.count = count;
+    this.byNumber = new FollowedPartition[replicas.isEmpty() ? 0 : count];
+    for (FollowedPartition replica : replicas) {
+      byNumber[replica.partition().partition()] = replica;
+    }
+    this.partitions = Arrays.stream(byNumber).filter(Objects::nonNull).toList();
+  }
+
+  public String source() {
+    return source;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public TopicId id() {
+    return id;
+  }
+
+  @Override
+  public int count() {
+    return count;
+  }
+
+  /** Returns the local replicas, in partition order. */
+  public List<FollowedPartition> partitions() {
+    return partitions;
+  }
+
+  /** Returns whether this node has a replica of a partition, caught up or not. */
+  public boolean hosts(int partition) {
+    return partition >= 0 && partition < byNumber.length && byNumber[partition] != null;
   }
 
   public TopicInfo info() {
     return new TopicInfo(name, id, count, Map.of());
   }
 
+  /** Returns whether this node has a replica of any partition. */
   public boolean isIndexed() {
     return !partitions.isEmpty();
   }
 
   @Override
   public boolean isLocal(int partition) {
-    return partition < partitions.size() && partitions.get(partition).isCaughtUp();
+    return hosts(partition) && byNumber[partition].isCaughtUp();
   }
 
   @Override
@@ -47,15 +87,15 @@ public record FollowedTopic(
 
   @Override
   public long stalenessMs(int partition, long ofSource) {
-    return isIndexed() ? partition(partition).stalenessMs() : 0;
+    return hosts(partition) ? partition(partition).stalenessMs() : 0;
   }
 
-  /** Returns a partition's replica, or throws {@code NOT_FOLLOWED} if the topic is not indexed. */
+  /** Returns a partition's replica, or throws {@code NOT_FOLLOWED} if it is not hosted. */
   public FollowedPartition partition(int partition) {
-    if (partition >= partitions.size()) {
+    if (!hosts(partition)) {
       throw notIndexed(partition);
     }
-    return partitions.get(partition);
+    return byNumber[partition];
   }
 
   /** Returns the error for a request that needs a replica of a topic that has none. */
@@ -63,9 +103,11 @@ public record FollowedTopic(
     return identify(partition)
         .failure(
             ErrorReason.NOT_FOLLOWED,
-            "is not indexed, and this request needs the index; check whence.kafka."
-                + source
-                + ".start");
+            isIndexed()
+                ? "is indexed by other nodes of the cluster; check them with whence nodes"
+                : "is not indexed, and this request needs the index; check whence.kafka."
+                    + source
+                    + ".start");
   }
 
   /** Identifies a partition, or throws {@code UNKNOWN_PARTITION}. */

@@ -54,7 +54,7 @@ public final class LeaderBounds implements PartitionLogs {
     Set<Integer> missing =
         partitions.stream()
             .filter(number -> number < topic.count())
-            .filter(number -> !topic.isIndexed() || !topic.partition(number).isCaughtUp())
+            .filter(number -> !topic.isLocal(number))
             .collect(Collectors.toSet());
     if (missing.isEmpty()) {
       return topic;

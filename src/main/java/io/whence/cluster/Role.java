@@ -1,0 +1,11 @@
+package io.whence.cluster;
+
+/** What a node must do with a partition. */
+public enum Role {
+  /** Index it. */
+  OWNER,
+  /** Keep an existing replica, because an owner is absent or still warming up. */
+  STANDBY,
+  /** Delete any replica, because all owners are warm. */
+  NONE
+}

@@ -1,0 +1,92 @@
+package io.whence.source.kafka.membership;
+
+import io.whence.cluster.Member;
+import io.whence.cluster.Node;
+import io.whence.model.TopicId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The group leader's decision on which candidates form the cluster. In a conflict, a current member
+ * wins over a newcomer, and then the older process wins. Not thread-safe.
+ */
+final class Admission {
+  private static final Comparator<Candidate> SENIORITY =
+      Comparator.comparing((Candidate candidate) -> !candidate.admitted())
+          .thenComparingLong(Candidate::startedMs)
+          .thenComparing(candidate -> candidate.node().member().tokenHash());
+
+  private final Map<String, Node> admitted = new TreeMap<>();
+  private final Map<Member, String> rejections = new HashMap<>();
+  private final Map<TopicId, Long> demand = new HashMap<>();
+
+  Admission(Collection<Candidate> candidates) {
+    List<Candidate> ordered = candidates.stream().sorted(SENIORITY).toList();
+    for (Candidate candidate : ordered) {
+      Member member = candidate.node().member();
+      Optional<String> rejection = duplicate(member).or(() -> conflict(candidate, ordered.get(0)));
+      if (rejection.isPresent()) {
+        rejections.put(member, rejection.get());
+      } else {
+        admitted.put(member.id(), candidate.node());
+        candidate.demand().forEach((topic, fromMs) -> demand.merge(topic, fromMs, Math::min));
+      }
+    }
+  }
+
+  Roster roster() {
+    return new Roster("", List.copyOf(admitted.values()), Roster.limit(demand, admitted.size()));
+  }
+
+  Optional<String> rejection(Candidate candidate) {
+    return Optional.ofNullable(rejections.get(candidate.node().member()));
+  }
+
+  private Optional<String> duplicate(Member member) {
+    List<Member> others =
+        admitted.values().stream()
+            .map(Node::member)
+            .filter(
+                other -> !other.equals(member)) // One process can appear twice after reconnecting.
+            .toList();
+    for (Member other : others) {
+      if (other.id().equals(member.id())) {
+        return Optional.of(
+            "node ID '%s' is already used by the node at %s; stop that node or set a unique whence.cluster.node-id"
+                .formatted(member.id(), other.address()));
+      }
+    }
+    return others.stream()
+        .filter(other -> other.address().equals(member.address()))
+        .findFirst()
+        .map(
+            other ->
+                "node '%s' already advertises %s; set --advertise to this node's own address"
+                    .formatted(other.id(), other.address()));
+  }
+
+  /** Ignores a setting that only one of the two releases knows. */
+  private static Optional<String> conflict(Candidate candidate, Candidate senior) {
+    List<String> differences = new ArrayList<>();
+    candidate
+        .settings()
+        .forEach(
+            (key, value) -> {
+              String expected = senior.settings().getOrDefault(key, value);
+              if (!expected.equals(value)) {
+                differences.add("%s is '%s' here but '%s' there".formatted(key, value, expected));
+              }
+            });
+    return differences.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "settings conflict with node '%s': %s; use the same values, or restart all nodes with the new ones"
+                .formatted(senior.node().member().id(), String.join(", ", differences)));
+  }
+}

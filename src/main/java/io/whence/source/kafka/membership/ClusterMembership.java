@@ -1,0 +1,241 @@
+package io.whence.source.kafka.membership;
+
+import io.whence.cluster.Cluster;
+import io.whence.cluster.Member;
+import io.whence.cluster.Node;
+import io.whence.cluster.Placement;
+import io.whence.model.TopicId;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The cluster as reported by the membership group. The last view stays in effect while the
+ * coordinator is unreachable. A rejected node stays in the group and is admitted once the conflict
+ * ends. Thread-safe.
+ */
+public final class ClusterMembership implements Cluster {
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final int TOKEN_BYTES = 32;
+  private static final int MAX_SETTING_CHARS = 100;
+
+  private final ClusterOptions options;
+  private final String group;
+  private final String token = newToken();
+  private final Member self;
+  private final long startedMs;
+  private final Supplier<Map<TopicId, Long>> localDemand;
+  private final MembershipEvents events;
+  private final GroupSession session;
+
+  /** Confined to the session's thread once that has started. */
+  private final KnownNodes known;
+
+  private volatile Placement placement;
+  private volatile Roster roster = Roster.rejected("");
+  private volatile String problem = "";
+  private volatile boolean confirmed;
+  private volatile boolean warm;
+
+  /** {@code localDemand} returns the times from which this node indexes on-demand topics. */
+  public ClusterMembership(
+      String source,
+      ClusterOptions options,
+      Map<String, Object> client,
+      InstantSource clock,
+      Supplier<Map<TopicId, Long>> localDemand,
+      MembershipEvents events) {
+    this.options = options;
+    this.group = options.groupId(source);
+    this.self = new Member(options.nodeId(), options.address(), options.zone(), hash(token));
+    this.startedMs = clock.millis();
+    this.localDemand = localDemand;
+    this.events = events;
+    this.known = new KnownNodes(options.reassignDelay());
+    this.placement = new Placement(self.id(), List.of(), options.replicationFactor());
+
+    this.session = new GroupSession(group, options.sessionTimeout(), client, new Participant());
+  }
+
+  private static String newToken() {
+    byte[] bytes = new byte[TOKEN_BYTES];
+    RANDOM.nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+
+  static String hash(String text) {
+    try {
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(digest, 0, GroupCodec.HASH_BYTES);
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JDK has SHA-256", e);
+    }
+  }
+
+  /** Starts from the members known before the restart. Call it before {@link #run}. */
+  public void restore(List<Member> members) {
+    members.forEach(known::restore);
+    placement = new Placement(self.id(), known.list(), options.replicationFactor());
+  }
+
+  /** Takes part in the group until {@link #stop}. */
+  public void run() {
+    session.run();
+  }
+
+  public void stop() {
+    session.stop();
+  }
+
+  /** Returns the current placement; each change creates a new instance. */
+  public Placement placement() {
+    return placement;
+  }
+
+  /** Returns the on-demand coverage of all members at the last rebalance. */
+  public Map<TopicId, Long> demand() {
+    return roster.demand();
+  }
+
+  /** Returns whether the last assignment accepted this node. */
+  public boolean isAdmitted() {
+    return !roster.nodes().isEmpty();
+  }
+
+  public boolean isWarm() {
+    return warm;
+  }
+
+  /**
+   * Announces that this node has caught up with a placement, so that previous owners release their
+   * replicas. It has no effect if the other members may expect this node to host more than that.
+   */
+  public void markWarm(Placement applied) {
+    if (confirmed && applied.equals(placement)) {
+      warm = true;
+      session.rejoin();
+    }
+  }
+
+  @Override
+  public String name() {
+    return options.name();
+  }
+
+  @Override
+  public Member self() {
+    return self;
+  }
+
+  @Override
+  public List<Member> members() {
+    return placement.members();
+  }
+
+  @Override
+  public List<Node> nodes() {
+    return placement.nodes();
+  }
+
+  @Override
+  public List<Member> replicas(TopicId topic, int partition) {
+    return placement.replicas(topic, partition);
+  }
+
+  @Override
+  public List<Member> owners(String consumerGroup) {
+    return placement.owners(consumerGroup);
+  }
+
+  @Override
+  public String token() {
+    return token;
+  }
+
+  @Override
+  public Optional<Member> authenticate(String presented) {
+    String hash = hash(presented);
+    return members().stream().filter(member -> member.tokenHash().equals(hash)).findFirst();
+  }
+
+  @Override
+  public Optional<String> problem() {
+    return isAdmitted()
+        ? failure()
+        : failure().or(() -> Optional.of("joining group '" + group + "'"));
+  }
+
+  /** Returns the {@link #problem}, unless the node is merely waiting for its first assignment. */
+  public Optional<String> failure() {
+    return Optional.of(problem).filter(text -> !text.isEmpty());
+  }
+
+  private final class Participant implements GroupSession.Listener {
+    @Override
+    public Candidate candidate() {
+      Map<String, String> settings = new HashMap<>(options.sharedSettings());
+      settings.put(
+          "whence.cluster.replication-factor", String.valueOf(options.replicationFactor()));
+      settings.replaceAll(
+          (key, value) ->
+              value.length() <= MAX_SETTING_CHARS
+                  ? value
+                  : value.substring(0, MAX_SETTING_CHARS) + "... #" + hash(value));
+      Node node = new Node(self, warm ? Node.State.WARM : Node.State.WARMING);
+      return new Candidate(
+          node,
+          isAdmitted(),
+          startedMs,
+          settings,
+          Roster.limit(localDemand.get(), placement.nodes().size()));
+    }
+
+    @Override
+    public void assigned(Roster assigned) {
+      roster = assigned;
+      if (isAdmitted()) {
+        known.update(assigned.nodes(), System.nanoTime());
+      } else {
+        known.suspend();
+      }
+      if (warm && assigned.nodes().contains(new Node(self, Node.State.WARMING))) {
+        session.rejoin(); // The consumer drops a request that arrives during a rebalance.
+      }
+      heartbeat();
+    }
+
+    @Override
+    public void heartbeat() {
+      known.expire(System.nanoTime());
+      List<Node> nodes = known.list();
+      boolean changed = !nodes.equals(placement.nodes());
+      if (changed) {
+        placement = new Placement(self.id(), nodes, options.replicationFactor());
+      }
+      confirmed = isAdmitted() && known.isConfirmed();
+      if (!roster.rejection().isEmpty()) {
+        failed(roster.rejection());
+      } else if (isAdmitted() && (changed || !problem.isEmpty())) {
+        problem = "";
+        events.membershipChanged(group, nodes);
+      }
+    }
+
+    @Override
+    public void failed(String reason) {
+      if (!reason.equals(problem)) {
+        problem = reason;
+        events.membershipFailed(group, reason);
+      }
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.whence.source.kafka.membership;
+
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * How a node joins a cluster.
+ *
+ * @param address the advertised {@code HOST:PORT}
+ * @param reassignDelay how long an absent node keeps its partitions
+ * @param sharedSettings other settings that must be equal on all nodes, by configuration key
+ */
+public record ClusterOptions(
+    String name,
+    String nodeId,
+    String address,
+    String zone,
+    int replicationFactor,
+    Duration sessionTimeout,
+    Duration reassignDelay,
+    Map<String, String> sharedSettings) {
+  public ClusterOptions {
+    sharedSettings = Map.copyOf(sharedSettings);
+  }
+
+  /** Returns the ID of a source's membership group. */
+  public String groupId(String source) {
+    return "whence.cluster." + name + "." + source;
+  }
+}

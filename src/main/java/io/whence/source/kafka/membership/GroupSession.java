@@ -1,0 +1,156 @@
+package io.whence.source.kafka.membership;
+
+import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaText;
+import io.whence.kafka.QuestionLimits;
+import io.whence.model.Durations;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
+import org.apache.kafka.common.errors.InvalidSessionTimeoutException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/**
+ * Keeps one consumer in the membership group. Membership is dynamic, because a static member would
+ * be fenced by any newcomer with its ID. Thread-safe; one thread runs it and calls the listener.
+ */
+final class GroupSession implements Runnable {
+  private static final Pattern NO_TOPICS = Pattern.compile("(?!)");
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
+  private static final long RETRY_MS = 2_000;
+  private static final int MAX_HEARTBEAT_MS = 1_000;
+
+  private final String group;
+  private final Duration sessionTimeout;
+  private final Map<String, Object> settings;
+  private final Listener listener;
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final AtomicBoolean rejoin = new AtomicBoolean();
+
+  /** The node's side of the group protocol. */
+  interface Listener {
+    Candidate candidate();
+
+    void assigned(Roster roster);
+
+    /** The coordinator responded to a heartbeat. */
+    void heartbeat();
+
+    void failed(String problem);
+  }
+
+  GroupSession(
+      String group, Duration sessionTimeout, Map<String, Object> client, Listener listener) {
+    this.group = group;
+    this.sessionTimeout = sessionTimeout;
+    this.listener = listener;
+    int sessionMs = Math.toIntExact(sessionTimeout.toMillis());
+    settings = new HashMap<>();
+    QuestionLimits.put(settings, client, sessionTimeout);
+    settings.putAll(client);
+    settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
+    settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "classic");
+    settings.put(
+        ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, List.of(RosterAssignor.class));
+    settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+    settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, sessionMs);
+    settings.put(
+        ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, Math.min(MAX_HEARTBEAT_MS, sessionMs / 10));
+    // Also the rebalance timeout, which bounds a JoinGroup to a hanging coordinator.
+    settings.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, 2 * sessionMs);
+    settings.put(RosterAssignor.LISTENER, listener);
+  }
+
+  @Override
+  public void run() {
+    try {
+      do {
+        try {
+          participate();
+        } catch (RuntimeException e) {
+          listener.failed(explain(e));
+        }
+      } while (!stopped.await(RETRY_MS, TimeUnit.MILLISECONDS));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void participate() {
+    var consumer =
+        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    try {
+      consumer.subscribe(NO_TOPICS);
+      poll(consumer);
+    } finally {
+      consumer.close(CloseOptions.timeout(LEAVE_TIMEOUT));
+    }
+  }
+
+  private void poll(KafkaConsumer<byte[], byte[]> consumer) {
+    // poll() does not report an unreachable coordinator, but this metric counts its responses.
+    var heartbeats =
+        consumer.metrics().values().stream()
+            .filter(metric -> metric.metricName().name().equals("heartbeat-total"))
+            .findFirst()
+            .orElseThrow();
+    Object seen = heartbeats.metricValue();
+    Duration patience = sessionTimeout.multipliedBy(2); // A rebalance can take a whole session.
+    Deadline silence = Deadline.in(patience);
+    while (stopped.getCount() > 0) {
+      if (rejoin.getAndSet(false)) {
+        consumer.enforceRebalance("node is warm");
+      }
+      consumer.poll(POLL);
+      Object count = heartbeats.metricValue();
+      if (!count.equals(seen)) {
+        seen = count;
+        silence = Deadline.in(patience);
+        listener.heartbeat();
+      } else if (silence.isOver()) {
+        listener.failed(
+            "the coordinator of group '"
+                + group
+                + "' is not responding; check the brokers and the __consumer_offsets topic");
+      }
+    }
+  }
+
+  private String explain(RuntimeException failure) {
+    if (failure instanceof GroupAuthorizationException) {
+      return "Kafka denied access to group '"
+          + group
+          + "'; grant this server's principal the READ ACL on that group";
+    }
+    if (failure instanceof InvalidSessionTimeoutException) {
+      return "the brokers reject whence.cluster.session-timeout="
+          + Durations.format(sessionTimeout)
+          + "; choose a value between their group.min.session.timeout.ms and group.max.session.timeout.ms";
+    }
+    if (failure instanceof InconsistentGroupProtocolException) {
+      return "another application uses group '" + group + "'; choose another cluster name";
+    }
+    return "cannot join group '" + group + "': " + KafkaText.of(failure);
+  }
+
+  /** Starts a rebalance, which publishes the node's current state. */
+  void rejoin() {
+    rejoin.set(true);
+  }
+
+  /** Makes {@link #run} leave the group and return. */
+  void stop() {
+    stopped.countDown();
+  }
+}

@@ -1,0 +1,69 @@
+package io.whence.source.kafka.membership;
+
+import io.whence.cluster.Member;
+import io.whence.cluster.Node;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The last roster, plus the nodes that left it less than the reassign delay ago. Not thread-safe.
+ */
+final class KnownNodes {
+  private final long delayNanos;
+  private final Map<String, Node> nodes = new TreeMap<>();
+  private final Map<String, Long> absentSince = new HashMap<>();
+
+  /** Nodes known only from before the restart, which the other members may have forgotten. */
+  private final Set<String> unconfirmed = new HashSet<>();
+
+  KnownNodes(Duration reassignDelay) {
+    this.delayNanos = reassignDelay.toNanos();
+  }
+
+  /** Adds a node from before the restart. Its delay starts with the first roster. */
+  void restore(Member member) {
+    nodes.put(member.id(), new Node(member, Node.State.ABSENT));
+    unconfirmed.add(member.id());
+  }
+
+  void update(List<Node> roster, long nowNanos) {
+    nodes.replaceAll((id, node) -> new Node(node.member(), Node.State.ABSENT));
+    nodes.keySet().forEach(id -> absentSince.putIfAbsent(id, nowNanos));
+    for (Node node : roster) {
+      String id = node.member().id();
+      nodes.put(id, node);
+      absentSince.remove(id);
+      unconfirmed.remove(id);
+    }
+  }
+
+  /**
+   * Marks all nodes absent after this node was rejected. Their delay starts with the next roster.
+   */
+  void suspend() {
+    list().forEach(node -> restore(node.member()));
+    absentSince.clear();
+  }
+
+  void expire(long nowNanos) {
+    nodes
+        .keySet()
+        .removeIf(
+            id -> absentSince.containsKey(id) && nowNanos - absentSince.get(id) >= delayNanos);
+    absentSince.keySet().retainAll(nodes.keySet());
+    unconfirmed.retainAll(nodes.keySet());
+  }
+
+  boolean isConfirmed() {
+    return unconfirmed.isEmpty();
+  }
+
+  List<Node> list() {
+    return List.copyOf(nodes.values());
+  }
+}
