@@ -255,6 +255,42 @@ spec:
             summary: 'A corrupt local replica is being refetched'
             description: '{{ $labels.instance }}: check the WARN logs of source {{ $labels.source }} for the partition and offset.'
             runbook_url: 'docs/OPERATING.md#whencecopydamaged'
+        - alert: WhenceNodeNotJoined
+          expr: 'whence_cluster_joined == 0'
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'A node is not an active cluster member'
+            description: '{{ $labels.instance }} cannot join the membership group of {{ $labels.source }}. Check its ERROR log.'
+            runbook_url: 'docs/OPERATING.md#whencenodenotjoined'
+        - alert: WhencePeerUnreachable
+          expr: 'whence_peer_unreachable > 0'
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'A cluster member is unreachable'
+            description: '{{ $labels.instance }} cannot reach {{ $value }} nodes of {{ $labels.source }}. Run whence nodes against it.'
+            runbook_url: 'docs/OPERATING.md#whencepeerunreachable'
+        - alert: WhenceUnderReplicated
+          expr: 'max by (namespace, job, source) (whence_cluster_members) < max by (namespace, job, source) (whence_cluster_replication_factor)'
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'The cluster has fewer nodes than replicas'
+            description: '{{ $labels.job }}: source {{ $labels.source }} has only {{ $value }} live nodes. Start more nodes.'
+            runbook_url: 'docs/OPERATING.md#whenceunderreplicated'
+        - alert: WhenceHandoverStuck
+          expr: 'max by (namespace, job, source) (whence_cluster_warming_members) > 0'
+          for: 1h
+          labels:
+            severity: warning
+          annotations:
+            summary: 'A node has not finished warming up'
+            description: '{{ $labels.job }}: previous owners of {{ $labels.source }} partitions cannot release them. Run whence nodes.'
+            runbook_url: 'docs/OPERATING.md#whencehandoverstuck'
         - alert: WhenceGroupBehind
           expr: 'max by (namespace, job, source, group, topic) (whence_group_lag_seconds) > 3600'
           for: 15m

@@ -49,6 +49,8 @@ spec:
         - uri:
             exact: /whence.v1.LogService/ListTopics
         - uri:
+            exact: /whence.v1.ClusterService/ListNodes
+        - uri:
             exact: /whence.v1.LogService/DescribeTopic
         - uri:
             exact: /whence.v1.HistogramService/GetHistogram

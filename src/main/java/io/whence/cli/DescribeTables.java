@@ -28,7 +28,9 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
             (key, value) -> output.line(DisplayText.printable("  " + key + "=" + value), Ink.DIM));
     output.line("");
     output.table(partitions(response));
-    new IndexTable(output, times).print(response.getPartitionsList());
+    IndexTable index = new IndexTable(output, times);
+    index.print(response.getPartitionsList());
+    index.printReplicas(response.getPartitionsList());
     Tally failures = new Tally();
     for (PartitionDescription partition : response.getPartitionsList()) {
       if (partition.hasError()) {

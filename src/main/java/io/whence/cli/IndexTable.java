@@ -1,12 +1,16 @@
 package io.whence.cli;
 
+import io.whence.cli.output.Cells;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.IndexState;
 import io.whence.v1.IndexStatus;
 import io.whence.v1.PartitionDescription;
+import io.whence.v1.ReplicaDescription;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Prints the index coverage and download progress of a Kafka topic, unless it is fully indexed. */
 record IndexTable(OutputOptions output, TimeDisplay times) {
@@ -30,14 +34,13 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
             TextTable.right("time left"));
     for (PartitionDescription partition : known) {
       IndexStatus index = partition.getIndex();
-      long fetched = index.getFetchedOffsetCount();
-      long remaining = index.getRemainingOffsetCount();
+
       table.add(
           partition.getPartition(),
           state(index.getState()),
           coverage(partition),
           index.hasCompleteFromMs() ? times.text(index.getCompleteFromMs()) : "",
-          remaining > 0 ? percent(fetched, fetched + remaining) : "",
+          progress(index),
           index.hasRemainingMs() ? timeLeft(index.getRemainingMs()) : "");
     }
     output.line("");
@@ -45,6 +48,46 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
     output.line("");
     output.note("records, timestamps and bytes (size on disk) describe only the local index");
     output.note("coverage: indexed share of the offsets; progress: of the running download");
+  }
+
+  /** Prints the state of each replica in a cluster. */
+  void printReplicas(List<PartitionDescription> partitions) {
+    if (partitions.stream().allMatch(partition -> partition.getReplicasCount() == 0)) {
+      return;
+    }
+    TextTable table =
+        new TextTable(
+            TextTable.right("partition"),
+            TextTable.left("node"),
+            TextTable.left("replica"),
+            TextTable.right("lag"),
+            TextTable.right("staleness"),
+            TextTable.right("warm-up"));
+    Map<String, String> problems = new TreeMap<>();
+    for (PartitionDescription partition : partitions) {
+      for (ReplicaDescription replica : partition.getReplicasList()) {
+        boolean available = replica.getProblem().isEmpty();
+        table.add(
+            partition.getPartition(),
+            replica.getNodeId(),
+            available ? state(replica.getIndex().getState()) : "unavailable",
+            Cells.number(replica.hasLagOffsetCount(), replica.getLagOffsetCount()),
+            Cells.span(replica.hasStalenessMs(), replica.getStalenessMs()),
+            progress(replica.getIndex()));
+        if (!available) {
+          problems.putIfAbsent(replica.getNodeId(), replica.getProblem());
+        }
+      }
+    }
+    output.line("");
+    output.table(table);
+    problems.forEach((node, problem) -> output.note(node + ": " + problem));
+  }
+
+  private static String progress(IndexStatus index) {
+    long fetched = index.getFetchedOffsetCount();
+    long remaining = index.getRemainingOffsetCount();
+    return remaining > 0 ? percent(fetched, fetched + remaining) : "";
   }
 
   /** Rounds the estimate up to whole seconds, or to whole minutes from two minutes on. */

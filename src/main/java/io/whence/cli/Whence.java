@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     version = "whence 0.1.0-SNAPSHOT",
     subcommands = {
+      NodesCommand.class,
       TopicsCommand.class,
       DescribeCommand.class,
       ResolveCommand.class,

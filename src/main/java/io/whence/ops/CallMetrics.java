@@ -25,6 +25,7 @@ public class CallMetrics implements CallListener {
           "ExportRecords",
           "ResolveWindow",
           "ResolveOffset",
+          "ListNodes",
           "GetHistogram",
           "CreateTopic",
           "DeleteTopic",

@@ -31,6 +31,7 @@ import io.whence.service.lookup.WindowHandler;
 import io.whence.service.lookup.Workspaces;
 import io.whence.service.topic.AppendHandler;
 import io.whence.service.topic.ExportHandler;
+import io.whence.service.topic.NodeListing;
 import io.whence.service.topic.ReadHandler;
 import io.whence.service.topic.TopicDescriptions;
 import io.whence.service.topic.TopicHandlers;
@@ -62,6 +63,8 @@ import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
+import io.whence.v1.ListNodesRequest;
+import io.whence.v1.ListNodesResponse;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.PlanResetRequest;
@@ -101,6 +104,8 @@ public final class Operations {
   public final Operation<PlanResetRequest, PlanResetResponse> planReset;
   public final Operation<ListTopicsRequest, ListTopicsResponse> listTopics;
   public final Operation<DescribeTopicRequest, DescribeTopicResponse> describeTopic;
+  public final Operation<ListNodesRequest, ListNodesResponse> listNodes =
+      lookup("ListNodes", LOOKUP, NodeListing::list);
   public final Operation<ReadRequest, ReadResponse> read;
   public final Operation.Streaming<ExportRecordsRequest, ExportRecordsResponse> exportRecords;
   public final Operation<CommitOffsetRequest, CommitOffsetResponse> commitOffset =
@@ -150,7 +155,7 @@ public final class Operations {
     planReset =
         lookup("PlanReset", RESET, new PlanResetHandler(new ResetPlanner(clock), plans)::handle);
     listTopics = lookup("ListTopics", LOOKUP, sync(TopicHandlers::list));
-    describeTopic = lookup("DescribeTopic", LOOKUP, sync(TopicDescriptions::describe));
+    describeTopic = lookup("DescribeTopic", LOOKUP, TopicDescriptions::describe);
     read = lookup("Read", READ_RECORDS, sync(ReadHandler::read));
     exportRecords =
         new Operation.Streaming<>("ExportRecords", READ_RECORDS, new ExportHandler()::export);
@@ -163,7 +168,13 @@ public final class Operations {
   }
 
   private static List<PeerRoute> peerRoutes() {
-    return List.of();
+    return List.of(
+        new PeerRoute.Unary<>(
+            NodeListing.PEER_METHOD,
+            lookup(NodeListing.PEER_METHOD.name(), LOOKUP, sync(NodeListing::describeSelf))),
+        new PeerRoute.Unary<>(
+            TopicDescriptions.PEER_METHOD,
+            lookup(TopicDescriptions.PEER_METHOD.name(), LOOKUP, TopicDescriptions::describe)));
   }
 
   private static <Q, R> Operation<Q, R> lookup(

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A named set of topics and their logs. Thread safety: thread-safe.
@@ -113,6 +114,11 @@ public interface LogSource {
    */
   default Optional<IndexProgress> indexProgress(TopicPartition partition) {
     return Optional.empty();
+  }
+
+  /** Returns the local replicas of the selected topics; none unless {@link #isFollower}. */
+  default List<ReplicaProgress> replicas(Predicate<String> selected) {
+    return List.of();
   }
 
   /** Returns the nodes that share this source; empty if this server runs it alone. */

@@ -127,6 +127,7 @@ final class PolicyServer implements EventLoop, CallWorkers, CallListener, AutoCl
         .intercept(GrpcContexts::recordCaller)
         .addService(
             SafeParsing.of(new ResolverGrpcService(dispatcher, operations, streams).bindService()))
+        .addService(SafeParsing.of(new ClusterGrpcService(dispatcher, operations).bindService()))
         .addService(SafeParsing.of(new HistogramGrpcService(dispatcher, operations).bindService()))
         .addService(SafeParsing.of(new ExportGrpcService(dispatcher, operations).bindService()))
         .addService(SafeParsing.of(new LogGrpcService(dispatcher, operations).bindService()))

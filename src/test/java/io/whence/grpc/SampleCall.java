@@ -13,6 +13,7 @@ record SampleCall(String permission, boolean mutates, String request) {
       to {local_time {date_time: '2023-11-15T02:00' zone: 'Europe/Paris'}}}
       ResolveOffset lookup query queries {topic: 'orders' offsets: 1}
       GetHistogram lookup query topic: 'orders' from {ago {seconds: 3600}} to {ago {}} max_buckets: 4
+      ListNodes lookup query #
       ListTopics lookup query #
       DescribeTopic lookup query topic: 'orders'
       ListGroups lookup query #

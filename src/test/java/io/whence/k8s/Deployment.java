@@ -19,6 +19,8 @@ enum Deployment {
   KAFKA_TLS("kafka", "tls", "oauth"),
   KAFKA_MONITORING("kafka", "monitoring"),
   KAFKA_STACK("kafka", "monitoring", "prometheus-stack"),
+  CLUSTER("cluster"),
+  CLUSTER_ALL("cluster", "tls", "monitoring", "access"),
   MESH("mesh"),
   MESH_MONITORING("mesh", "monitoring"),
   MESH_TRACING("mesh", "tracing", "access");

@@ -9,6 +9,7 @@ import io.fabric8.istio.api.networking.v1.VirtualService;
 import io.fabric8.kubernetes.api.model.Service;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
+import io.whence.v1.ClusterServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.HistogramServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
@@ -34,6 +35,7 @@ final class MeshRules {
           "whence.v1.ResolverService/ResolveTimestamp",
           "whence.v1.ResolverService/ResolveWindow",
           "whence.v1.ResolverService/ResolveOffset",
+          "whence.v1.ClusterService/ListNodes",
           "whence.v1.HistogramService/GetHistogram",
           "whence.v1.LogService/ListTopics",
           "whence.v1.LogService/DescribeTopic",
@@ -179,6 +181,7 @@ final class MeshRules {
   private static Set<String> methods() {
     return Stream.of(
             ResolverServiceGrpc.getServiceDescriptor(),
+            ClusterServiceGrpc.getServiceDescriptor(),
             HistogramServiceGrpc.getServiceDescriptor(),
             LogServiceGrpc.getServiceDescriptor(),
             GroupOffsetsServiceGrpc.getServiceDescriptor())

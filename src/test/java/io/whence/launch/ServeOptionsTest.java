@@ -30,6 +30,8 @@ class ServeOptionsTest {
         "--data ${HOME}/x|whence.data|${HOME}/x",
         "--archive=very-old=/a,/b=c|whence.archive.very-old.dirs|/a,/b=c",
         "--kafka prod=a:1,b:2|whence.kafka.prod.bootstrap|a:1,b:2",
+        "--cluster c|whence.cluster.name|c",
+        "--advertise h:1|whence.cluster.advertise|h:1",
         "--salvage old|whence.archive.old.salvage|true",
         "--no-embedded --no-embedded|whence.embedded.enabled|false",
         "--allow-plaintext|whence.grpc.allow-plaintext|true",

@@ -14,6 +14,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
 import io.whence.testkit.BytesMarshaller;
+import io.whence.v1.ClusterServiceGrpc;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
@@ -64,6 +65,7 @@ class CallStatusTest {
   static Stream<MethodDescriptor<?, ?>> methods() {
     return Stream.of(
             ResolverServiceGrpc.getServiceDescriptor(),
+            ClusterServiceGrpc.getServiceDescriptor(),
             HistogramServiceGrpc.getServiceDescriptor(),
             LogServiceGrpc.getServiceDescriptor(),
             ExportServiceGrpc.getServiceDescriptor(),

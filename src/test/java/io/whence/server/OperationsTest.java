@@ -25,6 +25,7 @@ import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.State;
 import io.whence.source.kafka.KafkaEvents;
 import io.whence.source.kafka.fetch.FetchFault;
+import io.whence.v1.ClusterServiceGrpc;
 import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.HistogramServiceGrpc;
@@ -90,6 +91,7 @@ class OperationsTest {
       strings = {
         "",
         ResolverServiceGrpc.SERVICE_NAME,
+        ClusterServiceGrpc.SERVICE_NAME,
         HistogramServiceGrpc.SERVICE_NAME,
         LogServiceGrpc.SERVICE_NAME,
         ExportServiceGrpc.SERVICE_NAME,
@@ -118,6 +120,7 @@ class OperationsTest {
     assertThat(names)
         .contains(
             ResolverServiceGrpc.SERVICE_NAME,
+            ClusterServiceGrpc.SERVICE_NAME,
             HistogramServiceGrpc.SERVICE_NAME,
             LogServiceGrpc.SERVICE_NAME,
             ExportServiceGrpc.SERVICE_NAME,

@@ -2,6 +2,7 @@ package io.whence.app.server;
 
 import grpc.health.v1.HealthOuterClass.HealthCheckResponse.ServingStatus;
 import io.quarkus.grpc.runtime.health.GrpcHealthStorage;
+import io.whence.v1.ClusterServiceGrpc;
 import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.HistogramServiceGrpc;
@@ -18,6 +19,7 @@ class HealthSwitch {
       List.of(
           GrpcHealthStorage.DEFAULT_SERVICE_NAME,
           ResolverServiceGrpc.SERVICE_NAME,
+          ClusterServiceGrpc.SERVICE_NAME,
           HistogramServiceGrpc.SERVICE_NAME,
           LogServiceGrpc.SERVICE_NAME,
           ExportServiceGrpc.SERVICE_NAME,

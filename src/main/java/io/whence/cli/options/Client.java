@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.okhttp.OkHttpChannelBuilder;
 import io.whence.cli.output.CallFailedException;
+import io.whence.v1.ClusterServiceGrpc;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ExportServiceGrpc;
@@ -84,6 +85,13 @@ public final class Client implements AutoCloseable {
     return ask(
         call,
         LogServiceGrpc.newBlockingStub(channel).withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
+  }
+
+  public <R> R cluster(Function<ClusterServiceGrpc.ClusterServiceBlockingStub, R> call) {
+    return ask(
+        call,
+        ClusterServiceGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
   }
 
   /**

@@ -151,7 +151,7 @@ public final class CallAccess {
     return entitlements == null || entitlements.grants().allows(permission, resource);
   }
 
-  boolean showsAll(Resource.Type type, String source) {
+  public boolean showsAll(Resource.Type type, String source) {
     return entitlements == null || entitlements.grants().showsAll(type, source);
   }
 

@@ -19,6 +19,7 @@ import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
 import io.whence.source.ReadRange;
 import io.whence.source.RecordScan;
+import io.whence.source.ReplicaProgress;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceKind;
 import io.whence.source.SourceWriter;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A source restricted to one call's topics. It must override every method, including default ones.
@@ -62,6 +64,12 @@ final class SourceView implements LogSource {
   @Override
   public boolean isFollower() {
     return source.isFollower();
+  }
+
+  @Override
+  public List<ReplicaProgress> replicas(Predicate<String> selected) {
+    return source.replicas(
+        selected.and(topic -> access.allows(Permission.LOOKUP, resource(topic))));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.whence.service.topic;
 
+import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
 import io.whence.log.SegmentInfo;
 import io.whence.log.UnfollowedHead;
@@ -7,6 +8,7 @@ import io.whence.log.file.Damage;
 import io.whence.log.index.TimestampHealth;
 import io.whence.model.TopicPartition;
 import io.whence.service.call.CallScope;
+import io.whence.service.peer.PeerMethod;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
@@ -16,6 +18,7 @@ import io.whence.service.request.QueryChecks;
 import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
+import io.whence.source.ReplicaProgress;
 import io.whence.source.TopicInfo;
 import io.whence.v1.DamagedRange;
 import io.whence.v1.DescribeTopicRequest;
@@ -24,18 +27,27 @@ import io.whence.v1.IndexState;
 import io.whence.v1.IndexStatus;
 import io.whence.v1.PartitionDescription;
 import io.whence.v1.PreloadState;
+import io.whence.v1.ReplicaDescription;
 import io.whence.v1.SegmentDescription;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Handles DescribeTopic. */
 public final class TopicDescriptions {
+
+  public static final PeerMethod<DescribeTopicRequest, DescribeTopicResponse> PEER_METHOD =
+      new PeerMethod<>(
+          "PeerDescribeTopic",
+          DescribeTopicRequest.getDefaultInstance(),
+          DescribeTopicResponse.getDefaultInstance());
+
   private TopicDescriptions() {}
 
-  public static DescribeTopicResponse describe(DescribeTopicRequest request, CallScope scope) {
+  public static Uni<DescribeTopicResponse> describe(DescribeTopicRequest request, CallScope scope) {
     if (request.getTopic().isEmpty()) {
       throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
     }
@@ -49,6 +61,25 @@ public final class TopicDescriptions {
         listed.isEmpty() ? IntStream.range(0, topic.partitionCount()).boxed().toList() : listed;
     new PartitionBudget(scope.limits().partitions(), "partitions")
         .take(partitions.size(), FieldPath.of("partitions"));
+    Function<List<Integer>, DescribeTopicResponse> local =
+        numbers -> describeLocally(request, scope, source, topic, numbers);
+    return scope.peers().cluster(source).isPresent()
+        ? new ClusterDescription(scope, source, topic, partitions).describe(request, local)
+        : Uni.createFrom().item(local.apply(partitions));
+  }
+
+  private static DescribeTopicResponse describeLocally(
+      DescribeTopicRequest request,
+      CallScope scope,
+      LogSource source,
+      TopicInfo topic,
+      List<Integer> partitions) {
+    Map<Integer, ReplicaProgress> replicas = new HashMap<>();
+    if (source.cluster().isPresent()) {
+      source
+          .replicas(topic.name()::equals)
+          .forEach(replica -> replicas.put(replica.partition().partition(), replica));
+    }
     DescribeTopicResponse.Builder response =
         DescribeTopicResponse.newBuilder()
             .setTopic(TopicHandlers.summary(source, topic))
@@ -68,6 +99,10 @@ public final class TopicDescriptions {
                   number, unused -> partition(request, partition, logs, reports, scope))
               .toBuilder();
       progress.ifPresent(known -> setProgress(description.getIndexBuilder(), known));
+      ReplicaProgress replica = replicas.get(number);
+      if (replica != null) {
+        addReplica(description, source.cluster().orElseThrow().self().id(), replica);
+      }
       response.addPartitions(description);
     }
     return response.build();
@@ -129,6 +164,18 @@ public final class TopicDescriptions {
       segments.forEach(segment -> description.addSegments(segment(segment)));
     }
     return description;
+  }
+
+  private static void addReplica(
+      PartitionDescription.Builder partition, String nodeId, ReplicaProgress progress) {
+    ReplicaDescription.Builder replica =
+        ReplicaDescription.newBuilder()
+            .setNodeId(nodeId)
+            .setIndex(partition.getIndex())
+            .setProblem(partition.getError().getMessage());
+    progress.lagOffsets().ifPresent(replica::setLagOffsetCount);
+    progress.stalenessMs().ifPresent(replica::setStalenessMs);
+    partition.addReplicas(replica);
   }
 
   private static void setProgress(IndexStatus.Builder status, IndexProgress progress) {

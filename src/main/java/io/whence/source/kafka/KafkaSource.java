@@ -27,6 +27,7 @@ import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
 import io.whence.source.ReadRange;
 import io.whence.source.RecordScan;
+import io.whence.source.ReplicaProgress;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceKind;
 import io.whence.source.TopicInfo;
@@ -60,6 +61,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -286,6 +288,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public SourceKind kind() {
     return SourceKind.KAFKA;
+  }
+
+  @Override
+  public List<ReplicaProgress> replicas(Predicate<String> selected) {
+    return topics.all().values().stream()
+        .filter(topic -> selected.test(topic.name()))
+        .flatMap(topic -> topic.partitions().stream())
+        .map(indexer::describe)
+        .toList();
   }
 
   @Override

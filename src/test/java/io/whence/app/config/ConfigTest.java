@@ -9,7 +9,9 @@ import io.quarkus.runtime.configuration.MemorySizeConverter;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
+import io.whence.source.kafka.membership.ClusterOptions;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +42,64 @@ class ConfigTest {
               assertThat(CheckedConfig.emptyPolicy(config(settings), given(settings))).isPresent();
             });
     assertThat(CheckedConfig.emptyPolicy(config(Map.of()), given(Map.of()))).isEmpty();
+  }
+
+  private static WhenceConfig clustered(String key, String value) {
+    Map<String, String> settings =
+        new HashMap<>(Map.of("whence.kafka.prod.bootstrap", "b:1", "whence.cluster.name", "c"));
+    settings.put("whence." + key, value);
+    return config(settings);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "name, a/b",
+    "node-id, a b",
+    "zone, a=b",
+    "advertise, host",
+    "advertise, 0.0.0.0:1",
+    "advertise, [::]:1",
+    "advertise, h:0",
+    "advertise, h:65536",
+    "advertise, http://h:1",
+    "replication-factor, 0",
+    "session-timeout, 0s",
+    "reassign-delay, 2h"
+  })
+  void badClusterSetting_namedByKey(String key, String value) {
+    assertThat(ConfigChecks.problems(clustered("cluster." + key, value)))
+        .singleElement()
+        .asString()
+        .startsWith("whence.cluster." + key + ": ");
+  }
+
+  @Test
+  void incompleteCluster_namesWhatIsMissing() {
+    assertThat(ConfigChecks.problems(clustered("grpc.port", "0")))
+        .singleElement()
+        .asString()
+        .contains("advertise");
+    assertThat(ConfigChecks.problems(config(Map.of("whence.cluster.name", "c"))))
+        .singleElement()
+        .asString()
+        .contains("--kafka");
+    assertThat(ConfigChecks.problems(config(Map.of("whence.cluster.zone", "z"))))
+        .singleElement()
+        .asString()
+        .contains("--cluster");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "grpc.port, 9001, 127.0.0.1:9001",
+    "grpc.host, ::1, [::1]:9000",
+    "cluster.advertise, h:1, h:1"
+  })
+  void nodeId_defaultsToTheAdvertisedAddress(String key, String value, String expected) {
+    WhenceConfig config = clustered(key, value);
+    ClusterOptions options =
+        ClusterSettings.options(config, "prod", config.kafka().get("prod")).orElseThrow();
+    assertThat(List.of(options.nodeId(), options.address())).containsOnly(expected);
   }
 
   @Test

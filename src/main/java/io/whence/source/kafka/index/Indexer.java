@@ -4,6 +4,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.model.TopicId;
 import io.whence.source.IndexProgress;
+import io.whence.source.ReplicaProgress;
 import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.source.kafka.replica.ClusterPartition;
 import io.whence.source.kafka.replica.FollowedPartition;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -196,6 +198,21 @@ public final class Indexer {
     return catchUps
         .getOrDefault(partition, new DownloadMeter(log.highWatermark(), System.nanoTime()))
         .progress(IndexProgress.State.CATCHING_UP, log.firstOffset(), log.highWatermark(), end);
+  }
+
+  /** Returns a replica's progress, lag and staleness. */
+  public ReplicaProgress describe(FollowedPartition replica) {
+    OptionalLong lag =
+        replica.bounds().stream()
+            .mapToLong(
+                leader ->
+                    Math.max(0, leader.highWatermark() - replica.log().snapshot().highWatermark()))
+            .findFirst();
+    return new ReplicaProgress(
+        replica.partition(),
+        progress(replica),
+        lag,
+        replica.isCaughtUp() ? OptionalLong.of(replica.stalenessMs()) : OptionalLong.empty());
   }
 
   /** See {@link io.whence.source.LogSource#isBackfillBlocked}. */

@@ -1,0 +1,61 @@
+package io.whence.service.topic;
+
+import com.google.protobuf.Message;
+import io.smallrye.mutiny.Uni;
+import io.whence.cluster.Member;
+import io.whence.model.FailureText;
+import io.whence.service.call.CallScope;
+import io.whence.service.peer.PeerMethod;
+import io.whence.source.LogSource;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** A peer's response, or the default message and the reason why there is none. */
+record PeerReply<R extends Message>(R response, String problem) {
+  /**
+   * Sends the requests concurrently, and keeps half of the call's remaining time for local work.
+   */
+  static <Q extends Message, R extends Message> Uni<Map<Member, PeerReply<R>>> gather(
+      CallScope scope, LogSource source, PeerMethod<Q, R> method, Map<Member, Q> requests) {
+    Duration timeout = Duration.ofNanos(Math.max(1, scope.cancellation().remainingNanos() / 2));
+    Supplier<Map<Member, CompletableFuture<PeerReply<R>>>> send =
+        () -> {
+          Map<Member, CompletableFuture<PeerReply<R>>> pending = new HashMap<>();
+          requests.forEach(
+              (member, request) ->
+                  pending.put(
+                      member,
+                      scope
+                          .peers()
+                          .peer(source, member)
+                          .call(method, request, timeout)
+                          .handle(
+                              (response, failure) ->
+                                  failure == null
+                                      ? new PeerReply<>(response, "")
+                                      : new PeerReply<>(method.response(), explain(failure)))));
+          return pending;
+        };
+    PeerReply<R> late = new PeerReply<>(method.response(), "the node did not respond in time");
+    return scope
+        .brokerWait()
+        .await(timeout, send, Map::values)
+        .map(
+            pending ->
+                pending.entrySet().stream()
+                    .collect(
+                        Collectors.toMap(
+                            Map.Entry::getKey, entry -> entry.getValue().getNow(late))));
+  }
+
+  private static String explain(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return FailureText.of(
+        failure instanceof CompletionException && cause != null ? cause : failure);
+  }
+}

@@ -1,0 +1,26 @@
+package io.whence.source;
+
+import io.whence.model.TopicPartition;
+import java.util.OptionalLong;
+
+/**
+ * The state of one local replica of a Kafka partition.
+ *
+ * @param lagOffsets the distance to the leader's last known high watermark, if there is one
+ * @param stalenessMs the time since it was in sync with the leader; empty until it has caught up
+ */
+public record ReplicaProgress(
+    TopicPartition partition,
+    IndexProgress index,
+    OptionalLong lagOffsets,
+    OptionalLong stalenessMs) {
+  public boolean isWarming() {
+    return index.state() != IndexProgress.State.FOLLOWING;
+  }
+
+  /** Returns the offsets still to fetch, at both ends of the log. */
+  public long missingOffsets() {
+    return lagOffsets.orElse(0)
+        + (index.state() == IndexProgress.State.BACKFILLING ? index.remainingOffsets() : 0);
+  }
+}
