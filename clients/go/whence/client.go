@@ -65,6 +65,7 @@ func (c *Client) OffsetsForTime(ctx context.Context, query Query) (map[int32]int
 	response, err := c.Resolver.ResolveTimestamp(ctx, &pb.ResolveTimestampRequest{
 		Source:         query.Source,
 		IsolationLevel: query.Isolation,
+		Columnar:       true,
 		Queries:        []*pb.TimestampQuery{{Topic: query.Topic, Position: position}},
 	})
 	if err != nil {
@@ -74,6 +75,10 @@ func (c *Client) OffsetsForTime(ctx context.Context, query Query) (map[int32]int
 	if result.Error != nil {
 		return nil, &LookupError{query.Topic, result.Error}
 	}
+	if result.Columns != nil {
+		return startOffsets(query.Topic, result.Columns)
+	}
+	// Older servers ignore Columnar.
 	offsets := map[int32]int64{}
 	for _, answer := range result.Answers {
 		switch answer.Outcome {
@@ -83,6 +88,23 @@ func (c *Client) OffsetsForTime(ctx context.Context, query Query) (map[int32]int
 			offsets[answer.Partition] = answer.Bounds.EndOffset
 		default:
 			return nil, &LookupError{fmt.Sprintf("%s-%d", query.Topic, answer.Partition), answer.Error}
+		}
+	}
+	return offsets, nil
+}
+
+func startOffsets(topic string, columns *pb.TimestampColumns) (map[int32]int64, error) {
+	offsets := make(map[int32]int64, len(columns.Partition))
+	for i, partition := range columns.Partition {
+		switch columns.Outcome[i] {
+		case pb.Outcome_OUTCOME_FOUND:
+			offsets[partition] = columns.Offset[i]
+		case pb.Outcome_OUTCOME_AFTER_END, pb.Outcome_OUTCOME_EMPTY:
+			offsets[partition] = columns.EndOffset[i]
+		case pb.Outcome_OUTCOME_FAILED:
+			return nil, &LookupError{fmt.Sprintf("%s-%d", topic, partition), columns.Errors[0].Error}
+		default:
+			return nil, &LookupError{fmt.Sprintf("%s-%d", topic, partition), nil}
 		}
 	}
 	return offsets, nil

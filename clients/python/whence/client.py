@@ -38,13 +38,16 @@ class Client:
         """
         if time.utcoffset() is None:
             raise ValueError("the time has no time zone; set tzinfo")
-        request = resolver.ResolveTimestampRequest(source=source)
+        request = resolver.ResolveTimestampRequest(source=source, columnar=True)
         if read_committed:
             request.isolation_level = common.ISOLATION_LEVEL_READ_COMMITTED
         request.queries.add(topic=topic).position.at_or_after.timestamp.FromDatetime(time)
         result = self.resolver.ResolveTimestamp(request, timeout=timeout).results[0]
         if result.HasField("error"):
             raise LookupFailed(topic, result.error)
+        if result.HasField("columns"):
+            return _start_offsets(topic, result.columns)
+        # Older servers ignore `columnar`.
         return {answer.partition: _start_offset(topic, answer) for answer in result.answers}
 
     def close(self) -> None:
@@ -55,6 +58,17 @@ class Client:
 
     def __exit__(self, *exception: object) -> None:
         self.close()
+
+
+def _start_offsets(topic: str, columns: resolver.TimestampColumns) -> dict[int, int]:
+    offsets = dict(zip(columns.partition, columns.offset, strict=True))
+    for index, outcome in enumerate(columns.outcome):
+        if outcome in (common.OUTCOME_AFTER_END, common.OUTCOME_EMPTY):
+            offsets[columns.partition[index]] = columns.end_offset[index]
+        elif outcome != common.OUTCOME_FOUND:
+            error = columns.errors[0].error if outcome == common.OUTCOME_FAILED else common.PartitionError()
+            raise LookupFailed(f"{topic}-{columns.partition[index]}", error)
+    return offsets
 
 
 def _start_offset(topic: str, answer: resolver.TimestampAnswer) -> int:

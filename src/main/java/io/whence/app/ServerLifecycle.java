@@ -62,7 +62,7 @@ class ServerLifecycle {
     this.watches = watches;
   }
 
-  void onStart(@Observes StartupEvent event) {
+  void onStart(@Observes StartupEvent event, LookupWarmUp warmUp) {
     health.begin();
     List<String> problems =
         EnvironmentChecks.problems(
@@ -90,6 +90,7 @@ class ServerLifecycle {
       StopSignals.install(this::announceStop);
     }
     watches.start();
+    warmUp.register();
     starter = new Thread(this::openSources, "whence-start");
     starter.start();
   }

@@ -6,6 +6,7 @@ import jakarta.inject.Singleton;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Whether calls should be sent here, for whoever tells it: ready once no source is loading any more
@@ -18,15 +19,25 @@ public class ServerReadiness {
   /** Whether it was ready before: a cluster that comes back is no reason to send calls away. */
   private volatile boolean wasReady;
 
+  private volatile BooleanSupplier warmUp = () -> true;
+
   public ServerReadiness(SourceStates states) {
     this.states = states;
+  }
+
+  /**
+   * Delays the first readiness until {@code isDone}, which is polled once the sources are ready.
+   */
+  public void awaitWarmUp(BooleanSupplier isDone) {
+    warmUp = isDone;
   }
 
   public Look look() {
     Map<String, SourceHealth> sources = states.healthByName();
     boolean serving = sources.values().stream().anyMatch(SourceHealth::isServing);
     boolean loading = sources.values().stream().anyMatch(one -> one.state() == State.LOADING);
-    boolean ready = states.isServing() && serving && (wasReady || !loading);
+    boolean ready =
+        states.isServing() && serving && (wasReady || (!loading && warmUp.getAsBoolean()));
     if (ready) {
       wasReady = true; // Never back: several look at once.
     }

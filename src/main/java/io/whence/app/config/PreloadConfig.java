@@ -24,4 +24,11 @@ public interface PreloadConfig {
   /** A segment is recent if its newest record is this close to the newest record overall. */
   @WithDefault("1d")
   Duration recent();
+
+  /**
+   * The longest time that readiness waits for the JVM to compile the lookup path; 0 skips it.
+   * Applies in mode {@code all} if a topic has at least 100 indexed partitions.
+   */
+  @WithDefault("5s")
+  Duration warmUp();
 }

@@ -2,9 +2,11 @@ package io.whence.client;
 
 import io.grpc.ManagedChannel;
 import io.whence.v1.IsolationLevel;
+import io.whence.v1.PartitionError;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolverServiceGrpc;
 import io.whence.v1.TimestampAnswer;
+import io.whence.v1.TimestampColumns;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +46,7 @@ public final class WhenceClient implements AutoCloseable {
    */
   public Map<Integer, Long> offsetsForTime(
       String source, String topic, Instant time, IsolationLevel isolation, Duration timeout) {
-    var request = ResolveTimestampRequest.newBuilder().setSource(source);
+    var request = ResolveTimestampRequest.newBuilder().setSource(source).setColumnar(true);
     var query = request.setIsolationLevel(isolation).addQueriesBuilder().setTopic(topic);
     query.getPositionBuilder().getAtOrAfterBuilder().setRfc3339(time.toString());
     var result =
@@ -56,10 +58,27 @@ public final class WhenceClient implements AutoCloseable {
       throw new LookupException(topic, result.getError());
     }
     Map<Integer, Long> offsets = new TreeMap<>();
+    TimestampColumns columns = result.getColumns();
+    for (int i = 0; i < columns.getPartitionCount(); i++) {
+      offsets.put(columns.getPartition(i), startOffset(topic, columns, i));
+    }
+    // Older servers ignore columnar.
     for (TimestampAnswer answer : result.getAnswersList()) {
       offsets.put(answer.getPartition(), startOffset(topic, answer));
     }
     return offsets;
+  }
+
+  private static long startOffset(String topic, TimestampColumns columns, int index) {
+    return switch (columns.getOutcome(index)) {
+      case OUTCOME_FOUND -> columns.getOffset(index);
+      case OUTCOME_AFTER_END, OUTCOME_EMPTY -> columns.getEndOffset(index);
+      default -> {
+        boolean failed = columns.getErrorsCount() > 0 && columns.getErrors(0).getIndex() == index;
+        var error = failed ? columns.getErrors(0).getError() : PartitionError.getDefaultInstance();
+        throw new LookupException(topic + "-" + columns.getPartition(index), error);
+      }
+    };
   }
 
   private static long startOffset(String topic, TimestampAnswer answer) {

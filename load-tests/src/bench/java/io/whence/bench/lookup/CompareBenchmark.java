@@ -27,6 +27,8 @@ final class CompareBenchmark implements Callable<Integer> {
   /** In the order of the report; those that share servers follow each other. */
   private static final List<Measurement> ALL =
       List.of(
+          new KafkaSourceMeasurement(),
+          new KafkaScaleMeasurement(),
           new MemoryMeasurement(),
           new JmhMeasurement(),
           new LatencyMeasurement(),

@@ -1,0 +1,134 @@
+package io.whence.bench.lookup;
+
+import io.whence.bench.Channels;
+import io.whence.bench.Machine;
+import io.whence.bench.WhenceServer;
+import io.whence.bench.data.DataSet;
+import io.whence.bench.data.LogPlan;
+import io.whence.bench.data.Shape;
+import io.whence.record.CompressionCodec;
+import io.whence.testkit.Directories;
+import io.whence.testkit.KafkaAdoption;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/**
+ * A broker with ordered topics, a server that follows it, and clients of both. Thread safety:
+ * single-writer.
+ */
+final class FollowingLab implements AutoCloseable {
+  static final int RECORDS = 2_000;
+  static final String IDLE_TOPIC = "idle";
+  static final String GROUP = "halfway";
+  static final int CALLERS = 16;
+  private static final int LEADER_TIMEOUT_MS = 300_000;
+
+  final LogPlan plan;
+  final KafkaBroker broker;
+  WhenceServer server;
+  Channels channels;
+  final Path directory = Directories.temporary("whence-following");
+
+  /** Returns as soon as the server is ready. */
+  FollowingLab(int partitions, int records) throws Exception {
+    LogPlan.Batches batches = new LogPlan.Batches(CompressionCodec.NONE, 100, 1_000, 100);
+    plan = new LogPlan("orders", partitions, records, Shape.ABOUT_EVERY_MS, batches);
+    Machine.progress("starting a broker with " + partitions + " partitions");
+    Path data = directory.resolve("logs");
+    DataSet.write(data, List.of(plan, new LogPlan(IDLE_TOPIC, 1, 1, plan.shape(), batches)));
+    broker = KafkaAdoption.start(data, Map.of(), Machine.SERVER_OPTIONS);
+    Map<TopicPartition, OffsetSpec> all = new Question(plan, 0, partitions, 0).kafkaRequest();
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    all.keySet().forEach(partition -> offsets.put(partition, new OffsetAndMetadata(records / 2)));
+    try (Admin admin = broker.admin()) {
+      admin.listOffsets(all, new ListOffsetsOptions().timeoutMs(LEADER_TIMEOUT_MS)).all().get();
+      admin.alterConsumerGroupOffsets(GROUP, offsets).all().get();
+    }
+    start();
+  }
+
+  private void start() {
+    Machine.progress("starting Whence");
+    server =
+        WhenceServer.start(
+            directory.resolve("whence"),
+            "whence.embedded.enabled=false",
+            "whence.kafka.prod.bootstrap=" + broker.bootstrapServers(),
+            "whence.kafka.prod.start=earliest");
+    channels = Channels.open(server.port(), CALLERS);
+  }
+
+  /** Returns as soon as the new server is ready. */
+  void restart() {
+    channels.close();
+    server.stop();
+    start();
+  }
+
+  int brokerPort() {
+    String address = broker.bootstrapServers();
+    return Integer.parseInt(address.substring(address.indexOf(':') + 1));
+  }
+
+  /** Produces 1,000 records per second, round-robin over the partitions, until closed. */
+  AutoCloseable traffic() {
+    KafkaProducer<String, String> producer =
+        KafkaProducers.create(
+            Map.of("bootstrap.servers", broker.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer());
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    AtomicInteger sent = new AtomicInteger();
+    AtomicReference<Future<?>> last = new AtomicReference<>();
+    String value = "x".repeat(100);
+    Future<?> task =
+        timer.scheduleAtFixedRate(
+            () -> {
+              for (int i = 0; i < 10; i++) {
+                last.set(
+                    producer.send(
+                        new ProducerRecord<>(
+                            plan.topic(),
+                            sent.getAndIncrement() % plan.partitions(),
+                            null,
+                            value)));
+              }
+            },
+            0,
+            10,
+            TimeUnit.MILLISECONDS);
+    return () -> {
+      try (producer) {
+        (task.isDone() ? task : last.get()).get();
+      } finally {
+        timer.shutdownNow();
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    channels.close();
+    server.close();
+    broker.close();
+    Directories.delete(directory);
+  }
+}

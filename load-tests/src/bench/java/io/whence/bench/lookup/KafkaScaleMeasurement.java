@@ -1,0 +1,75 @@
+package io.whence.bench.lookup;
+
+import io.whence.bench.Sample;
+import io.whence.bench.ServerMemory;
+import io.whence.bench.Session;
+import io.whence.bench.WhenceServer;
+import io.whence.bench.report.Goal;
+import io.whence.bench.report.Section;
+import io.whence.bench.report.Table;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** The Kafka source with ten times the partitions: time per partition, heap and idle CPU. */
+record KafkaScaleMeasurement() implements Measurement {
+  private static final int FACTOR = 10;
+
+  @Override
+  public String name() {
+    return "kafka-scale";
+  }
+
+  @Override
+  public Section measure(Lab lab) throws Exception {
+    lab.closeServers();
+    Map<String, String> conditions = lab.conditions();
+    int few = lab.settings().maxPartitions();
+    int many = FACTOR * few;
+    try (FollowingLab following = new FollowingLab(many, FollowingLab.RECORDS / FACTOR)) {
+      Map<String, Session> sessions = new LinkedHashMap<>();
+      // Always the same partitions, as on a server that has no others.
+      sessions.put(
+          "few",
+          new FollowingCalls(
+                  following,
+                  Question.of(following.plan, few, 16).stream()
+                      .map(q -> new Question(q.plan(), 0, few, q.timestampMs()))
+                      .toList())
+              .atOrAfter(false));
+      sessions.put("many", new FollowingCalls(following, many).atOrAfter(false));
+      Map<String, Sample> samples = KafkaSourceMeasurement.run(sessions, lab.settings(), 5);
+      double ratio = samples.get("many").p50Ms() / FACTOR / samples.get("few").p50Ms();
+      double heapMb = ServerMemory.afterCollection(following.server).heapBytes() / 1e6;
+      List<Object> row =
+          List.of(
+              samples.get("many").p50Ms(),
+              ratio,
+              heapMb,
+              idlePercent(following.server, 10 * lab.settings().nanos()));
+      return new Section(
+          name(),
+          conditions,
+          List.of(
+              new Table(
+                  "%,d partitions".formatted(many),
+                  List.of(
+                      "`at_or_after` p50 ms",
+                      "time per partition against %,d".formatted(few),
+                      "heap MB",
+                      "idle CPU, % of a core"),
+                  List.of(row))),
+          List.of(Goal.atMost(1.3, "time per partition", few + " partitions", ratio)),
+          List.of());
+    }
+  }
+
+  private static double idlePercent(WhenceServer server, long nanos) throws InterruptedException {
+    ProcessHandle process = ProcessHandle.of(server.pid()).orElseThrow();
+    Duration before = process.info().totalCpuDuration().orElseThrow();
+    TimeUnit.NANOSECONDS.sleep(nanos);
+    return 100.0 * process.info().totalCpuDuration().orElseThrow().minus(before).toNanos() / nanos;
+  }
+}

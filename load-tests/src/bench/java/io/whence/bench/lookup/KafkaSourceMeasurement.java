@@ -1,0 +1,223 @@
+package io.whence.bench.lookup;
+
+import io.whence.bench.Caller;
+import io.whence.bench.Load;
+import io.whence.bench.Machine;
+import io.whence.bench.PageCache;
+import io.whence.bench.ProcessFigures;
+import io.whence.bench.Rounds;
+import io.whence.bench.Sample;
+import io.whence.bench.Session;
+import io.whence.bench.report.Goal;
+import io.whence.bench.report.Section;
+import io.whence.bench.report.Table;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The Kafka source with default request options, against the broker that it follows. Thread safety:
+ * single-writer.
+ */
+final class KafkaSourceMeasurement implements Measurement {
+  private static final String BY_TIME = "Kafka by time";
+  private static final String LATEST = "Kafka latest";
+  private static final int WARM_UP_PASSES = 5;
+  private static final List<Row> ROWS =
+      List.of(
+          new Row("`at_or_after`, all found", calls -> calls.atOrAfter(false), BY_TIME, 1, 30),
+          new Row("`at_or_after`, columnar", calls -> calls.atOrAfter(true), BY_TIME, 1, 50),
+          new Row(
+              "`at_or_after`, one idle partition",
+              FollowingCalls::withIdlePartition,
+              BY_TIME,
+              1,
+              20),
+          new Row("`at_or_before`", FollowingCalls::atOrBefore, BY_TIME, 1, 10),
+          new Row(
+              "`ResolveWindow`, against two ListOffsets", FollowingCalls::window, BY_TIME, 2, 10),
+          new Row("`latest`", FollowingCalls::latest, LATEST, 1, 0.5));
+
+  private final List<Goal> goals = new ArrayList<>();
+
+  private record Row(
+      String title,
+      Function<FollowingCalls, Session> session,
+      String baseline,
+      int kafkaCalls,
+      double target) {}
+
+  @Override
+  public String name() {
+    return "kafka";
+  }
+
+  @Override
+  public Section measure(Lab lab) throws Exception {
+    lab.closeServers();
+    Map<String, String> conditions = lab.conditions();
+    Settings settings = lab.settings();
+    try (FollowingLab following =
+        new FollowingLab(settings.maxPartitions(), FollowingLab.RECORDS)) {
+      FollowingCalls calls = new FollowingCalls(following, settings.maxPartitions());
+      Map<String, Sample> idle = latency(calls, settings, WARM_UP_PASSES);
+      Table throughput = throughput(calls, settings);
+      List<List<Object>> cold = new ArrayList<>();
+      cold.add(cold("Window", calls.window(), lab, following));
+      cold.add(cold("Lag", calls.lag(), lab, following));
+      Map<String, Sample> live;
+      try (AutoCloseable unused = following.traffic()) {
+        live = latency(calls, settings, 2);
+      }
+      cold.add(afterRestart(calls, idle.get(ROWS.get(0).title).p50Ms()));
+      return new Section(
+          name(),
+          conditions,
+          List.of(
+              latencyTable(settings, idle, live),
+              throughput,
+              new Table(
+                  "Cold against warm",
+                  List.of("case", "cold p50 ms", "warm p50 ms", "ratio", "major faults"),
+                  cold)),
+          goals,
+          List.of());
+    }
+  }
+
+  private static Map<String, Sample> latency(
+      FollowingCalls calls, Settings settings, int warmUpPasses) throws Exception {
+    Machine.progress("kafka: latency");
+    Map<String, Session> sessions = new LinkedHashMap<>();
+    sessions.put(BY_TIME, calls.kafkaByTime());
+    sessions.put(LATEST, calls.kafkaLatest());
+    ROWS.forEach(row -> sessions.put(row.title, row.session.apply(calls)));
+    return run(sessions, settings, warmUpPasses);
+  }
+
+  /** Warms up in interleaved passes, measures, and closes the sessions. */
+  static Map<String, Sample> run(Map<String, Session> sessions, Settings settings, int warmUpPasses)
+      throws Exception {
+    try {
+      new Rounds(warmUpPasses, 0).measure(sessions, name -> settings.nanos());
+      return new Rounds(settings.rounds(), 0).measure(sessions, name -> settings.nanos());
+    } finally {
+      sessions.values().forEach(Session::close);
+    }
+  }
+
+  private Table latencyTable(
+      Settings settings, Map<String, Sample> idle, Map<String, Sample> live) {
+    List<List<Object>> rows = new ArrayList<>();
+    for (Row row : ROWS) {
+      double ours = idle.get(row.title).p50Ms();
+      double kafka = row.kafkaCalls * idle.get(row.baseline).p50Ms();
+      double oursLive = live.get(row.title).p50Ms();
+      rows.add(
+          List.of(
+              row.title,
+              ours,
+              kafka,
+              kafka / ours,
+              row.target,
+              oursLive,
+              row.kafkaCalls * live.get(row.baseline).p50Ms() / oursLive));
+      goals.add(Goal.atLeast(row.target, row.title, "Kafka", kafka / ours));
+    }
+    return new Table(
+        "Median latency for %,d partitions, without decoding".formatted(settings.maxPartitions()),
+        List.of(
+            "request",
+            "Whence ms",
+            "Kafka ms",
+            "speedup",
+            "target",
+            "Whence ms, live",
+            "speedup, live"),
+        rows);
+  }
+
+  private Table throughput(FollowingCalls calls, Settings settings) throws Exception {
+    Machine.progress("kafka: throughput");
+    String kafka = "Kafka's `Admin.listOffsets`";
+    String columnar = "Generated Java client, columnar";
+    Map<String, Session> sessions = new LinkedHashMap<>();
+    sessions.put(kafka, calls.admins());
+    sessions.put("Generated Java client", calls.generated(false));
+    sessions.put(columnar, calls.generated(true));
+    Map<String, Sample> samples = run(sessions, settings, WARM_UP_PASSES);
+    double baseline = samples.get(kafka).callsPerSecond();
+    List<List<Object>> rows = new ArrayList<>();
+    samples.forEach(
+        (name, sample) ->
+            rows.add(List.of(name, sample.callsPerSecond(), sample.callsPerSecond() / baseline)));
+    goals.add(
+        Goal.atLeast(
+            50,
+            "throughput, columnar",
+            "Kafka",
+            samples.get(columnar).callsPerSecond() / baseline));
+    return new Table(
+        FollowingLab.CALLERS + " concurrent `at_or_after` calls",
+        List.of("client", "calls/s", "speedup"),
+        rows);
+  }
+
+  /**
+   * Both sides run the same eviction first, the warm side on an empty directory, so that only the
+   * page cache differs.
+   */
+  private List<Object> cold(String name, Session session, Lab lab, FollowingLab following)
+      throws Exception {
+    Machine.progress("kafka: cold " + name);
+    Load.run(session.callers(), WARM_UP_PASSES * lab.settings().nanos());
+    Path empty = Files.createDirectories(following.directory.resolve("empty"));
+    List<Sample> warm = new ArrayList<>();
+    List<Sample> cold = new ArrayList<>();
+    long faults = 0;
+    for (int i = 0; i < 5 * lab.settings().rounds(); i++) {
+      PageCache.FILES.dropAll(List.of(following.directory.resolve("whence")));
+      ProcessFigures before = ProcessFigures.of(following.server.pid());
+      cold.add(Load.run(session.callers(), 0));
+      faults += ProcessFigures.of(following.server.pid()).since(before).majorFaults();
+      PageCache.FILES.dropAll(List.of(empty));
+      warm.add(Load.run(session.callers(), 0));
+    }
+    return coldRow(
+        name + ", replica files evicted",
+        Sample.median(cold).p50Ms(),
+        Sample.median(warm).p50Ms(),
+        1.5,
+        faults);
+  }
+
+  private List<Object> afterRestart(FollowingCalls calls, double steadyMs) throws Exception {
+    Caller caller = calls.atOrAfter(false).callers().get(0);
+    calls.lab().restart();
+    ProcessFigures before = ProcessFigures.of(calls.lab().server.pid());
+    long[] nanos = new long[100];
+    for (int i = 0; i < nanos.length; i++) {
+      caller.prepare();
+      long began = System.nanoTime();
+      caller.call();
+      nanos[i] = System.nanoTime() - began;
+      caller.check();
+    }
+    return coldRow(
+        "First 100 lookups after ready",
+        Sample.of(nanos, 1).p50Ms(),
+        steadyMs,
+        3,
+        ProcessFigures.of(calls.lab().server.pid()).since(before).majorFaults());
+  }
+
+  private List<Object> coldRow(
+      String name, double coldMs, double warmMs, double target, long faults) {
+    goals.add(Goal.atMost(target, name, "warm", coldMs / warmMs));
+    return List.of(name, coldMs, warmMs, coldMs / warmMs, faults);
+  }
+}

@@ -1,0 +1,187 @@
+package io.whence.app;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.impl.VertxInternal;
+import io.whence.app.config.CheckedConfig;
+import io.whence.app.config.PreloadConfig;
+import io.whence.app.threads.EventLoopExecutor;
+import io.whence.app.threads.NamedThreads;
+import io.whence.grpc.WarmUpServer;
+import io.whence.log.preload.PreloadOptions;
+import io.whence.model.Cancellation;
+import io.whence.model.IsolationLevel;
+import io.whence.model.Position.MaxTimestamp;
+import io.whence.model.RecordStamp;
+import io.whence.model.WhenceException;
+import io.whence.ops.ServerReadiness;
+import io.whence.resolve.LogResolver;
+import io.whence.service.Operations;
+import io.whence.service.call.CallListener;
+import io.whence.service.call.Dispatcher;
+import io.whence.source.LogSource;
+import io.whence.source.PartitionLogs;
+import io.whence.source.TopicInfo;
+import io.whence.v1.LatestPosition;
+import io.whence.v1.Position;
+import io.whence.v1.ResolveTimestampRequest;
+import io.whence.v1.TimePoint;
+import io.whence.v1.TimestampQuery;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jboss.logging.Logger;
+
+/**
+ * Runs lookups on the largest indexed topic before the server first reports ready, so that clients
+ * find the code compiled. They use their own dispatcher, so they appear in no metric or audit log,
+ * and they never contact a broker. Thread safety: thread-safe.
+ */
+@Singleton
+final class LookupWarmUp {
+  private static final Logger LOG = Logger.getLogger("io.whence");
+
+  /** Smaller lookups are fast enough in the interpreter to prefer a quick start. */
+  private static final int MIN_PARTITIONS = 100;
+
+  private static final int MAX_PARTITIONS = 500;
+  private static final int CALLS = 3_000;
+
+  private final PreloadConfig config;
+  private final Sources sources;
+  private final Dispatcher dispatcher;
+  private final Operations operations;
+  private final VertxInternal vertx;
+  private final EventLoopExecutor loops;
+  private final ServerReadiness readiness;
+  private boolean started;
+  private volatile boolean done;
+
+  private record Topic(LogSource source, String name, List<Integer> partitions) {}
+
+  LookupWarmUp(
+      CheckedConfig config,
+      Sources sources,
+      Dispatcher shared,
+      Operations operations,
+      Vertx vertx,
+      EventLoopExecutor loops,
+      ServerReadiness readiness) {
+    this.readiness = readiness;
+    this.config = config.values().preload();
+    this.sources = sources;
+    this.dispatcher =
+        new Dispatcher(
+            shared.threads(),
+            Clock.systemUTC(),
+            shared.limits(),
+            sources::sources,
+            CallListener.NOOP);
+    this.operations = operations;
+    this.vertx = (VertxInternal) vertx;
+    this.loops = loops;
+  }
+
+  /** Call it before the sources open. */
+  void register() {
+    // In the other modes, these lookups would load indexes that no client asked for.
+    if (config.mode() == PreloadOptions.Mode.ALL && config.warmUp().toMillis() > 0) {
+      readiness.awaitWarmUp(this::startOrPoll);
+    }
+  }
+
+  private synchronized boolean startOrPoll() {
+    if (!started) {
+      Optional<Topic> largest =
+          sources.sources().catalog().all().stream()
+              .flatMap(source -> candidates(source).stream())
+              .max(Comparator.comparingInt(topic -> topic.partitions.size()));
+      started = true;
+      done = largest.isEmpty();
+      largest.ifPresent(
+          topic -> new NamedThreads("whence-warm-up").newThread(() -> run(topic)).start());
+    }
+    return done;
+  }
+
+  private List<Topic> candidates(LogSource source) {
+    List<Topic> topics = new ArrayList<>();
+    try {
+      for (TopicInfo topic : source.topics()) {
+        PartitionLogs logs = source.logs(topic.name());
+        List<Integer> local =
+            IntStream.range(0, logs.count())
+                .filter(logs::isLocal)
+                .limit(Math.min(MAX_PARTITIONS, dispatcher.limits().partitions()))
+                .boxed()
+                .toList();
+        if (local.size() >= MIN_PARTITIONS) {
+          topics.add(new Topic(source, topic.name(), local));
+        }
+      }
+    } catch (WhenceException e) {
+      LOG.debugf("no warm-up on source %s: %s", source.name(), e.getMessage());
+    }
+    return topics;
+  }
+
+  private void run(Topic topic) {
+    long began = System.nanoTime();
+    try (WarmUpServer server =
+        new WarmUpServer(dispatcher, operations, vertx.getEventLoopGroup(), loops)) {
+      RecordStamp newest =
+          new LogResolver()
+              .resolve(
+                  topic.source.logs(topic.name).snapshot(topic.partitions.get(0)),
+                  new MaxTimestamp(),
+                  IsolationLevel.READ_UNCOMMITTED,
+                  Cancellation.NONE)
+              .record();
+      long newestMs = newest == null ? System.currentTimeMillis() : newest.timestampMs();
+      int calls = 0;
+      for (;
+          calls < CALLS
+              && sources.isServing()
+              && System.nanoTime() - began < config.warmUp().toNanos();
+          calls++) {
+        server.resolve(request(topic, newestMs, calls));
+      }
+      LOG.infof(
+          "lookup warm-up finished: calls=%d ms=%d",
+          calls, (System.nanoTime() - began) / 1_000_000);
+    } catch (IOException | RuntimeException e) {
+      LOG.infof("lookup warm-up skipped: %s", e);
+    } finally {
+      done = true;
+    }
+  }
+
+  /**
+   * Varies the time, position and format, because the JVM discards code that meets an unseen
+   * branch.
+   */
+  private static ResolveTimestampRequest request(Topic topic, long newestMs, int call) {
+    TimePoint.Builder time = TimePoint.newBuilder().setEpochMs(newestMs + 2 - (1L << call % 17));
+    Position.Builder position =
+        switch (call % 5) {
+          case 0 -> Position.newBuilder().setAtOrBefore(time);
+          case 1 -> Position.newBuilder().setLatest(LatestPosition.getDefaultInstance());
+          default -> Position.newBuilder().setAtOrAfter(time);
+        };
+    return ResolveTimestampRequest.newBuilder()
+        .setSource(topic.source.name())
+        .setLocalOnly(true)
+        .setAllowUnusualTime(true)
+        .setColumnar(call % 2 == 0)
+        .addQueries(
+            TimestampQuery.newBuilder()
+                .setTopic(topic.name)
+                .setPosition(position)
+                .addAllPartitions(topic.partitions))
+        .build();
+  }
+}
