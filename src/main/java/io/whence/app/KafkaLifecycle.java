@@ -121,7 +121,8 @@ final class KafkaLifecycle implements SourceLifecycle {
             new IndexLimits(
                 config.indexRetention(),
                 config.bandwidth().map(MemorySize::asLongValue),
-                config.scanBudget().asLongValue()));
+                config.scanBudget().asLongValue()),
+            config.writable());
     KafkaSource opened = KafkaSource.open(name, options, membership);
     source = opened;
     unwatch = metrics.watch(name, opened::hasToldTopics, opened::health);

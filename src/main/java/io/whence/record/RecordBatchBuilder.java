@@ -83,6 +83,15 @@ public final class RecordBatchBuilder {
     batch.putInt(BatchFormat.PARTITION_LEADER_EPOCH, leaderEpoch);
   }
 
+  /** Sets the fields by which a broker detects a retried batch, and updates the CRC. */
+  public static void assignProducer(
+      ByteBuffer batch, long producerId, short epoch, int baseSequence) {
+    batch.putLong(BatchFormat.PRODUCER_ID, producerId);
+    batch.putShort(BatchFormat.PRODUCER_EPOCH, epoch);
+    batch.putInt(BatchFormat.BASE_SEQUENCE, baseSequence);
+    batch.putInt(BatchFormat.CRC, new RecordBatch().wrap(batch, 0).computeCrc());
+  }
+
   private static List<SourceRecord> requireSome(List<SourceRecord> records) {
     if (records.isEmpty()) {
       throw new IllegalArgumentException("records: a batch needs at least one record");

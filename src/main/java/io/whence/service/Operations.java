@@ -7,6 +7,7 @@ import static io.whence.auth.Permission.READ_RECORDS;
 import static io.whence.auth.Permission.RESET;
 import static io.whence.auth.Permission.WRITE;
 
+import com.google.protobuf.Message;
 import io.smallrye.mutiny.Uni;
 import io.whence.auth.Permission;
 import io.whence.commit.lag.LagReader;
@@ -30,6 +31,7 @@ import io.whence.service.lookup.TimestampLookup;
 import io.whence.service.lookup.WindowHandler;
 import io.whence.service.lookup.Workspaces;
 import io.whence.service.topic.AppendHandler;
+import io.whence.service.topic.ChangeBarrier;
 import io.whence.service.topic.ExportHandler;
 import io.whence.service.topic.NodeListing;
 import io.whence.service.topic.ReadHandler;
@@ -174,7 +176,8 @@ public final class Operations {
             lookup(NodeListing.PEER_METHOD.name(), LOOKUP, sync(NodeListing::describeSelf))),
         new PeerRoute.Unary<>(
             TopicDescriptions.PEER_METHOD,
-            lookup(TopicDescriptions.PEER_METHOD.name(), LOOKUP, TopicDescriptions::describe)));
+            lookup(TopicDescriptions.PEER_METHOD.name(), LOOKUP, TopicDescriptions::describe)),
+        route(ChangeBarrier.CREATED), route(ChangeBarrier.DELETED), route(ChangeBarrier.TRIMMED));
   }
 
   private static <Q, R> Operation<Q, R> lookup(
@@ -193,5 +196,11 @@ public final class Operations {
 
   private static <Q, R> BiFunction<Q, CallScope, Uni<R>> sync(BiFunction<Q, CallScope, R> handler) {
     return handler.andThen(response -> Uni.createFrom().item(response));
+  }
+
+  /** Runs as a lookup, because read-only nodes must learn of changes too. */
+  private static <Q extends Message> PeerRoute route(ChangeBarrier<Q> barrier) {
+    return new PeerRoute.Unary<>(
+        barrier.method(), lookup(barrier.method().name(), LOOKUP, sync(barrier::receive)));
   }
 }

@@ -11,6 +11,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.remote.Brokers;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,9 @@ public interface LogSource {
   default Optional<SourceWriter> writer() {
     return Optional.empty();
   }
+
+  /** Blocks until this node's lookups reflect a change, or until the timeout. */
+  default void awaitChange(TopicChange change, Duration timeout) {}
 
   /** Returns all topics, by name. */
   List<TopicInfo> topics();

@@ -53,7 +53,9 @@ class LayersTest {
       source.kafka.replica: source source.kafka.fetch.direct log.follower
       source.kafka.index: source.kafka.replica
       source.kafka.membership: cluster kafka log.file
-      source.kafka: source.kafka.index source.kafka.membership source.kafka.fetch.direct
+      source.kafka.fetch.produce: source.kafka.fetch
+      source.kafka.write: source.kafka.replica source.kafka.fetch.produce
+      source.kafka: source.kafka.write source.kafka.index source.kafka.membership source.kafka.fetch.direct
       commit: source
       commit.format: commit
       commit.rules: commit.format

@@ -3,6 +3,7 @@ package io.whence.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.ClassArchive;
+import io.whence.testkit.Command;
 import io.whence.testkit.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +28,9 @@ import org.awaitility.Awaitility;
  * this JVM at the latest.
  */
 public final class ServerProcess implements AutoCloseable {
-  private static final Path JAR = Path.of("target/quarkus-app/quarkus-run.jar").toAbsolutePath();
+  private static final Path JAR =
+      Path.of(System.getProperty("whence.jar", "target/quarkus-app/quarkus-run.jar"))
+          .toAbsolutePath();
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   /** Processes live for seconds: full compilation doesn't pay, and no test may need much memory. */
@@ -60,12 +63,16 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Starts a server; returns before it is ready. */
   static ServerProcess launch(Path data, String... settings) {
+    return launch(List.of(), data, settings);
+  }
+
+  /** Starts a server with JVM options that override the defaults; returns before it is ready. */
+  public static ServerProcess launch(List<String> jvmOptions, Path data, String... settings) {
     String version = String.valueOf(JAR.toFile().lastModified());
-    return launch(
-        ClassArchive.options("server", version, ServerProcess::dumpClasses),
-        Map.of(),
-        data,
-        settings);
+    List<String> options =
+        new ArrayList<>(ClassArchive.options("server", version, ServerProcess::dumpClasses));
+    options.addAll(jvmOptions);
+    return launch(options, Map.of(), data, settings);
   }
 
   private static void dumpClasses(Path archive) {
@@ -206,7 +213,12 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  boolean isAlive() {
+  /** Sends a signal, named without SIG. */
+  public void signal(String name) {
+    Command.run(List.of("sh", "-c", "kill -" + name + " " + process.pid()), Path.of("."), LIMIT);
+  }
+
+  public boolean isAlive() {
     return process.isAlive();
   }
 

@@ -44,6 +44,50 @@ public final class KafkaCluster implements AutoCloseable {
     return cluster;
   }
 
+  /**
+   * Starts a cluster whose controller is also a broker. Each broker advertises a second listener
+   * through its link, so a client that bootstraps from the links uses no other route.
+   */
+  public static KafkaCluster behindLinks(List<SlowLink> links, Map<String, String> overrides) {
+    KafkaCluster cluster = new KafkaCluster(Directories.temporary("whence-cluster"));
+    try {
+      links.forEach(link -> cluster.startLinked(link, overrides));
+    } catch (IllegalStateException e) {
+      cluster.close();
+      throw e;
+    }
+    return cluster;
+  }
+
+  private void startLinked(SlowLink link, Map<String, String> overrides) {
+    int port = FreePorts.next();
+    link.forwardTo(port);
+    nodes.add(
+        KafkaBroker.start(
+            directories(String.valueOf(nodes.size() + 1)),
+            settings -> {
+              String prefix =
+                  "PLAINTEXT://127.0.0.1:" + settings.clientPort() + ",LINK://127.0.0.1:";
+              Map<String, String> all = new HashMap<>(overrides);
+              all.put("advertised.listeners", prefix + link.port());
+              all.put(
+                  "listener.security.protocol.map",
+                  "PLAINTEXT:PLAINTEXT,LINK:PLAINTEXT,CONTROLLER:PLAINTEXT");
+              if (nodes.isEmpty()) {
+                all.put(
+                    "listeners",
+                    prefix + port + ",CONTROLLER://127.0.0.1:" + settings.controllerPort());
+              } else {
+                all.put("listeners", prefix + port);
+                all.put("process.roles", "broker");
+                all.put(
+                    "controller.quorum.voters",
+                    CONTROLLER_ID + "@" + nodes.get(0).controllerAddress());
+              }
+              return all;
+            }));
+  }
+
   private void startController(Map<String, String> overrides) {
     nodes.add(
         KafkaBroker.start(

@@ -17,6 +17,7 @@ public final class SlowLink implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AtomicLong downloaded = new AtomicLong();
   private volatile long bytesPerSecond = Long.MAX_VALUE;
+  private volatile CountDownLatch restored = new CountDownLatch(0);
 
   public SlowLink() throws IOException {
     listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -34,6 +35,15 @@ public final class SlowLink implements AutoCloseable {
     bytesPerSecond = rate;
   }
 
+  /** Holds back all traffic without closing connections, as a network partition does. */
+  public void cut() {
+    restored = new CountDownLatch(1);
+  }
+
+  public void restore() {
+    restored.countDown();
+  }
+
   /** Starts relaying to a loopback port. */
   public void forwardTo(int port) {
     threads.submit(() -> accept(port));
@@ -42,9 +52,13 @@ public final class SlowLink implements AutoCloseable {
   private Void accept(int port) throws IOException {
     while (true) {
       Socket client = listener.accept();
-      Socket server = new Socket(InetAddress.getLoopbackAddress(), port);
-      threads.submit(() -> copy(client, server, false));
-      threads.submit(() -> copy(server, client, true));
+      try {
+        Socket server = new Socket(InetAddress.getLoopbackAddress(), port);
+        threads.submit(() -> copy(client, server, false));
+        threads.submit(() -> copy(server, client, true));
+      } catch (IOException targetIsDown) {
+        client.close();
+      }
     }
   }
 
@@ -56,6 +70,7 @@ public final class SlowLink implements AutoCloseable {
       byte[] buffer = new byte[32 << 10];
       int count;
       while ((count = from.getInputStream().read(buffer)) >= 0) {
+        restored.await();
         long transferMs = limited ? 1000L * count / bytesPerSecond : 0;
         if (closed.await(transferMs, TimeUnit.MILLISECONDS)) {
           break;

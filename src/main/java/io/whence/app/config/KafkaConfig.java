@@ -104,4 +104,10 @@ public interface KafkaConfig {
    */
   @WithDefault("true")
   boolean transactions();
+
+  /**
+   * Allow CreateTopic, Append, TrimLog and DeleteTopic, which change the Kafka topics themselves.
+   */
+  @WithDefault("false")
+  boolean writable();
 }

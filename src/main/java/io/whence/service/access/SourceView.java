@@ -23,7 +23,9 @@ import io.whence.source.ReplicaProgress;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceKind;
 import io.whence.source.SourceWriter;
+import io.whence.source.TopicChange;
 import io.whence.source.TopicInfo;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -93,6 +95,12 @@ final class SourceView implements LogSource {
   @Override
   public Optional<SourceWriter> writer() {
     return source.writer().map(writer -> new WriterView(source, writer, access));
+  }
+
+  /** The write that caused the change was authorized. */
+  @Override
+  public void awaitChange(TopicChange change, Duration timeout) {
+    source.awaitChange(change, timeout);
   }
 
   @Override

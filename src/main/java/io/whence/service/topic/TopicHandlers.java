@@ -1,7 +1,9 @@
 package io.whence.service.topic;
 
+import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicName;
+import io.whence.model.WhenceException;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
@@ -38,10 +40,19 @@ public final class TopicHandlers {
     int count = request.hasPartitionCount() ? request.getPartitionCount() : 1;
     QueryChecks.requireBetween1And(MAX_PARTITIONS, count, FieldPath.of("partition_count"));
     SourceWriter writer = scope.writer(request.getSource());
-    TopicInfo created = writer.createTopic(request.getTopic(), count, request.getConfigMap());
-    return CreateTopicResponse.newBuilder()
-        .setTopic(summary(scope.source(request.getSource()), created))
-        .build();
+    LogSource source = scope.source(request.getSource());
+    try {
+      TopicSummary created =
+          summary(source, writer.createTopic(request.getTopic(), count, request.getConfigMap()));
+      ChangeBarrier.CREATED.await(created, source, scope);
+      return CreateTopicResponse.newBuilder().setTopic(created).build();
+    } catch (WhenceException e) {
+      if (e.reason() == ErrorReason.TOPIC_EXISTS && source.isFollower()) {
+        ChangeBarrier.CREATED.await(
+            summary(source, source.topic(request.getTopic())), source, scope);
+      }
+      throw e;
+    }
   }
 
   public static DeleteTopicResponse delete(DeleteTopicRequest request, CallScope scope) {
@@ -50,10 +61,10 @@ public final class TopicHandlers {
     }
     Optional<TopicId> expected = topicId(request.getTopicId());
     SourceWriter writer = scope.writer(request.getSource());
-    TopicInfo removed = writer.deleteTopic(request.getTopic(), expected);
-    return DeleteTopicResponse.newBuilder()
-        .setTopic(summary(scope.source(request.getSource()), removed))
-        .build();
+    LogSource source = scope.source(request.getSource());
+    TopicSummary deleted = summary(source, writer.deleteTopic(request.getTopic(), expected));
+    ChangeBarrier.DELETED.await(deleted, source, scope);
+    return DeleteTopicResponse.newBuilder().setTopic(deleted).build();
   }
 
   public static ListTopicsResponse list(ListTopicsRequest request, CallScope scope) {

@@ -201,6 +201,10 @@ final class ClusterAdmin implements Leaders, AutoCloseable {
         || failure instanceof AuthorizationException;
   }
 
+  RenewedAdmin client() {
+    return admin;
+  }
+
   /** Returns the questions about the log cleaner. */
   CleaningQuestions cleaning() {
     return new CleaningQuestions(admin, Duration.ofMillis(limitMs));

@@ -21,10 +21,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -48,6 +50,7 @@ final class ClusterTopics implements Indexer.Topics {
   private static final String OPEN = "open the local replica";
   private static final String DELETE = "delete the local replica";
   private static final int CLOSING_THREADS = 8;
+  private static final int MAX_DELETED_IDS = 1000;
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
   private final String source;
@@ -57,6 +60,10 @@ final class ClusterTopics implements Indexer.Topics {
   private final Follower follower;
   private final Map<String, Integer> absences = new TreeMap<>();
   private final Predicate<TopicId> indexed;
+
+  /** The most recent deletions, which an outdated topic listing must not undo. */
+  private final Set<TopicId> deletedIds = new LinkedHashSet<>();
+
   private final ReleasedReplicas released;
   private volatile Roles roles = (topic, partition) -> Role.OWNER;
   private final Map<String, FollowedTopic> topics = new ConcurrentSkipListMap<>();
@@ -187,12 +194,40 @@ final class ClusterTopics implements Indexer.Topics {
     failures = Collections.unmodifiableMap(now);
   }
 
+  /** Follows a topic ahead of the next {@link #update}. */
+  synchronized void created(String name, ClusterAdmin.Topic topic, BooleanSupplier closed) {
+    Map<String, WhenceException> failed = new TreeMap<>(failures);
+    failed.remove(name);
+    update(failed, name, topic, closed);
+    failures = Collections.unmodifiableMap(failed);
+  }
+
+  /**
+   * Drops a topic ahead of the next {@link #update}. {@link ForgottenTopics} removes any remaining
+   * files.
+   */
+  synchronized void deleted(String name, TopicId id) {
+    if (!id.isPlaceholder() && deletedIds.add(id) && deletedIds.size() > MAX_DELETED_IDS) {
+      deletedIds.remove(deletedIds.iterator().next());
+    }
+    FollowedTopic topic = topics.get(name);
+    if (topic != null && topic.id().equals(id)) {
+      publish(name, null);
+      Map<String, WhenceException> failed = new TreeMap<>(failures);
+      keep(failed, name, id, DELETE, () -> delete(topic));
+      failures = Collections.unmodifiableMap(failed);
+    }
+  }
+
   /** Another topic of the name takes its place at once: who waits for the old one sees it then. */
   private void update(
       Map<String, WhenceException> failed,
       String name,
       ClusterAdmin.Topic seen,
       BooleanSupplier closed) {
+    if (deletedIds.contains(seen.id())) {
+      return;
+    }
     absences.remove(name);
     FollowedTopic known = topics.get(name);
     FollowedTopic old = known == null || known.id().equals(seen.id()) ? null : known;

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
  * @param lanes how many connections to each broker fetch, with the partitions spread over them
  * @param resources what it shares with others
  * @param limits index retention and download rate
+ * @param writable whether clients may change topics
  */
 public record KafkaOptions(
     Path directory,
@@ -32,8 +33,9 @@ public record KafkaOptions(
     Timing timing,
     int lanes,
     Resources resources,
-    IndexLimits limits) {
-  /** Uses the default limits. */
+    IndexLimits limits,
+    boolean writable) {
+  /** Uses the default limits, and is read-only. */
   public KafkaOptions(
       Path directory,
       Map<String, Object> client,
@@ -42,7 +44,7 @@ public record KafkaOptions(
       Timing timing,
       int lanes,
       Resources resources) {
-    this(directory, client, topics, start, timing, lanes, resources, IndexLimits.DEFAULT);
+    this(directory, client, topics, start, timing, lanes, resources, IndexLimits.DEFAULT, false);
   }
 
   /** Copies the settings. */

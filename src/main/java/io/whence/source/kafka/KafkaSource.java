@@ -30,11 +30,14 @@ import io.whence.source.RecordScan;
 import io.whence.source.ReplicaProgress;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceKind;
+import io.whence.source.SourceWriter;
+import io.whence.source.TopicChange;
 import io.whence.source.TopicInfo;
 import io.whence.source.kafka.fetch.FetchLane;
 import io.whence.source.kafka.fetch.FetchLimits;
 import io.whence.source.kafka.fetch.direct.LeaderClient;
 import io.whence.source.kafka.fetch.direct.LogEndClient;
+import io.whence.source.kafka.fetch.produce.BatchProducer;
 import io.whence.source.kafka.index.BackfillPlanner;
 import io.whence.source.kafka.index.Backfills;
 import io.whence.source.kafka.index.IndexDemand;
@@ -52,6 +55,8 @@ import io.whence.source.kafka.replica.LeaderResponses;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
 import io.whence.source.kafka.replica.Starts;
+import io.whence.source.kafka.write.ChangeWait;
+import io.whence.source.kafka.write.KafkaWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -107,6 +112,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final Bandwidth bandwidth;
   private final IndexDemand demand;
   private final Indexer indexer;
+  private final ServedTopics served;
+  private final @Nullable KafkaWriter writer;
   private final Optional<Rebalancer> rebalancer;
   private final Optional<Cluster> cluster;
 
@@ -148,6 +155,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.refresh = newRefresh();
     this.compactions = new Compactions(name, topics::partitions, admin, options, bandwidth);
     this.indexer = newIndexer();
+    this.served = new ServedTopics(topics, filter, refresh, starts);
+    this.writer = options.writable() ? newWriter() : null;
     Rebalancer.Parts parts = new Rebalancer.Parts(topics, refresh, indexer, demand);
     this.rebalancer = membership.map(joined -> new Rebalancer(name, options, joined, parts));
     this.cluster = rebalancer.map(Rebalancer::cluster);
@@ -166,6 +175,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     ForgottenTopics forgotten =
         new ForgottenTopics(options.directory(), admin::ids, options.timing().request());
     return new TopicRefresh(name, options, () -> admin.topics(filter), topics, starts, forgotten);
+  }
+
+  private KafkaWriter newWriter() {
+    Duration request = options.timing().request();
+    Duration total = request.multipliedBy(KafkaWriter.ATTEMPTS);
+    BatchProducer producer =
+        new BatchProducer(name, options.client(), request, total, options.resources().threads());
+    return new KafkaWriter(
+        name, served, admin.client(), producer, total, options.resources().clock());
   }
 
   private Indexer newIndexer() {
@@ -475,6 +493,16 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
+  public Optional<SourceWriter> writer() {
+    return Optional.ofNullable(writer);
+  }
+
+  @Override
+  public void awaitChange(TopicChange change, Duration timeout) {
+    ChangeWait.await(served, change, Deadline.in(timeout));
+  }
+
+  @Override
   public boolean isFollower() {
     return true;
   }
@@ -518,12 +546,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private FollowedTopic existing(String topic) {
-    return topics.find(topic).orElseThrow(() -> unknown(topic));
-  }
-
-  private WhenceException unknown(String topic) {
-    refresh.requireListed();
-    return filter.exclusion(topic).orElseGet(() -> refresh.unknown(topic));
+    return served.require(topic);
   }
 
   /**
@@ -539,6 +562,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     admin.close(); // What asks the cluster just now fails, and ends.
     boolean isClosed = true;
     try {
+      if (writer != null) {
+        writer.close();
+      }
       leaders.close();
       logEnds.close();
       compactions.close();

@@ -37,7 +37,7 @@ final class TopicFilter {
     return selected;
   }
 
-  private Optional<String> exclusionCause(TopicListing topic) {
+  Optional<String> exclusionCause(TopicListing topic) {
     if (topic.isInternal() || topic.name().equals(REMOTE_LOG_METADATA)) {
       return Optional.of("it is internal to Kafka");
     }

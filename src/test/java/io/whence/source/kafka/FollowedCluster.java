@@ -118,7 +118,8 @@ public final class FollowedCluster implements AutoCloseable {
             events,
             LogEvents.NOOP,
             LogMemory.usual()),
-        limits);
+        limits,
+        false);
   }
 
   /** Returns a lane of a cluster that isn't there. */

@@ -1,0 +1,106 @@
+package io.whence.service.topic;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import io.whence.model.ClusterWait;
+import io.whence.model.TopicId;
+import io.whence.model.TopicName;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallScope;
+import io.whence.service.peer.PeerMethod;
+import io.whence.source.LogSource;
+import io.whence.source.TopicChange;
+import io.whence.v1.TopicSummary;
+import io.whence.v1.TrimLogResponse;
+import io.whence.v1.TrimResult;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays the response to a topic change until every reachable node serves it. The change is already
+ * durable, so a node that does not respond cannot fail the call; it learns of the change from
+ * Kafka.
+ *
+ * @param <Q> the message that describes the change
+ */
+public record ChangeBarrier<Q extends Message>(
+    PeerMethod<Q, Empty> method, Function<Q, TopicChange> decode) {
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  public static final ChangeBarrier<TopicSummary> CREATED =
+      of("PeerTopicCreated", TopicSummary.getDefaultInstance(), ChangeBarrier::created);
+  public static final ChangeBarrier<TopicSummary> DELETED =
+      of("PeerTopicDeleted", TopicSummary.getDefaultInstance(), ChangeBarrier::deleted);
+  public static final ChangeBarrier<TrimLogResponse> TRIMMED =
+      of("PeerLogsTrimmed", TrimLogResponse.getDefaultInstance(), ChangeBarrier::trimmed);
+
+  private static <Q extends Message> ChangeBarrier<Q> of(
+      String name, Q prototype, Function<Q, TopicChange> decode) {
+    return new ChangeBarrier<>(
+        new PeerMethod<>(name, prototype, Empty.getDefaultInstance()), decode);
+  }
+
+  /** Handles the notification from the node that made the change. */
+  public Empty receive(Q change, CallScope scope) {
+    await(change, scope.source(""), scope);
+    return Empty.getDefaultInstance();
+  }
+
+  /** Blocks for this node and its peers. Peers are notified even if the client has cancelled. */
+  void await(Q change, LogSource source, CallScope scope) {
+    if (!source.isFollower()) {
+      return;
+    }
+    CompletableFuture<?>[] peers =
+        scope.peers().cluster(source).stream()
+            .flatMap(
+                cluster ->
+                    cluster.members().stream()
+                        .filter(member -> !member.id().equals(cluster.self().id())))
+            .map(
+                member ->
+                    scope
+                        .peers()
+                        .peer(source, member)
+                        .call(method, change, MAX_WAIT)
+                        .handle((response, failure) -> true))
+            .toArray(CompletableFuture<?>[]::new);
+    try (ClusterWait unused = beginWait()) {
+      source.awaitChange(decode.apply(change), MAX_WAIT);
+      CompletableFuture.allOf(peers).join();
+    }
+  }
+
+  private static @Nullable ClusterWait beginWait() {
+    try {
+      return ClusterWait.begin();
+    } catch (WhenceException overloaded) {
+      return null; // Keep the pool slot: a completed write must not be reported as rejected.
+    }
+  }
+
+  private static TopicChange created(TopicSummary topic) {
+    TopicName.requireValid(topic.getTopic());
+    return new TopicChange.Created(
+        topic.getTopic(), TopicId.parse(topic.getTopicId()), topic.getPartitionCount());
+  }
+
+  private static TopicChange deleted(TopicSummary topic) {
+    return new TopicChange.Deleted(topic.getTopic(), TopicId.parse(topic.getTopicId()));
+  }
+
+  private static TopicChange trimmed(TrimLogResponse response) {
+    return new TopicChange.Trimmed(
+        response.getResultsList().stream()
+            .filter(TrimResult::hasLogStartOffset)
+            .collect(
+                Collectors.toMap(
+                    result -> new TopicPartition(result.getTopic(), result.getPartition()),
+                    TrimResult::getLogStartOffset,
+                    Math::max)));
+  }
+}

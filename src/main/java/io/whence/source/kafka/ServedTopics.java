@@ -1,0 +1,51 @@
+package io.whence.source.kafka;
+
+import io.whence.model.TopicId;
+import io.whence.model.WhenceException;
+import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.Starts;
+import io.whence.source.kafka.write.TopicCatalog;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Combines the followed topics with the reasons why others are not served. Thread safety:
+ * thread-safe.
+ */
+record ServedTopics(ClusterTopics topics, TopicFilter filter, TopicRefresh refresh, Starts starts)
+    implements TopicCatalog {
+  @Override
+  public Optional<FollowedTopic> find(String name) {
+    return topics.find(name);
+  }
+
+  @Override
+  public FollowedTopic require(String name) {
+    return topics.find(name).orElseThrow(() -> unknown(name));
+  }
+
+  private WhenceException unknown(String name) {
+    refresh.requireListed();
+    return filter.exclusion(name).orElseGet(() -> refresh.unknown(name));
+  }
+
+  @Override
+  public Optional<String> exclusionCause(String name) {
+    refresh.requireListed();
+    return filter.exclusionCause(new TopicListing(name, Uuid.ZERO_UUID, false));
+  }
+
+  @Override
+  public void created(String name, TopicId id, int partitionCount) {
+    if (refresh.isListed() && exclusionCause(name).isEmpty()) {
+      topics.created(name, new ClusterAdmin.Topic(id, partitionCount), refresh::hasEnded);
+      starts.ask();
+    }
+  }
+
+  @Override
+  public void deleted(String name, TopicId id) {
+    topics.deleted(name, id);
+  }
+}

@@ -1,0 +1,55 @@
+package io.whence.source.kafka.write;
+
+import io.whence.kafka.Deadline;
+import io.whence.model.TopicPartition;
+import io.whence.source.TopicChange;
+import io.whence.source.kafka.replica.FollowedPartition;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** Brings this node's topics and replicas up to date with an acknowledged change. */
+public final class ChangeWait {
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private ChangeWait() {}
+
+  /** Blocks at most until the deadline, apart from the time needed to open or delete replicas. */
+  public static void await(TopicCatalog topics, TopicChange change, Deadline deadline) {
+    if (change instanceof TopicChange.Created created) {
+      topics.created(created.topic(), created.id(), created.partitionCount());
+      // The first fetches can fail while metadata spreads, and lookups would report that.
+      until(
+          deadline,
+          () ->
+              topics.find(created.topic()).stream()
+                  .flatMap(topic -> topic.partitions().stream())
+                  .allMatch(replica -> replica.bounds().isPresent()));
+    } else if (change instanceof TopicChange.Deleted deleted) {
+      topics.deleted(deleted.topic(), deleted.id());
+    } else if (change instanceof TopicChange.Trimmed trimmed) {
+      trimmed
+          .logStarts()
+          .forEach(
+              (partition, start) -> until(deadline, () -> !servesBelow(topics, partition, start)));
+    }
+  }
+
+  private static boolean servesBelow(TopicCatalog topics, TopicPartition partition, long offset) {
+    return topics
+        .find(partition.topic())
+        .filter(topic -> topic.hosts(partition.partition()))
+        .map(topic -> topic.partition(partition.partition()))
+        .filter(FollowedPartition::isCaughtUp)
+        .flatMap(FollowedPartition::bounds)
+        .filter(bounds -> bounds.logStartOffset() < offset)
+        .isPresent();
+  }
+
+  private static void until(Deadline deadline, BooleanSupplier condition) {
+    while (!condition.getAsBoolean()
+        && !deadline.isOver()
+        && !Thread.currentThread().isInterrupted()) {
+      deadline.pause(POLL_NANOS);
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.whence.source.kafka.write;
+
+import io.whence.kafka.RenewedAdmin;
+import io.whence.log.leader.AppendBatch;
+import io.whence.model.Cancellation;
+import io.whence.model.ClusterWait;
+import io.whence.model.ErrorReason;
+import io.whence.model.OffsetRange;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.SourceWriter;
+import io.whence.source.TopicInfo;
+import io.whence.source.kafka.fetch.produce.BatchProducer;
+import io.whence.source.kafka.replica.FollowedTopic;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+
+/**
+ * Writes to the topics of a Kafka source. Only served, non-internal topics can be changed. Thread
+ * safety: thread-safe.
+ */
+public final class KafkaWriter implements SourceWriter, AutoCloseable {
+  /** A write gets this many request timeouts, which by default outlasts a leader election. */
+  public static final int ATTEMPTS = 3;
+
+  /** Covers Kafka's internal topics and the state topic of every Whence cluster. */
+  private static final String INTERNAL_PREFIX = "__";
+
+  private final String source;
+  private final TopicCatalog topics;
+  private final TopicAdmin admin;
+  private final BatchProducer producer;
+  private final InstantSource clock;
+
+  /** Takes ownership of the producer. {@code timeout} bounds each AdminClient call. */
+  public KafkaWriter(
+      String source,
+      TopicCatalog topics,
+      RenewedAdmin admin,
+      BatchProducer producer,
+      Duration timeout,
+      InstantSource clock) {
+    this.source = source;
+    this.topics = topics;
+    this.admin = new TopicAdmin(admin, timeout);
+    this.producer = producer;
+    this.clock = clock;
+  }
+
+  @Override
+  public TopicInfo createTopic(String topic, int partitionCount, Map<String, String> config) {
+    rejectInternal(topic);
+    Optional<String> exclusion = topics.exclusionCause(topic);
+    if (exclusion.isPresent()) {
+      throw WhenceException.of(
+          ErrorReason.INVALID_ARGUMENT,
+          "topic: source '"
+              + source
+              + "' would not serve '"
+              + topic
+              + "' because "
+              + exclusion.get(),
+          "field",
+          "topic",
+          "value",
+          topic);
+    }
+    try (ClusterWait unused = ClusterWait.begin()) {
+      try {
+        return publish(admin.create(topic, partitionCount, config));
+      } catch (TopicExistsException e) {
+        // Clients that create a topic if it is absent use it next, so it must be visible too.
+        TopicInfo existing = publish(admin.describe(topic));
+        throw WhenceException.of(
+            ErrorReason.TOPIC_EXISTS,
+            "topic '" + topic + "' already exists; delete it first, or choose another name",
+            "topic",
+            topic,
+            "topic_id",
+            existing.topicId().orElseThrow());
+      }
+    } catch (KafkaException e) {
+      throw AdminErrors.withSetting(AdminErrors.of(source, topic, "create", "CREATE", e), config);
+    }
+  }
+
+  private TopicInfo publish(TopicInfo topic) {
+    admin.awaitLeaders(topic);
+    topics.created(topic.name(), topic.topicId().orElseThrow(), topic.partitionCount());
+    return topic;
+  }
+
+  @Override
+  public TopicInfo deleteTopic(String name, Optional<TopicId> expected) {
+    FollowedTopic topic = writable(name);
+    if (expected.isPresent() && !expected.get().equals(topic.id())) {
+      throw WhenceException.of(
+          ErrorReason.STALE_TOPIC,
+          "topic_id: topic '%s' has ID %s, not %s; it may have been recreated"
+              .formatted(name, topic.id(), expected.get()),
+          "topic",
+          name,
+          "topic_id",
+          topic.id());
+    }
+    try (ClusterWait unused = ClusterWait.begin()) {
+      try {
+        admin.delete(name, topic.id());
+      } catch (UnknownTopicIdException e) {
+        topics.deleted(name, topic.id());
+        throw e;
+      }
+      topics.deleted(name, topic.id());
+      return topic.info();
+    } catch (KafkaException e) {
+      throw AdminErrors.of(source, name, "delete", "DELETE", e);
+    }
+  }
+
+  @Override
+  public CompletionStage<OffsetRange> append(TopicPartition partition, AppendBatch batch) {
+    return producer.send(
+        topicId(partition), partition, batch.records(), batch.codec(), clock.millis());
+  }
+
+  @Override
+  public List<CompletableFuture<Long>> trim(List<Trim> trims, Cancellation cancellation) {
+    TrimBatch batch = new TrimBatch(source, admin);
+    List<CompletableFuture<Long>> results = new ArrayList<>();
+    try (ClusterWait unused = ClusterWait.begin()) {
+      for (Trim trim : trims) {
+        try {
+          cancellation.check();
+          writable(trim.partition().topic()).identify(trim.partition().partition());
+          results.add(batch.add(trim));
+        } catch (WhenceException e) {
+          results.add(CompletableFuture.failedFuture(e));
+        }
+      }
+      batch.flush();
+    }
+    return results;
+  }
+
+  private TopicId topicId(TopicPartition partition) {
+    return writable(partition.topic()).identify(partition.partition()).topicId();
+  }
+
+  private FollowedTopic writable(String topic) {
+    rejectInternal(topic);
+    return topics.require(topic);
+  }
+
+  private static void rejectInternal(String topic) {
+    if (topic.startsWith(INTERNAL_PREFIX)) {
+      throw WhenceException.of(
+          ErrorReason.INTERNAL_TOPIC,
+          "topic: '"
+              + topic
+              + "' is read-only; names that start with __ are reserved for internal topics",
+          "topic",
+          topic);
+    }
+  }
+
+  @Override
+  public void close() {
+    producer.close();
+  }
+}

@@ -1,0 +1,166 @@
+package io.whence.source.kafka.write;
+
+import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaText;
+import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.TopicIds;
+import io.whence.model.TopicId;
+import io.whence.source.SourceWriter;
+import io.whence.source.TopicInfo;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.DeleteRecordsOptions;
+import org.apache.kafka.clients.admin.DeleteTopicsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * The blocking AdminClient calls behind writes. They throw {@link KafkaException}. Thread safety:
+ * thread-safe.
+ */
+final class TopicAdmin {
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final RenewedAdmin admin;
+  private final Duration timeout;
+  private final int timeoutMs;
+
+  TopicAdmin(RenewedAdmin admin, Duration timeout) {
+    this.admin = admin;
+    this.timeout = timeout;
+    this.timeoutMs = Math.toIntExact(timeout.toMillis());
+  }
+
+  /** Creates a topic with the brokers' default replication factor. */
+  TopicInfo create(String name, int partitionCount, Map<String, String> config) {
+    NewTopic topic =
+        new NewTopic(name, Optional.of(partitionCount), Optional.empty()).configs(config);
+    CreateTopicsResult result =
+        admin.client().createTopics(List.of(topic), new CreateTopicsOptions().timeoutMs(timeoutMs));
+    get(result.all());
+    // The client withholds the ID without the DESCRIBE_CONFIGS ACL.
+    Uuid reported =
+        result
+            .topicId(name)
+            .toCompletionStage()
+            .exceptionally(failure -> Uuid.ZERO_UUID)
+            .toCompletableFuture()
+            .join();
+    TopicId id =
+        reported.equals(Uuid.ZERO_UUID)
+            ? describe(name).topicId().orElseThrow()
+            : TopicId.parse(reported.toString());
+    return new TopicInfo(name, id, partitionCount, config);
+  }
+
+  TopicInfo describe(String name) {
+    TopicDescription topic =
+        whenKnown(() -> admin.client().describeTopics(List.of(name)).allTopicNames())
+            .values()
+            .iterator()
+            .next();
+    return new TopicInfo(name, TopicIds.of(topic), topic.partitions().size(), Map.of());
+  }
+
+  /** Waits until every leader has opened its log, which happens after the controller responds. */
+  void awaitLeaders(TopicInfo topic) {
+    Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+    for (int number = 0; number < topic.partitionCount(); number++) {
+      ends.put(new TopicPartition(topic.name(), number), OffsetSpec.latest());
+    }
+    try {
+      whenKnown(
+          () ->
+              admin
+                  .client()
+                  .listOffsets(ends, new ListOffsetsOptions().timeoutMs(timeoutMs))
+                  .all());
+    } catch (KafkaException e) {
+      // The topic exists. Partitions without a leader report that when they are used.
+    }
+  }
+
+  void delete(String name, TopicId id) {
+    TopicCollection topic =
+        id.isPlaceholder()
+            ? TopicCollection.ofTopicNames(List.of(name))
+            : TopicCollection.ofTopicIds(List.of(TopicIds.toKafka(id)));
+    get(admin.client().deleteTopics(topic, new DeleteTopicsOptions().timeoutMs(timeoutMs)).all());
+  }
+
+  /**
+   * Sends trims of distinct partitions together. The returned function waits for a trim's log start
+   * offset.
+   */
+  ToLongFunction<SourceWriter.Trim> deleteRecords(List<SourceWriter.Trim> trims) {
+    Map<TopicPartition, RecordsToDelete> request = new HashMap<>();
+    trims.forEach(
+        trim -> request.put(partition(trim), RecordsToDelete.beforeOffset(trim.beforeOffset())));
+    var results =
+        admin
+            .client()
+            .deleteRecords(request, new DeleteRecordsOptions().timeoutMs(timeoutMs))
+            .lowWatermarks();
+    return trim -> get(Objects.requireNonNull(results.get(partition(trim)))).lowWatermark();
+  }
+
+  long offset(SourceWriter.Trim trim, OffsetSpec spec) {
+    return get(admin
+            .client()
+            .listOffsets(Map.of(partition(trim), spec))
+            .partitionResult(partition(trim)))
+        .offset();
+  }
+
+  private static TopicPartition partition(SourceWriter.Trim trim) {
+    return new TopicPartition(trim.partition().topic(), trim.partition().partition());
+  }
+
+  /** Retries while the broker's metadata lags behind the controller's. */
+  private <T> T whenKnown(Supplier<KafkaFuture<T>> request) {
+    Deadline deadline = Deadline.in(timeout);
+    while (true) {
+      try {
+        return get(request.get());
+      } catch (UnknownTopicOrPartitionException e) {
+        if (deadline.isOver()) {
+          throw new KafkaException("the brokers have no metadata for the topic yet", e);
+        }
+        deadline.pause(RETRY_NANOS);
+      }
+    }
+  }
+
+  private <T> T get(KafkaFuture<T> future) {
+    try {
+      return future.get(2L * timeoutMs, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw e.getCause() instanceof KafkaException cause
+          ? cause
+          : new KafkaException(KafkaText.of(e), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new KafkaException("the server is shutting down", e);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package io.whence.source.kafka.write;
+
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.SourceWriter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+
+/**
+ * Groups one call's trims into DeleteRecords requests, each of which waits for the followers.
+ * Thread safety: single-writer.
+ */
+final class TrimBatch {
+  private final String source;
+  private final TopicAdmin admin;
+  private final Map<TopicPartition, Entry> pending = new HashMap<>();
+
+  private record Entry(SourceWriter.Trim trim, CompletableFuture<Long> result) {}
+
+  TrimBatch(String source, TopicAdmin admin) {
+    this.source = source;
+    this.admin = admin;
+  }
+
+  /** Returns a result that is complete after {@link #flush}. */
+  CompletableFuture<Long> add(SourceWriter.Trim trim) {
+    if (pending.containsKey(trim.partition())) {
+      flush();
+    }
+    Entry entry = new Entry(trim, new CompletableFuture<>());
+    pending.put(trim.partition(), entry);
+    return entry.result();
+  }
+
+  void flush() {
+    if (pending.isEmpty()) {
+      return;
+    }
+    ToLongFunction<SourceWriter.Trim> starts =
+        admin.deleteRecords(pending.values().stream().map(Entry::trim).toList());
+    for (Entry entry : pending.values()) {
+      try {
+        entry.result().complete(starts.applyAsLong(entry.trim()));
+      } catch (KafkaException e) {
+        entry.result().completeExceptionally(error(entry.trim(), e));
+      }
+    }
+    pending.clear();
+  }
+
+  private WhenceException error(SourceWriter.Trim trim, KafkaException failure) {
+    if (failure instanceof OffsetOutOfRangeException) {
+      try {
+        long start = admin.offset(trim, OffsetSpec.earliest());
+        long end = admin.offset(trim, OffsetSpec.latest());
+        return WhenceException.of(
+            ErrorReason.OFFSET_OUT_OF_RANGE,
+            "before_offset: " + trim.beforeOffset() + " is above the high watermark " + end,
+            "offset",
+            trim.beforeOffset(),
+            "log_start_offset",
+            start,
+            "end_offset",
+            end);
+      } catch (KafkaException e) {
+        // Report the rejection without the bounds.
+      }
+    }
+    KafkaException cause =
+        failure instanceof PolicyViolationException
+            ? new PolicyViolationException(
+                "Kafka trims only topics whose cleanup.policy includes delete")
+            : failure;
+    return AdminErrors.of(source, trim.partition().topic(), "trim", "DELETE", cause);
+  }
+}
