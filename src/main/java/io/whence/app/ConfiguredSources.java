@@ -8,6 +8,7 @@ import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.GroupMetrics;
 import io.whence.ops.KafkaMetrics;
+import io.whence.service.peer.Peers;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -24,6 +25,7 @@ class ConfiguredSources implements SourcePlan {
   private final GroupMetrics groupMetrics;
   private final LogMemory memory;
   private final KafkaMetrics kafkaMetrics;
+  private final Peers peers;
 
   ConfiguredSources(
       WhenceConfig config,
@@ -31,7 +33,9 @@ class ConfiguredSources implements SourcePlan {
       LogEvents events,
       GroupMetrics groupMetrics,
       LogMemory memory,
-      KafkaMetrics kafkaMetrics) {
+      KafkaMetrics kafkaMetrics,
+      Peers peers) {
+    this.peers = peers;
     this.config = config;
     this.clock = clock;
     this.events = events;
@@ -57,7 +61,7 @@ class ConfiguredSources implements SourcePlan {
 
   private SourceLifecycle followed(String name, KafkaConfig kafka) {
     Path directory = kafka.dir().orElseGet(() -> besideData("-kafka").resolve(name));
-    Following shared = new Following(clock, events, memory, kafkaMetrics);
+    Following shared = new Following(clock, events, memory, kafkaMetrics, peers);
     return new KafkaLifecycle(
         name,
         kafka,

@@ -3,6 +3,7 @@ package io.whence.app;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.KafkaMetrics;
+import io.whence.service.peer.Peers;
 import java.time.InstantSource;
 
 /**
@@ -12,5 +13,7 @@ import java.time.InstantSource;
  * @param events is told what happens to logs
  * @param memory what all logs share
  * @param metrics shows how they are
+ * @param peers the other nodes of the cluster
  */
-record Following(InstantSource clock, LogEvents events, LogMemory memory, KafkaMetrics metrics) {}
+record Following(
+    InstantSource clock, LogEvents events, LogMemory memory, KafkaMetrics metrics, Peers peers) {}

@@ -13,6 +13,8 @@ import io.whence.commit.lag.LagReader;
 import io.whence.commit.lag.LagSurvey;
 import io.whence.kafka.ClientProperties;
 import io.whence.ops.KafkaMetrics;
+import io.whence.service.peer.Peers;
+import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogSource;
 import io.whence.source.kafka.KafkaOptions;
 import io.whence.source.kafka.KafkaSource;
@@ -47,6 +49,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private final KafkaConfig config;
   private final GroupsConfig groupsConfig;
   private final KafkaMetrics metrics;
+  private final Peers peers;
   private final Path directory;
   private final Optional<ClusterOptions> membership;
   private final KafkaOptions.Resources resources;
@@ -77,6 +80,7 @@ final class KafkaLifecycle implements SourceLifecycle {
     this.directory = directory;
     this.groupsConfig = groupsConfig;
     this.metrics = shared.metrics();
+    this.peers = shared.peers();
     NamedThreads threads = new NamedThreads("whence-kafka-" + name);
     this.scheduler = new PeriodicThread(threads);
     this.committer = Executors.newFixedThreadPool(COMMIT_THREADS, threads);
@@ -149,7 +153,8 @@ final class KafkaLifecycle implements SourceLifecycle {
             opened,
             () -> offsets.groups(wanted.asMatchPredicate().and(owned)),
             new LagReader(),
-            resources.clock());
+            resources.clock(),
+            () -> PeerReplicas.oneRound(peers));
     return LagLooks.start(
         name, survey, metrics.lags(name, config.lagMaxSeries()), config.lagInterval());
   }

@@ -26,8 +26,8 @@ public interface Cluster {
   /** Returns all live members in rendezvous order; the first one owns the consumer group. */
   List<Member> owners(String group);
 
-  /** Returns the random secret that this process presents to its peers. */
-  String token();
+  /** Returns a credential of this process that only {@code recipient} accepts. */
+  String token(Member recipient);
 
   /** Returns the live member that a token belongs to. */
   Optional<Member> authenticate(String token);

@@ -84,7 +84,7 @@ public final class GrpcPeerChannel implements PeerChannel {
       MethodDescriptor<Q, R> method, CallOptions options, Q request, Consumer<R> onMessage) {
     Metadata headers = new Metadata();
     headers.put(PeerGrpcService.SOURCE, source);
-    headers.put(PeerGrpcService.TOKEN, cluster.token());
+    headers.put(PeerGrpcService.TOKEN, cluster.token(member));
     // Pings and started writes must outlive the client call whose context is current.
     Context previous = Context.ROOT.attach();
     try {

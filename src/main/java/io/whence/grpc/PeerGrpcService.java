@@ -113,7 +113,7 @@ public final class PeerGrpcService {
     PeerIdentity peer = Objects.requireNonNull(caller.peer());
     return Contexts.interceptCall(
         Context.current().withValue(GrpcContexts.CALLER, caller),
-        presenting(peer.cluster().token(), call),
+        presenting(peer.cluster().token(peer.member()), call),
         headers,
         handler);
   }

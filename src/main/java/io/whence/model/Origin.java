@@ -7,5 +7,7 @@ public enum Origin {
   /** Index data in memory and records read from the log. */
   LOG_SCAN,
   /** A broker of the cluster that is followed, which is not exact in some cases. */
-  BROKER
+  BROKER,
+  /** Another node's replica. */
+  PEER
 }

@@ -25,11 +25,15 @@ import io.whence.service.group.GroupListing;
 import io.whence.service.group.LagHandler;
 import io.whence.service.group.PlanResetHandler;
 import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.lookup.ForwardedLookup;
 import io.whence.service.lookup.HistogramHandler;
 import io.whence.service.lookup.OffsetHandler;
 import io.whence.service.lookup.TimestampLookup;
 import io.whence.service.lookup.WindowHandler;
 import io.whence.service.lookup.Workspaces;
+import io.whence.service.peer.PeerMethod;
+import io.whence.service.peer.Peers;
+import io.whence.service.routing.SearchHandler;
 import io.whence.service.topic.AppendHandler;
 import io.whence.service.topic.ChangeBarrier;
 import io.whence.service.topic.ExportHandler;
@@ -87,6 +91,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * Declares every RPC with its permission, worker pool and handler. Transports pass these to the
@@ -136,7 +141,8 @@ public final class Operations {
   public Operations(
       PartitionResolver resolver, Watches watches, ResetPlans plans, InstantSource clock) {
     Workspaces workspaces = new Workspaces();
-    peerRoutes = peerRoutes();
+    peerRoutes =
+        Stream.concat(lookupRoutes(resolver, watches, workspaces), peerRoutes().stream()).toList();
 
     resolveTimestamp =
         new Operation.Sliced<>(
@@ -192,6 +198,29 @@ public final class Operations {
       BiFunction<Q, CallScope, Uni<R>> handler,
       ToIntFunction<R> resultCount) {
     return new Operation.Pooled<>(name, permission, WorkerPool.WRITES, handler, resultCount);
+  }
+
+  private static Stream<PeerRoute> lookupRoutes(
+      PartitionResolver resolver, Watches watches, Workspaces workspaces) {
+    return Stream.of(
+        new PeerRoute.Unary<>(
+            PeerMethod.TIMESTAMPS,
+            new Operation.Sliced<>(
+                PeerMethod.TIMESTAMPS.name(),
+                LOOKUP,
+                (request, scope) -> new ForwardedLookup(resolver, request, scope, workspaces))),
+        new PeerRoute.Unary<>(
+            PeerMethod.SEARCH,
+            lookup(PeerMethod.SEARCH.name(), LOOKUP, new SearchHandler(resolver)::handle)),
+        new PeerRoute.Unary<>(
+            PeerMethod.INDEX,
+            lookup(
+                PeerMethod.INDEX.name(),
+                LOOKUP,
+                sync((request, scope) -> Peers.indexLocally(request, scope.source(""))))),
+        new PeerRoute.Streaming<>(
+            PeerMethod.WATCH,
+            new Operation.Streaming<>(PeerMethod.WATCH.name(), LOOKUP, watches::watchForPeer)));
   }
 
   private static <Q, R> BiFunction<Q, CallScope, Uni<R>> sync(BiFunction<Q, CallScope, R> handler) {

@@ -14,28 +14,38 @@ import io.whence.remote.Brokers;
 import io.whence.remote.RemoteLog;
 import io.whence.remote.RemoteSearch;
 import io.whence.remote.ScanLimits;
+import io.whence.resolve.CombinedView;
 import io.whence.resolve.LogView;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends a request's {@link PartitionReads} to offsets that are not indexed. Read the views inside
- * {@link #resolveAll}, after {@link PartitionReads#confirm}. Thread safety: one thread at a time.
+ * Extends a request's {@link PartitionReads} to partitions on other nodes and to offsets that are
+ * not indexed. Read the views inside {@link #resolveAll}, after {@link PartitionReads#confirm}.
+ * Thread safety: one thread at a time.
  */
 public final class LogViews {
   private final PartitionReads reads;
   private final LookupRounds rounds;
   private final Cancellation cancellation;
-  private final Map<Key, LogView> remoteViews = new HashMap<>();
+  private final Map<Key, CombinedView> remoteViews = new HashMap<>();
   private final Map<Key, RemoteSearch> leaders = new HashMap<>();
+
+  /** Why partitions have no local replica. One that appears later is ignored (I4). */
+  private final Map<TopicPartition, WhenceException> missing = new HashMap<>();
 
   private record Key(TopicPartition partition, IsolationLevel isolation) {}
 
   public LogViews(PartitionReads reads, ScanLimits limits, BrokerWait wait) {
-    this(reads, new LookupRounds(limits, wait), wait.cancellation());
+    this(reads, limits, wait, PeerViews.NONE);
+  }
+
+  public LogViews(PartitionReads reads, ScanLimits limits, BrokerWait wait, PeerViews peers) {
+    this(reads, new LookupRounds(limits, wait, peers), wait.cancellation());
   }
 
   private LogViews(PartitionReads reads, LookupRounds rounds, Cancellation cancellation) {
@@ -76,26 +86,42 @@ public final class LogViews {
     if (view != null) {
       return view;
     }
+    WhenceException cause = missing.get(partition);
+    if (cause != null) {
+      return withoutReplica(key, cause);
+    }
     LogSnapshot log;
     try {
       reads.requireReplica(partition);
       log = reads.snapshot(partition);
     } catch (WhenceException e) {
-      if (!reads.canFallBack(e)) {
+      if (!PartitionReads.isUnindexed(e)) {
         throw e;
       }
-      reads.requireConfirmed(partition);
-      return keep(key, null, new RemoteSearch(open(key, null), e.reason(), Long.MAX_VALUE));
+      missing.put(partition, e);
+      return withoutReplica(key, e);
     }
     UnfollowedHead head = log.head();
     if (head == null || !reads.canFallBack()) {
-      return new LogView(log, null, isolation, cancellation);
+      return new CombinedView(log, null, isolation, cancellation);
     }
     LogBounds bounds =
         new LogBounds(head.startOffset(), Math.min(head.endOffset(), log.endOffset(isolation)));
     long maxMs =
         head.belowMs() == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(0, head.belowMs()) - 1;
     return keep(key, log, new RemoteSearch(open(key, bounds), ErrorReason.NOT_FOLLOWED, maxMs));
+  }
+
+  private LogView withoutReplica(Key key, WhenceException cause) {
+    Optional<LogView> peer = rounds.peers().view(reads, key.partition(), key.isolation());
+    if (peer.isPresent()) {
+      return peer.get();
+    }
+    if (!reads.canFallBack()) {
+      throw cause;
+    }
+    reads.requireConfirmed(key.partition());
+    return keep(key, null, new RemoteSearch(open(key, null), cause.reason(), Long.MAX_VALUE));
   }
 
   /** Returns a search of the leader's whole log, for positions that no replica has. */
@@ -114,15 +140,16 @@ public final class LogViews {
   }
 
   private LogView keep(Key key, @Nullable LogSnapshot log, RemoteSearch remote) {
-    LogView view = new LogView(log, remote, key.isolation(), cancellation);
+    CombinedView view = new CombinedView(log, remote, key.isolation(), cancellation);
     remoteViews.put(key, view);
     return view;
   }
 
   /** Returns the staleness of a view, which is 0 if it was read entirely from the leader. */
   public long stalenessMs(TopicPartition partition, IsolationLevel isolation) {
-    return view(partition, isolation).snapshot().isEmpty()
-        ? 0
+    LogView view = view(partition, isolation);
+    return view.snapshot().isEmpty()
+        ? view.remoteStalenessMs()
         : reads.source().stalenessMs(partition);
   }
 
@@ -133,6 +160,6 @@ public final class LogViews {
         (key, view) ->
             view.missedFromMs()
                 .ifPresent(ms -> topics.merge(key.partition().topic(), ms, Math::min)));
-    topics.forEach(reads.source()::requestIndex);
+    topics.forEach((topic, fromMs) -> rounds.peers().requestIndex(reads.source(), topic, fromMs));
   }
 }

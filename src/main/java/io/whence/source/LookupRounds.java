@@ -21,8 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a request's lookups, exchanging rounds of requests with the brokers until none is suspended.
- * Thread safety: one thread at a time.
+ * Runs a request's lookups, exchanging rounds of requests with peers and brokers until none is
+ * suspended. Thread safety: one thread at a time.
  */
 final class LookupRounds {
   private static final Duration BACKOFF = Duration.ofMillis(25);
@@ -33,11 +33,17 @@ final class LookupRounds {
 
   private final ScanLimits limits;
   private final BrokerWait wait;
+  private final PeerViews peers;
   private @Nullable RemoteReads reads;
 
-  LookupRounds(ScanLimits limits, BrokerWait wait) {
+  LookupRounds(ScanLimits limits, BrokerWait wait, PeerViews peers) {
+    this.peers = peers;
     this.limits = limits;
     this.wait = wait;
+  }
+
+  PeerViews peers() {
+    return peers;
   }
 
   RemoteLog open(Brokers brokers, Brokers.Target target, @Nullable LogBounds bounds) {
@@ -56,14 +62,19 @@ final class LookupRounds {
     }
     return Multi.createBy()
         .repeating()
-        .uni(() -> exchange().replaceWith(batch::resume))
+        .uni(
+            () ->
+                peers
+                    .exchange(wait)
+                    .orElseGet(this::exchangeWithBrokers)
+                    .replaceWith(batch::resume))
         .until(done -> done)
         .collect()
         .last()
         .replaceWith(results);
   }
 
-  private Uni<Void> exchange() {
+  private Uni<Void> exchangeWithBrokers() {
     RemoteReads remote = Objects.requireNonNull(reads, "a remote log");
     Round round = remote.nextRound().orElse(null);
     if (round == null) {

@@ -107,13 +107,16 @@ public final class PartitionReads {
 
   /** Returns whether {@link LogViews} can serve a read that failed on the replica. */
   public boolean canFallBack(RuntimeException localFailure) {
+    return isUnindexed(localFailure) && canFallBack();
+  }
+
+  static boolean isUnindexed(RuntimeException localFailure) {
     return localFailure instanceof WhenceException known
-        && (known.reason() == ErrorReason.NOT_FOLLOWED || known.reason() == ErrorReason.NOT_READY)
-        && canFallBack();
+        && (known.reason() == ErrorReason.NOT_FOLLOWED || known.reason() == ErrorReason.NOT_READY);
   }
 
   /** Throws if {@link #confirm} found no usable replica, even if one has caught up since. */
-  void requireReplica(TopicPartition partition) {
+  public void requireReplica(TopicPartition partition) {
     WhenceException failure = unconfirmed == null ? null : unconfirmed.get(partition);
     if (failure != null && canFallBack(failure)) {
       throw failure;
@@ -329,6 +332,16 @@ public final class PartitionReads {
       deferred.set(partition);
       hasDeferred = true;
       return true;
+    }
+
+    /** Returns the partition count, or 0 if the topic is unavailable. */
+    public int count() {
+      return count;
+    }
+
+    /** See {@link PartitionLogs#isLocal}. */
+    public boolean isLocal(int partition) {
+      return logs().isLocal(partition);
     }
 
     public boolean isDeferred(int partition) {

@@ -14,6 +14,7 @@ import io.whence.app.config.WhenceConfig;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.KafkaMetrics;
+import io.whence.service.peer.Peers;
 import io.whence.source.LogSource;
 import io.whence.source.SourceHealth.State;
 import io.whence.testkit.KafkaBroker;
@@ -84,7 +85,8 @@ class KafkaLifecycleIT {
                 InstantSource.system(),
                 LogEvents.NOOP,
                 LogMemory.usual(),
-                new KafkaMetrics(registry)),
+                new KafkaMetrics(registry),
+                Peers.NONE),
             Optional.empty());
     source = lifecycle.open();
   }

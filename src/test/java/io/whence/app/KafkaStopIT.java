@@ -14,6 +14,7 @@ import io.whence.app.config.WhenceConfig;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.KafkaMetrics;
+import io.whence.service.peer.Peers;
 import io.whence.source.LogSource;
 import io.whence.source.SourceHealth.State;
 import io.whence.testkit.KafkaBroker;
@@ -50,7 +51,8 @@ class KafkaStopIT {
         config.kafka().get(name),
         directory.resolve(name),
         config.groups(),
-        new Following(InstantSource.system(), LogEvents.NOOP, LogMemory.usual(), metrics),
+        new Following(
+            InstantSource.system(), LogEvents.NOOP, LogMemory.usual(), metrics, Peers.NONE),
         Optional.empty());
   }
 

@@ -64,14 +64,16 @@ class LayersTest {
       commit.lag: commit resolve
       commit.reset: commit resolve
       v1:
+      v1.peer: v1
       auth: model
       service.access: auth commit.format
-      service.peer: source v1
+      service.peer: source v1.peer
       service.call: service.access service.peer
       service.request: service.call resolve
-      service.lookup: service.request
+      service.routing: service.request
+      service.lookup: service.routing
       service.watch: service.lookup
-      service.group: service.request commit.lag commit.reset
+      service.group: service.routing commit.lag commit.reset
       service.topic: service.request
       service: service.watch service.group service.topic
       grpc: service

@@ -21,6 +21,7 @@ import io.whence.ops.CallMetrics;
 import io.whence.ops.GroupMetrics;
 import io.whence.ops.KafkaMetrics;
 import io.whence.ops.LogMetrics;
+import io.whence.ops.PeerMetrics;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.State;
 import io.whence.source.kafka.KafkaEvents;
@@ -67,6 +68,7 @@ class OperationsTest {
   @Inject GroupMetrics groupMetrics;
 
   @Inject KafkaMetrics kafkaMetrics;
+  @Inject PeerMetrics peerMetrics;
 
   @TestHTTPResource("/q/health/ready")
   URI ready;
@@ -172,6 +174,7 @@ class OperationsTest {
     logMetrics.warned(PARTITION, "a test");
     groupMetrics.warned("embedded", "a test");
     follow();
+    peerMetrics.onUnreachable("prod", 0);
     String scraped = get(prometheus).body();
     assertThat(labelsByName(scraped))
         .isEqualTo(documented(Files.readString(Path.of("docs/metrics.md"))));

@@ -18,6 +18,7 @@ import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
+import io.whence.source.PeerViews;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,6 +40,7 @@ public final class LagSurvey {
   private final Supplier<GroupsRead> groups;
   private final LagReader reader;
   private final InstantSource clock;
+  private final Supplier<PeerViews> peers;
 
   /**
    * Makes a survey.
@@ -48,6 +50,17 @@ public final class LagSurvey {
    */
   public LagSurvey(
       LogSource source, Supplier<GroupsRead> groups, LagReader reader, InstantSource clock) {
+    this(source, groups, reader, clock, () -> PeerViews.NONE);
+  }
+
+  /** Creates a survey that also reads the replicas of other nodes. */
+  public LagSurvey(
+      LogSource source,
+      Supplier<GroupsRead> groups,
+      LagReader reader,
+      InstantSource clock,
+      Supplier<PeerViews> peers) {
+    this.peers = peers;
     this.source = source;
     this.groups = groups;
     this.reader = reader;
@@ -83,7 +96,7 @@ public final class LagSurvey {
   private Uni<Function<Lookup, PartitionLag>> readAll(List<Lookup> lookups, BrokerWait wait) {
     // The committed offsets are as old as the start of the poll.
     long nowMs = clock.millis();
-    LogViews views = new LogViews(new PartitionReads(source), ScanLimits.POLL, wait);
+    LogViews views = new LogViews(new PartitionReads(source), ScanLimits.POLL, wait, peers.get());
     return views
         .reads()
         .confirm(() -> lookups.stream().map(Lookup::partition).distinct().toList(), wait)

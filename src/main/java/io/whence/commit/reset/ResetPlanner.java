@@ -9,9 +9,11 @@ import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
+import io.whence.source.PeerViews;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +21,23 @@ import org.jspecify.annotations.Nullable;
  * must not run on an event loop. Thread safety: thread-safe.
  */
 public final class ResetPlanner {
+  private static final int MAX_RESTARTS = 2;
+
   private final InstantSource clock;
 
   /** The clock determines which timestamps are in the future. */
   public ResetPlanner(InstantSource clock) {
     this.clock = clock;
+  }
+
+  /** Plans without peers. */
+  public Uni<List<PlannedReset>> plan(
+      ResetRequest request,
+      LogSource source,
+      ScanLimits limits,
+      BrokerWait wait,
+      PartitionFaults faults) {
+    return plan(request, source, limits, wait, faults, PeerViews.NONE);
   }
 
   /** Emits one result per partition, in request order. */
@@ -32,8 +46,28 @@ public final class ResetPlanner {
       LogSource source,
       ScanLimits limits,
       BrokerWait wait,
-      PartitionFaults faults) {
-    LogViews views = new LogViews(new PartitionReads(source), limits, wait);
+      PartitionFaults faults,
+      PeerViews peers) {
+    Supplier<Uni<List<PlannedReset>>> attempt =
+        () ->
+            attempt(
+                request,
+                new LogViews(new PartitionReads(source), limits, wait, peers),
+                wait,
+                faults);
+    Uni<List<PlannedReset>> plans = attempt.get();
+    // Continuing on another replica would mix snapshots (I4), so the whole plan starts again.
+    for (int i = 0; i < MAX_RESTARTS; i++) {
+      plans =
+          plans.chain(
+              planned -> peers.restartIfLost() ? attempt.get() : Uni.createFrom().item(planned));
+    }
+    return plans;
+  }
+
+  private Uni<List<PlannedReset>> attempt(
+      ResetRequest request, LogViews views, BrokerWait wait, PartitionFaults faults) {
+    LogSource source = views.reads().source();
     // A replica that lacks records would place the group before the real log end.
     return views
         .reads()

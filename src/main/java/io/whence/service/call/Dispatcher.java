@@ -37,6 +37,12 @@ public final class Dispatcher {
 
   private final CallThreads threads;
   private final SliceScheduler slices;
+
+  /**
+   * Separate, or two nodes could fill their worker slots with requests that wait for each other.
+   */
+  private final SliceScheduler peerSlices;
+
   private final InstantSource clock;
   private final CallLimits limits;
   private final Supplier<OpenSources> sources;
@@ -85,6 +91,7 @@ public final class Dispatcher {
     this.gate = new CallGate(access, threads, listener);
     this.threads = threads;
     this.slices = new SliceScheduler(threads);
+    this.peerSlices = new SliceScheduler(threads);
     this.clock = clock;
     this.limits = limits;
     this.sources = sources;
@@ -204,7 +211,8 @@ public final class Dispatcher {
       CallAccess access) {
     CallScope scope = scope(operation.name(), operation.pool(), arrivalMs, context, access);
     if (operation instanceof Operation.Sliced<Q, R> sliced) {
-      return slices.run(sliced.handler().apply(request, scope), context);
+      return (context.caller().isPeer() ? peerSlices : slices)
+          .run(sliced.handler().apply(request, scope), context);
     }
     return Uni.createFrom()
         .<R>deferred(() -> runOnWorker((Operation.Pooled<Q, R>) operation, request, scope))

@@ -37,11 +37,17 @@ public final class FetchHandler {
   private final PartitionBudget changes;
 
   private FetchHandler(
-      FetchOffsetRequest request, CallScope scope, LogSource source, FetchedGroups groups) {
+      FetchOffsetRequest request,
+      CallScope scope,
+      LogSource source,
+      FetchedGroups groups,
+      EpochEnds epochEnds) {
     this.request = request;
     this.scope = scope;
     this.groups = groups;
-    answers = new OffsetAnswers(scope, source, scope.groupOffsets(source), request.getHistory());
+    answers =
+        new OffsetAnswers(
+            scope, source, scope.groupOffsets(source), request.getHistory(), epochEnds);
     partitions = new PartitionBudget(scope.limits().partitions(), "partitions");
     changes =
         new PartitionBudget(Math.min(MAX_CHANGES, scope.limits().offsets()), "history entries");
@@ -55,7 +61,13 @@ public final class FetchHandler {
         .fetch(
             request.getQueriesList().stream().map(GroupQuery::getGroup).toList(),
             scope.brokerWait())
-        .map(groups -> new FetchHandler(request, scope, source, groups).response(source));
+        .chain(
+            groups ->
+                EpochEnds.load(scope, source, request.getQueriesList(), groups)
+                    .map(
+                        ends ->
+                            new FetchHandler(request, scope, source, groups, ends)
+                                .response(source)));
   }
 
   private FetchOffsetResponse response(LogSource source) {

@@ -19,6 +19,7 @@ import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.ScanProtos;
+import io.whence.service.routing.PeerReplicas;
 import io.whence.source.ExcludedTopic;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
@@ -50,10 +51,10 @@ public final class LagHandler {
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     LogViews views =
-        new LogViews(
+        PeerReplicas.views(
+            scope,
             new PartitionReads(scope.source(request.getSource())),
-            ScanProtos.exactLimits(request.getScan()),
-            scope.brokerWait());
+            ScanProtos.exactLimits(request.getScan()));
     Call call = new Call(scope, views, isolation, request.getScan().getAllowBounded());
     List<GroupQuery> queries = request.getQueriesList();
     return scope

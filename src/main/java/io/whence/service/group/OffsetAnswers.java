@@ -4,7 +4,6 @@ import io.whence.commit.ChangeCause;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
-import io.whence.log.LogSnapshot;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -37,6 +36,7 @@ final class OffsetAnswers {
   private final LogSource source;
   private final GroupOffsets groups;
   private final int history;
+  private final EpochEnds epochEnds;
   private final Map<String, Optional<TopicInfo>> topics = new HashMap<>();
   private final Map<String, Function<TopicPartition, List<io.whence.commit.OffsetChange>>>
       histories = new HashMap<>();
@@ -44,6 +44,12 @@ final class OffsetAnswers {
 
   /** {@code history} is the number of changes to return per offset. */
   OffsetAnswers(CallScope scope, LogSource source, GroupOffsets groups, int history) {
+    this(scope, source, groups, history, EpochEnds.local(source));
+  }
+
+  OffsetAnswers(
+      CallScope scope, LogSource source, GroupOffsets groups, int history, EpochEnds epochEnds) {
+    this.epochEnds = epochEnds;
     this.scope = scope;
     this.source = source;
     this.groups = groups;
@@ -118,13 +124,12 @@ final class OffsetAnswers {
     if (offset.leaderEpoch().isEmpty()) {
       return OptionalLong.empty();
     }
-    LogSnapshot log;
+    OptionalLong end;
     try {
-      log = source.snapshot(partition);
+      end = epochEnds.of(partition, offset.leaderEpoch().getAsInt());
     } catch (WhenceException e) {
       return OptionalLong.empty(); // Return the offset even if its log is unavailable.
     }
-    OptionalLong end = log.leaderEpochs().endOf(offset.leaderEpoch().getAsInt());
     return end.isPresent() && end.getAsLong() < offset.nextOffset() ? end : OptionalLong.empty();
   }
 

@@ -19,6 +19,7 @@ import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.ScanProtos;
 import io.whence.service.request.TimePoints;
+import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogSource;
 import io.whence.v1.PlanResetRequest;
 import io.whence.v1.PlanResetResponse;
@@ -82,7 +83,8 @@ public final class PlanResetHandler {
             source,
             limits,
             scope.brokerWait(),
-            (partition, fault) -> internal(scope, partition, fault))
+            (partition, fault) -> internal(scope, partition, fault),
+            PeerReplicas.pinned(scope.peers()))
         .invoke(planned -> report(planned, scope))
         .map(planned -> plans.keep(source.name(), reset.group().name(), planned))
         .map(plan -> response(plan, reset.target(), scope));

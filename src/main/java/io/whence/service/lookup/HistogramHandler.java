@@ -6,6 +6,7 @@ import io.whence.model.OffsetRange;
 import io.whence.model.TimeBuckets;
 import io.whence.model.TimeWindow;
 import io.whence.model.TopicPartition;
+import io.whence.remote.ScanLimits;
 import io.whence.resolve.Histogram;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.AnswerTally;
@@ -13,7 +14,7 @@ import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
-import io.whence.service.request.ScanProtos;
+import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.v1.GetHistogramRequest;
@@ -21,7 +22,6 @@ import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.Outcome;
 import io.whence.v1.PartitionHistogram;
 import io.whence.v1.PositionKind;
-import io.whence.v1.ScanOptions;
 import java.util.List;
 import java.util.function.Function;
 
@@ -59,9 +59,7 @@ public final class HistogramHandler {
     }
     List<TopicPartition> partitions = topic.select(request.getPartitionsList());
     TimeBuckets buckets = HistogramRequests.buckets(request, window, partitions.size());
-    LogViews views =
-        new LogViews(
-            reads, ScanProtos.limits(ScanOptions.getDefaultInstance()), scope.brokerWait());
+    LogViews views = PeerReplicas.views(scope, reads, ScanLimits.DEFAULT);
     HistogramHandler call = new HistogramHandler(scope, views, isolation, buckets);
     // Every partition is confirmed, because the next record appended could fall into any bucket.
     return reads

@@ -18,6 +18,7 @@ import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
 import io.whence.service.request.ScanProtos;
+import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.v1.OffsetAnswer;
@@ -53,7 +54,7 @@ public final class OffsetHandler {
     Call call =
         new Call(
             scope,
-            new LogViews(reads, ScanProtos.exactLimits(request.getScan()), scope.brokerWait()),
+            PeerReplicas.views(scope, reads, ScanProtos.exactLimits(request.getScan())),
             isolation);
     return reads
         .confirm(() -> call.partitionsToConfirm(request.getQueriesList()), scope.brokerWait())
@@ -125,15 +126,16 @@ public final class OffsetHandler {
                       query.getOffsetsList().stream()
                           .map(offset -> new Lookup(partition(query), offset)))
               .toList();
+      // The offsets come first, because a peer returns the bounds with them.
       return views
-          .resolveAll(
-              queries.stream().map(Call::partition).toList(),
-              partition -> views.view(partition, isolation).bounds())
+          .resolveAll(lookups, this::resolve)
           .chain(
-              bounds ->
+              answers ->
                   views
-                      .resolveAll(lookups, this::resolve)
-                      .map(answers -> new Results(bounds, answers)))
+                      .resolveAll(
+                          queries.stream().map(Call::partition).toList(),
+                          partition -> views.view(partition, isolation).bounds())
+                      .map(bounds -> new Results(bounds, answers)))
           .invoke(views::requestIndexes)
           .map(results -> response(queries, results));
     }

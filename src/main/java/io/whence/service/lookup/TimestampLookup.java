@@ -1,6 +1,7 @@
 package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.cluster.Cluster;
 import io.whence.log.LogSnapshot;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -21,6 +22,7 @@ import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
 import io.whence.service.request.ScanProtos;
+import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.v1.PartitionError;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * One ResolveTimestamp request. It walks the partitions in request order and stores each result
  * without allocating; {@link #resolvePartition} is the core. It can pause before any partition and
  * resume on another thread. Partitions that need a broker are deferred, and only those are resolved
- * again after the round trip. Thread safety: one thread at a time.
+ * again after the round trip. {@link TimestampRouter} handles partitions on other nodes. Thread
+ * safety: one thread at a time.
  */
 public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   /**
@@ -53,6 +56,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private final long maxStalenessMs;
   private final ScanLimits scanLimits;
   private @Nullable BrokerFallback fallback;
+  private @Nullable TimestampRouter router;
   private OptionalLong streamTag = OptionalLong.empty();
   private TimestampQueries queries;
   private @Nullable PartitionReads reads;
@@ -110,7 +114,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       nextQuery++;
       nextIndex = 0;
     }
-    if (reads().awaitsConfirmation() || (fallback != null && !fallback.isResolved())) {
+    if ((router != null && router.hasPending())
+        || reads().awaitsConfirmation()
+        || (fallback != null && !fallback.isResolved())) {
       return Step.NEEDS_IO;
     }
     if (writer == null) {
@@ -128,6 +134,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     // A worker reads files itself, so it stops only for a round trip.
     if (advance(TimeSlice.unlimited()) == Step.DONE) {
       return Uni.createFrom().voidItem();
+    }
+    if (router != null && router.hasPending()) {
+      return router.resolve(request, scope, space().results()).chain(this::finish);
     }
     Uni<Void> roundTrip =
         fallback == null
@@ -149,6 +158,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   public void reset() {
     releaseWorkspace();
     reads = null;
+    router = null;
     writer = null;
     queries = new TimestampQueries(request, scope);
   }
@@ -175,6 +185,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     workspace = workspaces.take();
     workspace.results().reset(queries.partitionCount());
     reads().useTable(space().snapshots(), queries.partitionCount());
+    Cluster cluster = scope.peers().cluster(reads().source()).orElse(null);
+    router = cluster == null ? null : new TimestampRouter(cluster, reads());
     beginPass(true);
     return true;
   }
@@ -202,6 +214,11 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         return Step.YIELD;
       }
       int partition = query.partition(nextIndex);
+      if (router != null
+          && firstPass
+          && router.claim(query, partition, query.firstRow() + nextIndex)) {
+        continue;
+      }
       if (confirmFirst && query.topic().defer(partition)) {
         continue;
       }
@@ -233,8 +250,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     LookAhead ahead = space().lookAhead();
     for (int i = nextIndex; i < end; i++) {
       try {
-        if (isDue(query, query.partition(i))) {
-          ahead.add(query.topic().snapshot(query.partition(i)));
+        int partition = query.partition(i);
+        if (isDue(query, partition) && (router == null || query.topic().isLocal(partition))) {
+          ahead.add(query.topic().snapshot(partition));
         }
       } catch (RuntimeException e) {
         break; // resolvePartition reports the failure.
@@ -280,13 +298,20 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
 
   /** Returns false if the brokers cannot serve the partition. */
   private boolean deferToBroker(QueryRows query, int partition) {
+    if (scope.caller().isPeer()) {
+      return false; // The entry node tries other replicas first, and holds the scan budget.
+    }
     if (!reads().hasConfirmed()) {
       return query.topic().defer(partition);
     }
     if (fallback == null) {
       fallback =
           new BrokerFallback(
-              new LogViews(reads(), scanLimits, scope.brokerWait()),
+              new LogViews(
+                  reads(),
+                  scanLimits,
+                  scope.brokerWait(),
+                  PeerReplicas.indexRequestsOnly(scope.peers())),
               isolation,
               scope.serverTimeMs());
     } else if (fallback.isResolved()) {

@@ -3,6 +3,7 @@ package io.whence.service.lookup;
 import io.whence.model.Outcome;
 import io.whence.resolve.PositionAnswer;
 import io.whence.service.request.Protos;
+import io.whence.v1.Origin;
 import io.whence.v1.RecordInfo;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampColumns;
@@ -94,6 +95,26 @@ final class TimestampResults {
     cells[at + BOUNDARY_OFFSET] = answer.hasBoundaryOffset() ? answer.getBoundaryOffset() : UNSET;
     cells[at + ORIGIN] = answer.getOriginValue();
     cells[at + STALENESS_MS] = answer.hasStalenessMs() ? answer.getStalenessMs() : UNSET;
+  }
+
+  /** Copies a peer's successful result. */
+  void setFromPeer(int row, TimestampColumns from, int index) {
+    int at = row * WIDTH;
+    cells[at + FLAGS] = from.getRecordOffset(index) == UNSET ? 0 : HAS_RECORD;
+    cells[at + PARTITION] = from.getPartition(index);
+    cells[at + OUTCOME] = from.getOutcomeValue(index);
+    cells[at + OFFSET] = from.getOffset(index);
+    cells[at + RECORD_OFFSET] = from.getRecordOffset(index);
+    cells[at + TIMESTAMP_MS] = from.getTimestampMs(index);
+    cells[at + TIMESTAMP_TYPE] = from.getTimestampTypeValue(index);
+    cells[at + LEADER_EPOCH] = from.getLeaderEpoch(index);
+    cells[at + LOG_START_OFFSET] = from.getLogStartOffset(index);
+    cells[at + END_OFFSET] = from.getEndOffset(index);
+    cells[at + STALENESS_MS] = from.getStalenessMs(index);
+    cells[at + START_CUT] = from.getStartCut(index) ? 1 : 0;
+    cells[at + BOUNDARY_OFFSET] =
+        from.getBoundaryOffsetCount() == 0 ? UNSET : from.getBoundaryOffset(index);
+    cells[at + ORIGIN] = Origin.ORIGIN_PEER_VALUE;
   }
 
   long get(int row, int column) {

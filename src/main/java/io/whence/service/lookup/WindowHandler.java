@@ -17,6 +17,7 @@ import io.whence.service.request.QueryChecks;
 import io.whence.service.request.Rounding;
 import io.whence.service.request.ScanProtos;
 import io.whence.service.request.TimePoints;
+import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.v1.PartitionError;
@@ -52,7 +53,7 @@ public final class WindowHandler {
     Call call =
         new Call(
             scope,
-            new LogViews(reads, ScanProtos.limits(request.getScan()), scope.brokerWait()),
+            PeerReplicas.views(scope, reads, ScanProtos.limits(request.getScan())),
             isolation);
     call.requireWithinLimit(request.getQueriesList());
     List<Lookup> lookups = call.lookups(request.getQueriesList(), windows);

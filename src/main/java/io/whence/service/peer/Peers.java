@@ -1,8 +1,12 @@
 package io.whence.service.peer;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.Empty;
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Member;
 import io.whence.source.LogSource;
+import io.whence.v1.peer.IndexRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +24,10 @@ public final class Peers implements AutoCloseable {
   private final PeerListener listener;
   private final Duration pingTimeout;
   private final Map<String, Map<Member, Peer>> bySource = new ConcurrentHashMap<>();
+
+  /** The earliest time recently announced, by source and topic. Expiry retries lost requests. */
+  private final Cache<List<String>, Long> announced =
+      CacheBuilder.newBuilder().expireAfterWrite(Duration.ofSeconds(2)).maximumSize(10_000).build();
 
   public Peers(
       PeerChannel.@Nullable Factory channels, PeerListener listener, Duration pingTimeout) {
@@ -50,8 +58,10 @@ public final class Peers implements AutoCloseable {
     return bySource.computeIfAbsent(source.name(), name -> new ConcurrentHashMap<>());
   }
 
-  private List<Peer> others(LogSource source, Cluster cluster) {
-    return cluster.members().stream()
+  /** Returns the peers for some members, omitting this node. */
+  public List<Peer> others(LogSource source, List<Member> members) {
+    Cluster cluster = source.cluster().orElseThrow();
+    return members.stream()
         .filter(member -> !member.id().equals(cluster.self().id()))
         .map(member -> peer(source, member))
         .toList();
@@ -62,7 +72,7 @@ public final class Peers implements AutoCloseable {
     cluster(source)
         .ifPresent(
             cluster -> {
-              List<Peer> live = others(source, cluster);
+              List<Peer> live = others(source, cluster.members());
               for (Peer peer : of(source).values()) {
                 if (!cluster.members().contains(peer.member())) {
                   of(source).remove(peer.member());
@@ -73,6 +83,33 @@ public final class Peers implements AutoCloseable {
                   source.name(), (int) live.stream().filter(peer -> !peer.isAvailable()).count());
               live.forEach(Peer::ping);
             });
+  }
+
+  /**
+   * Passes {@link LogSource#requestIndex} to this node and, without waiting, to all other members.
+   * The caller must be authorized for the topic.
+   */
+  public void requestIndex(LogSource source, String topic, long fromMs) {
+    source.requestIndex(topic, fromMs);
+    Optional<Cluster> cluster = cluster(source);
+    List<String> key = List.of(source.name(), topic);
+    Long earlier = announced.getIfPresent(key);
+    if (cluster.isEmpty() || (earlier != null && earlier <= fromMs)) {
+      return;
+    }
+    announced.put(key, fromMs);
+    IndexRequest request = IndexRequest.newBuilder().setTopic(topic).setFromMs(fromMs).build();
+    for (Peer peer : others(source, cluster.get().members())) {
+      if (peer.isAvailable()) {
+        var unused = peer.call(PeerMethod.INDEX, request, pingTimeout);
+      }
+    }
+  }
+
+  /** Handles {@link PeerMethod#INDEX}. */
+  public static Empty indexLocally(IndexRequest request, LogSource source) {
+    source.requestIndex(request.getTopic(), request.getFromMs());
+    return Empty.getDefaultInstance();
   }
 
   PeerListener listener() {

@@ -40,6 +40,7 @@ public final class Protos {
       case MEMORY -> io.whence.v1.Origin.ORIGIN_MEMORY;
       case LOG_SCAN -> io.whence.v1.Origin.ORIGIN_LOG_SCAN;
       case BROKER -> io.whence.v1.Origin.ORIGIN_BROKER;
+      case PEER -> io.whence.v1.Origin.ORIGIN_PEER;
     };
   }
 

@@ -12,6 +12,7 @@ import io.whence.service.lookup.TimestampAnswers;
 import io.whence.service.request.PartitionGuard;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.WatchTimestampRequest;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * immediately or, after cancellation, on a worker to keep that cost off the event loop. Thread
  * safety: thread-safe.
  */
-final class TimestampWatch {
+final class TimestampWatch implements WatchRouter.Owner {
   /** Partitions checked before yielding the worker to other calls. */
   private static final int CHECKS_PER_RUN = 256;
 
@@ -40,6 +41,9 @@ final class TimestampWatch {
   private final AtomicBoolean released = new AtomicBoolean();
   private final PositionAnswer memory = new PositionAnswer();
   private volatile @Nullable WatchPlan plan;
+
+  /** Null unless the partitions may be on other nodes. */
+  private volatile @Nullable WatchRouter router;
 
   // Confined to the timer thread.
   private boolean ticked;
@@ -62,8 +66,9 @@ final class TimestampWatch {
     return !task.isRejected();
   }
 
-  /** The subscriber requested more events. */
-  void ready() {
+  /** The subscriber requested more events, or the router has work. */
+  @Override
+  public void ready() {
     task.schedule();
   }
 
@@ -101,9 +106,14 @@ final class TimestampWatch {
       if (current != null) {
         current.targets().forEach(WatchTarget::close);
       }
+      router().ifPresent(WatchRouter::close);
       watches.releasePartitions(heldPartitions.getAndSet(0), connection());
       watches.remove(this, connection());
     }
+  }
+
+  private Optional<WatchRouter> router() {
+    return Optional.ofNullable(router);
   }
 
   private Connection connection() {
@@ -118,8 +128,9 @@ final class TimestampWatch {
     }
     try {
       scope.cancellation().check();
-      WatchPlan current = plan;
-      checkMarked(current == null ? plan() : current);
+      WatchPlan current = Objects.requireNonNullElseGet(plan, this::plan);
+      router().ifPresent(WatchRouter::run);
+      checkMarked(current);
       if (events.send()) {
         end();
       }
@@ -143,12 +154,22 @@ final class TimestampWatch {
       watches.releasePartitions(heldPartitions.getAndSet(0), connection());
     }
     events.begin(created);
-    created.targets().forEach(this::mark);
+    if (scope.peers().cluster(created.source()).isEmpty()) {
+      created.targets().forEach(this::mark);
+    } else {
+      WatchRouter routes = new WatchRouter(request, created, scope.peers(), this);
+      router = routes;
+      routes.requestIndexes();
+      if (ended.get()) {
+        routes.close();
+      }
+    }
     return created;
   }
 
   /** Also called by threads that append records. */
-  private void mark(WatchTarget target) {
+  @Override
+  public void mark(WatchTarget target) {
     if (target.mark()) {
       marked.add(target);
       task.schedule();
@@ -178,12 +199,22 @@ final class TimestampWatch {
                 target.check(
                     current.source(), () -> mark(target), log -> answer(target, log, current)),
             error -> Optional.of(TimestampAnswers.failed(partition, error)));
-    if (answer.isPresent()) {
-      target.close();
-      events.add(target, answer.get());
-      boolean found = answer.get().getOutcome() == io.whence.v1.Outcome.OUTCOME_FOUND;
-      scope.listener().onAnswers(scope.rpc(), "at_or_after", found ? "found" : "failed", 1);
-    }
+    answer
+        .filter(result -> !isRetried(target, result))
+        .ifPresent(result -> complete(target, result));
+  }
+
+  private boolean isRetried(WatchTarget target, TimestampAnswer answer) {
+    WatchRouter routes = router;
+    return routes != null && answer.hasError() && routes.retry(target, answer.getError());
+  }
+
+  @Override
+  public void complete(WatchTarget target, TimestampAnswer answer) {
+    target.close();
+    events.add(target, answer);
+    boolean found = answer.getOutcome() == io.whence.v1.Outcome.OUTCOME_FOUND;
+    scope.listener().onAnswers(scope.rpc(), "at_or_after", found ? "found" : "failed", 1);
   }
 
   private Optional<TimestampAnswer> answer(WatchTarget target, LogSnapshot log, WatchPlan current) {
@@ -212,6 +243,7 @@ final class TimestampWatch {
   /** Retries a rejected run, schedules progress events and detects a stalled client. */
   void tick(long nowNanos) {
     task.retry();
+    router().ifPresent(routes -> routes.tick(nowNanos));
     WatchPlan current = plan;
     if (current != null && current.progressNanos() > 0) {
       tickProgress(nowNanos, current.progressNanos());

@@ -64,6 +64,10 @@ final class WatchTarget {
     return target;
   }
 
+  Optional<TopicInfo> topic() {
+    return topic;
+  }
+
   /** Marks the partition for a check. Returns false if it was already marked. */
   boolean mark() {
     return marked.compareAndSet(false, true);
@@ -131,6 +135,14 @@ final class WatchTarget {
       return Optional.empty();
     } catch (WhenceException e) {
       return Optional.of(e);
+    }
+  }
+
+  /** Stops listening until the next check, which may find another replica. */
+  void unregister() {
+    LogWatch registration = watch.get();
+    if (registration != null && registration != CLOSED && watch.compareAndSet(registration, null)) {
+      registration.close();
     }
   }
 

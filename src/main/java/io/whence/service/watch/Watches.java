@@ -9,8 +9,11 @@ import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.Connection;
 import io.whence.service.call.Overload;
+import io.whence.service.routing.PeerProtos;
+import io.whence.source.LogSource;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
+import io.whence.v1.peer.ForwardedWatch;
 import java.time.InstantSource;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +52,19 @@ public final class Watches {
   public Multi<WatchTimestampResponse> watch(WatchTimestampRequest request, CallScope scope) {
     return Multi.createFrom()
         .emitter(emitter -> begin(request, scope, emitter), BackPressureStrategy.ERROR);
+  }
+
+  /** Runs a peer's watch, provided that both nodes mean the same topics. */
+  public Multi<WatchTimestampResponse> watchForPeer(ForwardedWatch forwarded, CallScope scope) {
+    LogSource source = scope.source("");
+    PeerProtos.requireSameTopics(source, forwarded.getTopicsList());
+    return watch(forwarded.getRequest(), scope)
+        .invoke(
+            event -> {
+              if (event.hasStarted()) { // The watch has pinned its topic IDs by now.
+                PeerProtos.requireSameTopics(source, forwarded.getTopicsList());
+              }
+            });
   }
 
   private void begin(

@@ -9,7 +9,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicId;
-import io.whence.resolve.LogView;
+import io.whence.resolve.CombinedView;
 import io.whence.resolve.RandomLog;
 import io.whence.resolve.RandomLogs;
 import io.whence.testkit.OracleRecord;
@@ -93,7 +93,7 @@ class LagOracleTest {
       return reader.lag(
           Optional.of(Commits.offset(offset, committedFor)),
           topicId,
-          new LogView(log, null, isolation, Cancellation.NONE),
+          new CombinedView(log, null, isolation, Cancellation.NONE),
           nowMs);
     }
 

@@ -11,7 +11,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicId;
-import io.whence.resolve.LogView;
+import io.whence.resolve.CombinedView;
 import io.whence.resolve.WrittenLog;
 import io.whence.testkit.BatchBuilder;
 import java.nio.file.Path;
@@ -222,7 +222,7 @@ class LagReaderTest {
         reader.lag(
             Optional.empty(),
             Optional.of(NEW),
-            new LogView(log.log(), null, READ_UNCOMMITTED, Cancellation.NONE),
+            new CombinedView(log.log(), null, READ_UNCOMMITTED, Cancellation.NONE),
             NOW_MS);
 
     assertThat(lag.status()).isEqualTo(LagStatus.NO_OFFSET);
@@ -244,7 +244,7 @@ class LagReaderTest {
     return reader.lag(
         Optional.of(Commits.offset(committed)),
         Optional.of(NEW),
-        new LogView(log.log(), null, READ_UNCOMMITTED, Cancellation.NONE),
+        new CombinedView(log.log(), null, READ_UNCOMMITTED, Cancellation.NONE),
         nowMs);
   }
 
@@ -253,7 +253,7 @@ class LagReaderTest {
     return reader.lag(
         Optional.of(committed),
         topicId,
-        new LogView(log.log(), null, isolation, Cancellation.NONE),
+        new CombinedView(log.log(), null, isolation, Cancellation.NONE),
         NOW_MS);
   }
 

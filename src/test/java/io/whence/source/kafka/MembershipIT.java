@@ -242,7 +242,8 @@ class MembershipIT {
     join("c");
     awaitPlaced(PARTITIONS);
     assertOffsets("a", 0, RECORDS);
-    assertThat(cluster("a").authenticate(cluster("b").token())).contains(cluster("b").self());
+    assertThat(cluster("a").authenticate(cluster("b").token(cluster("a").self())))
+        .contains(cluster("b").self());
     assertThat(cluster("a").authenticate(cluster("b").self().tokenHash())).isEmpty();
     assertThat(IntStream.range(0, 50))
         .allSatisfy(
@@ -260,7 +261,7 @@ class MembershipIT {
         () -> assertThat(nodes.keySet()).allMatch(name -> source(name).logs(topic).count() == 12));
     awaitPlaced(12);
 
-    String token = cluster("c").token();
+    String token = cluster("c").token(cluster("a").self());
     stop("c");
     awaitPlaced(12);
     assertOffsets("a", 0, 0);

@@ -8,7 +8,6 @@ import io.whence.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -23,13 +22,12 @@ import java.util.function.Supplier;
  * ends. Thread-safe.
  */
 public final class ClusterMembership implements Cluster {
-  private static final SecureRandom RANDOM = new SecureRandom();
-  private static final int TOKEN_BYTES = 32;
+
   private static final int MAX_SETTING_CHARS = 100;
 
   private final ClusterOptions options;
   private final String group;
-  private final String token = newToken();
+  private final NodeKey nodeKey = new NodeKey();
   private final Member self;
   private final long startedMs;
   private final Supplier<Map<TopicId, Long>> localDemand;
@@ -55,7 +53,8 @@ public final class ClusterMembership implements Cluster {
       MembershipEvents events) {
     this.options = options;
     this.group = options.groupId(source);
-    this.self = new Member(options.nodeId(), options.address(), options.zone(), hash(token));
+    this.self =
+        new Member(options.nodeId(), options.address(), options.zone(), nodeKey.fingerprint());
     this.startedMs = clock.millis();
     this.localDemand = localDemand;
     this.events = events;
@@ -63,12 +62,6 @@ public final class ClusterMembership implements Cluster {
     this.placement = new Placement(self.id(), List.of(), options.replicationFactor());
 
     this.session = new GroupSession(group, options.sessionTimeout(), client, new Participant());
-  }
-
-  private static String newToken() {
-    byte[] bytes = new byte[TOKEN_BYTES];
-    RANDOM.nextBytes(bytes);
-    return HexFormat.of().formatHex(bytes);
   }
 
   static String hash(String text) {
@@ -157,14 +150,13 @@ public final class ClusterMembership implements Cluster {
   }
 
   @Override
-  public String token() {
-    return token;
+  public String token(Member recipient) {
+    return nodeKey.token(recipient);
   }
 
   @Override
   public Optional<Member> authenticate(String presented) {
-    String hash = hash(presented);
-    return members().stream().filter(member -> member.tokenHash().equals(hash)).findFirst();
+    return nodeKey.authenticate(presented, members());
   }
 
   @Override

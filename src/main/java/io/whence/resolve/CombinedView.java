@@ -1,0 +1,273 @@
+package io.whence.resolve;
+
+import io.whence.log.LogSnapshot;
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
+import io.whence.model.OffsetRange;
+import io.whence.model.OffsetResolution;
+import io.whence.model.Origin;
+import io.whence.model.Outcome;
+import io.whence.model.Position;
+import io.whence.model.RecordStamp;
+import io.whence.model.RecordTimes;
+import io.whence.model.Resolution;
+import io.whence.model.TimeBuckets;
+import io.whence.model.TimeWindow;
+import io.whence.model.UnreadRecords;
+import io.whence.model.WhenceException;
+import io.whence.model.WindowResolution;
+import io.whence.remote.Bounded;
+import io.whence.remote.RecordSummary;
+import io.whence.remote.RemoteSearch;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A view that uses the local snapshot where that suffices, and otherwise reads the unindexed
+ * offsets from the leader, which can throw {@link io.whence.remote.ResponsePending}. Reads files.
+ * Thread safety: one thread at a time.
+ */
+public final class CombinedView implements LogView {
+  private static final LogResolver RESOLVER = new LogResolver();
+
+  private final @Nullable LogSnapshot local;
+  private final @Nullable RemoteSearch remote;
+  private final IsolationLevel isolation;
+  private final Cancellation cancellation;
+  private OptionalLong missedFromMs = OptionalLong.empty();
+
+  /**
+   * Creates a view with at least one part.
+   *
+   * @param local null if the partition has no usable replica
+   * @param remote searches the offsets that {@code local} lacks; null to fail lookups that need
+   *     them
+   */
+  public CombinedView(
+      @Nullable LogSnapshot local,
+      @Nullable RemoteSearch remote,
+      IsolationLevel isolation,
+      Cancellation cancellation) {
+    this.local = local;
+    this.remote = remote;
+    this.isolation = isolation;
+    this.cancellation = cancellation;
+  }
+
+  @Override
+  public Optional<LogSnapshot> snapshot() {
+    return Optional.ofNullable(local);
+  }
+
+  /**
+   * Returns the earliest time that lookups needed and the index lacked: {@link Long#MAX_VALUE} if
+   * they named no time, and empty if the index sufficed.
+   */
+  public OptionalLong missedFromMs() {
+    return missedFromMs;
+  }
+
+  @Override
+  public LogBounds bounds() {
+    return local == null ? remote().bounds() : local.bounds(isolation);
+  }
+
+  @Override
+  public Bounded<Resolution> resolve(Position position) {
+    return lookup(
+        log -> new Bounded<>(RESOLVER.resolve(log, position, isolation, cancellation), null),
+        search -> {
+          missed(targetMs(position));
+          return search.mark(combinedPosition(search, position));
+        });
+  }
+
+  private static Resolution combinedPosition(CombinedSearch search, Position position) {
+    LogBounds bounds = search.bounds();
+    try {
+      return new PositionResolver(search).resolve(position);
+    } catch (WhenceException e) {
+      if (!(position instanceof Position.Earliest)
+          || e.reason() != ErrorReason.LEADER_UNAVAILABLE) {
+        throw e;
+      }
+      // The oldest record may be in slow remote storage, but its offset is known.
+      return new Resolution(
+          Outcome.FOUND, bounds.logStartOffset(), null, 0, bounds, false, Origin.BROKER);
+    }
+  }
+
+  @Override
+  public Bounded<WindowResolution> window(PartitionResolver resolver, TimeWindow window) {
+    return lookup(
+        log -> new Bounded<>(resolver.resolveWindow(log, window, isolation, cancellation), null),
+        search -> {
+          missed(window.fromMs());
+          return search.mark(new WindowResolver(search, window).resolve());
+        });
+  }
+
+  @Override
+  public Histogram histogram(TimeBuckets buckets) {
+    Histogram result =
+        local == null
+            ? Histogram.withoutIndex(buckets, remote().bounds())
+            : RESOLVER.histogram(local, buckets, isolation, cancellation);
+    if (local == null || result.unindexedBuckets() > 0) {
+      missed(buckets.fromMs());
+    }
+    return result;
+  }
+
+  @Override
+  public OffsetResolution offset(PartitionResolver resolver, long offset) {
+    return lookup(
+        log -> resolver.resolveOffset(log, offset, isolation, cancellation),
+        search -> new OffsetResolver(search).resolve(offset));
+  }
+
+  @Override
+  public Optional<RecordStamp> recordAt(long offset) {
+    return lookup(
+        log ->
+            Optional.ofNullable(
+                RESOLVER.resolveOffset(log, offset, isolation, cancellation).record()),
+        search -> {
+          Optional<RecordStamp> first = search.firstFrom(offset);
+          search.requireReadable(offset, first.map(RecordStamp::offset).orElse(Long.MAX_VALUE));
+          return first;
+        });
+  }
+
+  @Override
+  public OptionalLong count(long from, long to) {
+    return lookup(
+        log ->
+            OptionalLong.of(RESOLVER.countRecords(log, range(from, to), isolation, cancellation)),
+        search ->
+            withinBudget(() -> OptionalLong.of(combinedTimes(from, to).recordCount()))
+                .orElse(OptionalLong.empty()));
+  }
+
+  @Override
+  public RecordTimes times(long from, long to) {
+    return lookup(
+        log -> RESOLVER.times(log, range(from, to), isolation, cancellation),
+        search -> {
+          if (from < to) {
+            search.firstAtOrAfter(from, 0).ifPresent(first -> missed(first.timestampMs()));
+          }
+          return combinedTimes(from, to);
+        });
+  }
+
+  private RecordTimes combinedTimes(long from, long to) {
+    RecordTimes head = remote().summarize(from, to).times();
+    return local == null
+        ? head
+        : head.with(
+            RESOLVER.times(
+                local, range(Math.max(from, local.firstOffset()), to), isolation, cancellation));
+  }
+
+  @Override
+  public UnreadRecords unread(long from) {
+    return lookup(
+        log -> RESOLVER.unread(log, from, isolation, cancellation),
+        search -> combinedUnread(search, from));
+  }
+
+  private UnreadRecords combinedUnread(CombinedSearch search, long from) {
+    RecordStamp first = search.firstFrom(from).orElse(null);
+    Optional<RecordSummary> head =
+        withinBudget(
+            () ->
+                remote()
+                    .summarize(first == null ? Long.MAX_VALUE : first.offset(), Long.MAX_VALUE));
+    UnreadRecords tail =
+        local == null
+            ? UnreadRecords.NONE
+            : RESOLVER.unread(local, Math.max(from, local.firstOffset()), isolation, cancellation);
+    if (head.isPresent()) {
+      return new UnreadRecords(
+          head.get().times().recordCount() + tail.recordCount(),
+          first,
+          Math.max(head.get().maxMs(), tail.maxTimestampMs()));
+    }
+    return new UnreadRecords(
+        UnreadRecords.UNCOUNTED, first, remote().mayScan() ? largestUnreadMs(search, from) : -1);
+  }
+
+  /** The log's largest timestamp is cheap to find, and usually belongs to an unread record. */
+  private long largestUnreadMs(CombinedSearch search, long from) {
+    try {
+      return search
+          .firstOfLargest()
+          .filter(record -> record.offset() >= from)
+          .map(RecordStamp::timestampMs)
+          .orElse(-1L);
+    } catch (WhenceException e) {
+      cancellation.check();
+      return -1;
+    }
+  }
+
+  @Override
+  public OptionalLong epochEnd(int leaderEpoch) {
+    return local == null ? OptionalLong.empty() : local.leaderEpochs().endOf(leaderEpoch);
+  }
+
+  private <T> T lookup(Function<LogSnapshot, T> indexed, Function<CombinedSearch, T> combined) {
+    if (local != null) {
+      try {
+        return indexed.apply(local);
+      } catch (WhenceException e) {
+        if (remote == null || e.reason() != ErrorReason.NOT_FOLLOWED) {
+          throw e;
+        }
+      }
+    }
+    missed(Long.MAX_VALUE);
+    return combined.apply(
+        new CombinedSearch(
+            remote(), local == null ? null : new IndexSearch(local, isolation, cancellation)));
+  }
+
+  private static <T> Optional<T> withinBudget(Supplier<T> scan) {
+    try {
+      return Optional.of(scan.get());
+    } catch (WhenceException e) {
+      if (RemoteSearch.isIncomplete(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private void missed(long timestampMs) {
+    missedFromMs = OptionalLong.of(Math.min(timestampMs, missedFromMs.orElse(Long.MAX_VALUE)));
+  }
+
+  private static long targetMs(Position position) {
+    if (position instanceof Position.AtOrAfter p) {
+      return p.targetTimestampMs();
+    } else if (position instanceof Position.AtOrBefore p) {
+      return p.targetTimestampMs();
+    }
+    return position instanceof Position.AllAfter p ? p.targetTimestampMs() : Long.MAX_VALUE;
+  }
+
+  private static OffsetRange range(long from, long to) {
+    return new OffsetRange(from, Math.max(from, to));
+  }
+
+  private RemoteSearch remote() {
+    return Objects.requireNonNull(remote, "a snapshot or a remote search");
+  }
+}

@@ -1,0 +1,68 @@
+package io.whence.service.group;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.commit.FetchedGroups;
+import io.whence.model.IsolationLevel;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.remote.ScanLimits;
+import io.whence.service.call.CallScope;
+import io.whence.service.routing.PeerReplicas;
+import io.whence.source.LogSource;
+import io.whence.source.LogViews;
+import io.whence.source.PartitionReads;
+import io.whence.v1.GroupQuery;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Finds the end offsets of leader epochs, which reveal committed offsets that were truncated. */
+interface EpochEnds {
+  /** Returns the end if it is known, or throws if the log is unavailable. */
+  OptionalLong of(TopicPartition partition, int leaderEpoch);
+
+  static EpochEnds local(LogSource source) {
+    return (partition, epoch) -> source.snapshot(partition).leaderEpochs().endOf(epoch);
+  }
+
+  /** In a cluster, looks up the epochs of the groups' offsets in advance, in one round. */
+  static Uni<EpochEnds> load(
+      CallScope scope, LogSource source, List<GroupQuery> queries, FetchedGroups groups) {
+    if (scope.peers().cluster(source).isEmpty()) {
+      return Uni.createFrom().item(local(source));
+    }
+    record Key(TopicPartition partition, int epoch) {}
+    Set<Key> keys = new HashSet<>();
+    for (String name : queries.stream().map(GroupQuery::getGroup).distinct().toList()) {
+      try {
+        groups
+            .group(name)
+            .ifPresent(
+                group ->
+                    group.forEach(
+                        (topic, partition, offset) ->
+                            offset
+                                .leaderEpoch()
+                                .ifPresent(
+                                    epoch ->
+                                        keys.add(
+                                            new Key(
+                                                new TopicPartition(topic, partition), epoch)))));
+      } catch (WhenceException e) {
+        scope.cancellation().check(); // The group's result reports any other error.
+      }
+    }
+    LogViews views =
+        PeerReplicas.views(
+            scope,
+            new PartitionReads(source, true, PartitionReads.ANY_STALENESS),
+            ScanLimits.DEFAULT);
+    return views
+        .resolveAll(
+            keys,
+            key ->
+                views.view(key.partition(), IsolationLevel.READ_UNCOMMITTED).epochEnd(key.epoch()))
+        .map(ends -> (partition, epoch) -> ends.apply(new Key(partition, epoch)));
+  }
+}

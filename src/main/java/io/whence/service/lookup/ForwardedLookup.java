@@ -1,0 +1,60 @@
+package io.whence.service.lookup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import io.smallrye.mutiny.Uni;
+import io.whence.resolve.PartitionResolver;
+import io.whence.service.call.CallScope;
+import io.whence.service.call.SlicedTask;
+import io.whence.service.call.TimeSlice;
+import io.whence.service.routing.PeerProtos;
+import io.whence.source.LogSource;
+import io.whence.v1.peer.ForwardedTimestamps;
+import io.whence.v1.peer.TopicRef;
+import java.util.List;
+
+/** Runs a peer's timestamp request, provided that both nodes mean the same topics. */
+public final class ForwardedLookup implements SlicedTask<BytesValue> {
+  private final LogSource source;
+  private final List<TopicRef> topics;
+  private final TimestampLookup lookup;
+
+  public ForwardedLookup(
+      PartitionResolver resolver,
+      ForwardedTimestamps request,
+      CallScope scope,
+      Workspaces workspaces) {
+    source = scope.source("");
+    topics = request.getTopicsList();
+    PeerProtos.requireSameTopics(source, topics);
+    lookup = new TimestampLookup(resolver, request.getRequest(), scope, workspaces);
+  }
+
+  @Override
+  public Step advance(TimeSlice slice) {
+    return lookup.advance(slice);
+  }
+
+  @Override
+  public Uni<Void> finish() {
+    return lookup.finish();
+  }
+
+  @Override
+  public BytesValue result() {
+    try (EncodedMessage response = lookup.result()) {
+      PeerProtos.requireSameTopics(source, topics);
+      return BytesValue.of(ByteString.copyFrom(response.buffer()));
+    }
+  }
+
+  @Override
+  public void reset() {
+    lookup.reset();
+  }
+
+  @Override
+  public long requestBytes() {
+    return lookup.requestBytes();
+  }
+}

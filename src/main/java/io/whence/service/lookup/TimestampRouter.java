@@ -1,0 +1,124 @@
+package io.whence.service.lookup;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.cluster.Cluster;
+import io.whence.cluster.Member;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallErrors;
+import io.whence.service.call.CallScope;
+import io.whence.service.lookup.TimestampProtocol.Cell;
+import io.whence.service.lookup.TimestampProtocol.Partition;
+import io.whence.service.lookup.TimestampProtocol.Row;
+import io.whence.service.peer.HedgedRequests;
+import io.whence.service.routing.PeerProtos;
+import io.whence.service.routing.PeerReplicas;
+import io.whence.source.PartitionReads;
+import io.whence.source.TopicInfo;
+import io.whence.v1.PartitionError;
+import io.whence.v1.ResolveTimestampRequest;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fills the rows of a timestamp request whose partitions are on other nodes. Thread safety: one
+ * thread at a time.
+ */
+final class TimestampRouter {
+  private final Cluster cluster;
+  private final PartitionReads reads;
+  private final Map<PartitionReads.Topic, Routes> topics = new HashMap<>();
+  private final List<Partition> pending = new ArrayList<>();
+
+  /**
+   * A partition keeps its first route, even if a replica opens or closes during the request (I4).
+   */
+  private record Routes(BitSet local, BitSet forwarded, Map<Integer, Partition> partitions) {}
+
+  TimestampRouter(Cluster cluster, PartitionReads reads) {
+    this.cluster = cluster;
+    this.reads = reads;
+  }
+
+  /** Takes over a row and returns true, unless this node must resolve it. */
+  boolean claim(QueryRows query, int partition, int row) {
+    if (partition >= query.topic().count()) {
+      return false;
+    }
+    Routes routes =
+        topics.computeIfAbsent(
+            query.topic(), topic -> new Routes(new BitSet(), new BitSet(), new HashMap<>()));
+    if (!routes.forwarded().get(partition)) {
+      Partition remote = routes.local().get(partition) ? null : route(query, partition);
+      if (remote == null) {
+        routes.local().set(partition);
+        return false;
+      }
+      routes.forwarded().set(partition);
+      routes.partitions().put(partition, remote);
+      pending.add(remote);
+    }
+    Objects.requireNonNull(routes.partitions().get(partition)).rows().add(new Row(query, row));
+    return true;
+  }
+
+  private @Nullable Partition route(QueryRows query, int partition) {
+    if (query.topic().isLocal(partition)) {
+      return null;
+    }
+    try {
+      TopicInfo topic = reads.info(query.query().getTopic());
+      List<Member> replicas = cluster.replicas(topic.topicId().orElseThrow(), partition);
+      return PeerReplicas.isOnlySelf(cluster, replicas)
+          ? null
+          : new Partition(topic, partition, replicas, new ArrayList<>(1));
+    } catch (WhenceException e) {
+      return null; // The topic was just deleted, which the local lookup reports.
+    }
+  }
+
+  boolean hasPending() {
+    return !pending.isEmpty();
+  }
+
+  /** Stores the peers' results, and defers the partitions that need the brokers. */
+  Uni<Void> resolve(ResolveTimestampRequest request, CallScope scope, TimestampResults results) {
+    TimestampProtocol protocol = new TimestampProtocol(request);
+    return HedgedRequests.run(scope.peers(), reads.source(), pending, protocol, scope.brokerWait())
+        .invoke(
+            replies -> {
+              for (int i = 0; i < replies.size(); i++) {
+                Partition partition = pending.get(i);
+                List<Cell> cells = replies.get(i).orElse(null);
+                if (reads.usesBrokers() && (cells == null || !protocol.isComplete(cells))) {
+                  partition.rows().get(0).query().topic().defer(partition.number());
+                } else {
+                  store(partition, cells, results);
+                }
+              }
+              pending.clear();
+            })
+        .replaceWithVoid();
+  }
+
+  private static void store(
+      Partition partition, @Nullable List<Cell> cells, TimestampResults results) {
+    for (int i = 0; i < partition.rows().size(); i++) {
+      int row = partition.rows().get(i).number();
+      Cell cell = cells == null ? null : cells.get(i);
+      if (cell != null && !cell.isFailed()) {
+        results.setFromPeer(row, cell.columns(), cell.index());
+      } else {
+        TopicPartition name = new TopicPartition(partition.topic().name(), partition.number());
+        PartitionError error =
+            cell == null ? CallErrors.partitionError(PeerProtos.noReplica(name)) : cell.error();
+        results.set(row, TimestampAnswers.failed(partition.number(), error));
+      }
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.whence.service.routing;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.cluster.Cluster;
+import io.whence.cluster.Member;
+import io.whence.model.IsolationLevel;
+import io.whence.model.TopicPartition;
+import io.whence.remote.ScanLimits;
+import io.whence.resolve.LogView;
+import io.whence.service.call.CallScope;
+import io.whence.service.peer.HedgedRequests;
+import io.whence.service.peer.Peers;
+import io.whence.source.BrokerWait;
+import io.whence.source.LogSource;
+import io.whence.source.LogViews;
+import io.whence.source.PartitionReads;
+import io.whence.source.PeerViews;
+import io.whence.source.TopicInfo;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Batches one request's searches of partitions on other nodes. Thread safety: one thread at a time.
+ */
+public final class PeerReplicas implements PeerViews {
+  private final Peers peers;
+  private final boolean pin;
+
+  private final Map<PartitionReads, Map<TopicPartition, PeerLog>> logs = new LinkedHashMap<>();
+
+  private final Set<Key> declined = new HashSet<>();
+
+  private record Key(String source, TopicPartition partition) {}
+
+  private PeerReplicas(Peers peers, boolean pin) {
+    this.peers = peers;
+    this.pin = pin;
+  }
+
+  /**
+   * Serves one {@link LogViews#resolveAll} with one search per lookup, and the bounds afterwards.
+   */
+  public static PeerViews oneRound(Peers peers) {
+    return new PeerReplicas(peers, false);
+  }
+
+  /** Serves searches that depend on each other. Check {@link #restartIfLost} at the end. */
+  public static PeerViews pinned(Peers peers) {
+    return new PeerReplicas(peers, true);
+  }
+
+  /** Only passes on index requests, for lookups that have already tried the peers. */
+  public static PeerViews indexRequestsOnly(Peers peers) {
+    return new PeerViews() {
+      @Override
+      public void requestIndex(LogSource source, String topic, long fromMs) {
+        peers.requestIndex(source, topic, fromMs);
+      }
+    };
+  }
+
+  /** Returns a call's views with {@link #oneRound} routing. */
+  public static LogViews views(CallScope scope, PartitionReads reads, ScanLimits limits) {
+    return new LogViews(reads, limits, scope.brokerWait(), oneRound(scope.peers()));
+  }
+
+  /**
+   * Returns whether a partition has no replica besides this node's, whose own error then applies.
+   */
+  public static boolean isOnlySelf(Cluster cluster, List<Member> replicas) {
+    return replicas.size() == 1 && replicas.get(0).equals(cluster.self());
+  }
+
+  @Override
+  public Optional<LogView> view(
+      PartitionReads reads, TopicPartition partition, IsolationLevel isolation) {
+    LogSource source = reads.source();
+    Cluster cluster = peers.cluster(source).orElse(null);
+    if (cluster == null || declined.contains(new Key(source.name(), partition))) {
+      return Optional.empty();
+    }
+    Map<TopicPartition, PeerLog> ofSource =
+        logs.computeIfAbsent(reads, key -> new LinkedHashMap<>());
+    PeerLog log = ofSource.get(partition);
+    if (log == null) {
+      TopicInfo topic = reads.info(partition.topic());
+      List<Member> replicas =
+          cluster.replicas(topic.topicId().orElseThrow(), partition.partition());
+      if (isOnlySelf(cluster, replicas)) {
+        return Optional.empty();
+      }
+      log = new PeerLog(topic, partition, replicas, reads.usesBrokers());
+      ofSource.put(partition, log);
+    }
+    return log.isDeclined()
+        ? Optional.empty()
+        : Optional.of(
+            new PeerView(
+                log, isolation, fromMs -> requestIndex(source, partition.topic(), fromMs)));
+  }
+
+  @Override
+  public Optional<Uni<Void>> exchange(BrokerWait wait) {
+    for (var entry : logs.entrySet()) {
+      List<PeerLog> pending =
+          entry.getValue().values().stream().filter(PeerLog::isPending).toList();
+      if (!pending.isEmpty()) {
+        return Optional.of(send(entry.getKey(), pending, wait));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Uni<Void> send(PartitionReads reads, List<PeerLog> pending, BrokerWait wait) {
+    return HedgedRequests.run(
+            peers,
+            reads.source(),
+            pending.stream().map(PeerLog::query).toList(),
+            new SearchProtocol(!reads.usesBrokers(), pin),
+            wait)
+        .invoke(
+            replies -> {
+              for (int i = 0; i < replies.size(); i++) {
+                pending.get(i).complete(replies.get(i).orElse(null));
+              }
+            })
+        .replaceWithVoid();
+  }
+
+  @Override
+  public boolean restartIfLost() {
+    if (logs.values().stream().flatMap(each -> each.values().stream()).noneMatch(PeerLog::isLost)) {
+      return false;
+    }
+    logs.forEach(
+        (reads, ofSource) ->
+            ofSource.forEach(
+                (partition, log) -> {
+                  if (log.needsBrokers()) {
+                    declined.add(new Key(reads.source().name(), partition));
+                  }
+                }));
+    logs.clear();
+    return true;
+  }
+
+  @Override
+  public void requestIndex(LogSource source, String topic, long fromMs) {
+    peers.requestIndex(source, topic, fromMs);
+  }
+}

@@ -1,0 +1,48 @@
+package io.whence.service.routing;
+
+import io.whence.log.LogSnapshot;
+import io.whence.model.TopicPartition;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Keeps the snapshots that peers search in several rounds, for a limited time. Thread-safe. */
+final class PinnedSnapshots {
+  /** Shorter than the delay before replaced segment files are deleted. */
+  private static final int KEEP_SECONDS = 30;
+
+  private static final int MAX_SNAPSHOTS = 200_000;
+
+  private final Map<Key, Map<TopicPartition, LogSnapshot>> pins = new ConcurrentHashMap<>();
+  private final Semaphore capacity = new Semaphore(MAX_SNAPSHOTS);
+  private final AtomicLong lastId = new AtomicLong();
+
+  private record Key(String source, long id) {}
+
+  /** Returns the pin's ID, or 0 if nothing is kept. */
+  long pin(String source, Map<TopicPartition, LogSnapshot> snapshots) {
+    if (snapshots.isEmpty() || !capacity.tryAcquire(snapshots.size())) {
+      return 0;
+    }
+    Key key = new Key(source, lastId.incrementAndGet());
+    pins.put(key, snapshots);
+    CompletableFuture.delayedExecutor(KEEP_SECONDS, TimeUnit.SECONDS, Runnable::run)
+        .execute(
+            () -> {
+              pins.remove(key);
+              capacity.release(snapshots.size());
+            });
+    return key.id();
+  }
+
+  LogSnapshot get(String source, long id, TopicPartition partition) {
+    LogSnapshot log = pins.getOrDefault(new Key(source, id), Map.of()).get(partition);
+    if (log == null) {
+      throw PeerProtos.unavailable(partition, "was searched for too long; retry");
+    }
+    return log;
+  }
+}

@@ -1,0 +1,170 @@
+package io.whence.service.routing;
+
+import io.whence.model.LogBounds;
+import io.whence.model.OffsetRange;
+import io.whence.model.OffsetResolution;
+import io.whence.model.Origin;
+import io.whence.model.Outcome;
+import io.whence.model.RecordStamp;
+import io.whence.model.RecordTimes;
+import io.whence.model.Resolution;
+import io.whence.model.TimestampType;
+import io.whence.model.UnreadRecords;
+import io.whence.model.WindowResolution;
+import io.whence.resolve.Histogram;
+import io.whence.service.request.Protos;
+import io.whence.v1.RecordInfo;
+import io.whence.v1.peer.SearchResult;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Converts search results to and from their wire form. */
+final class SearchResults {
+  private static final Map<io.whence.v1.Outcome, Outcome> OUTCOMES =
+      Stream.of(Outcome.values()).collect(Collectors.toMap(Protos::outcome, value -> value));
+  private static final Map<io.whence.v1.TimestampType, TimestampType> TYPES =
+      Stream.of(TimestampType.values())
+          .collect(Collectors.toMap(Protos::timestampType, value -> value));
+
+  private SearchResults() {}
+
+  static SearchResult of(Resolution found) {
+    return startingWith(found.record())
+        .setOutcome(Protos.outcome(found.outcome()))
+        .setOffset(found.offset())
+        .setBoundaryOffset(found.boundaryOffset())
+        .setStartCut(found.startCut())
+        .build();
+  }
+
+  static SearchResult of(WindowResolution found) {
+    SearchResult.Builder result =
+        startingWith(found.firstRecord())
+            .setOutcome(Protos.outcome(found.outcome()))
+            .setRecordCount(found.recordCount())
+            .setOutsideCount(found.outsideCount())
+            .setStartCut(found.startCut());
+    Optional.ofNullable(found.lastRecord()).map(Protos::record).ifPresent(result::setLast);
+    Optional.ofNullable(found.range()).map(Protos::range).ifPresent(result::setRange);
+    return result.build();
+  }
+
+  static SearchResult of(OffsetResolution found) {
+    return startingWith(found.record())
+        .setOutcome(Protos.outcome(found.outcome()))
+        .setExact(found.exact())
+        .setStartCut(found.startCut())
+        .build();
+  }
+
+  static SearchResult of(RecordTimes found) {
+    return SearchResult.newBuilder()
+        .setRecordCount(found.recordCount())
+        .setTimedCount(found.timedCount())
+        .setTimestampMs(found.minTimestampMs())
+        .build();
+  }
+
+  static SearchResult of(UnreadRecords found) {
+    return startingWith(found.first())
+        .setRecordCount(found.recordCount())
+        .setTimestampMs(found.maxTimestampMs())
+        .build();
+  }
+
+  static SearchResult of(Histogram found) {
+    SearchResult.Builder result =
+        SearchResult.newBuilder().setUnindexedBuckets(found.unindexedBuckets());
+    Arrays.stream(found.counts()).forEach(result::addCounts);
+    Optional.ofNullable(found.unindexed()).map(Protos::range).ifPresent(result::setRange);
+    return result.build();
+  }
+
+  static SearchResult ofOffset(OptionalLong offset) {
+    SearchResult.Builder result = SearchResult.newBuilder();
+    offset.ifPresent(result::setOffset);
+    return result.build();
+  }
+
+  static Resolution position(SearchResult result, LogBounds bounds) {
+    return new Resolution(
+        outcome(result),
+        result.getOffset(),
+        first(result),
+        result.getBoundaryOffset(),
+        bounds,
+        result.getStartCut(),
+        Origin.PEER);
+  }
+
+  static WindowResolution window(SearchResult result, LogBounds bounds) {
+    return new WindowResolution(
+        outcome(result),
+        range(result),
+        result.getRecordCount(),
+        result.getOutsideCount(),
+        first(result),
+        result.hasLast() ? stamp(result.getLast()) : null,
+        bounds,
+        result.getStartCut(),
+        Origin.PEER);
+  }
+
+  static OffsetResolution offset(SearchResult result, LogBounds bounds) {
+    return new OffsetResolution(
+        outcome(result),
+        result.getExact(),
+        first(result),
+        bounds,
+        result.getStartCut(),
+        Origin.PEER);
+  }
+
+  static RecordTimes times(SearchResult result) {
+    return new RecordTimes(
+        result.getRecordCount(), result.getTimedCount(), result.getTimestampMs());
+  }
+
+  static UnreadRecords unread(SearchResult result) {
+    return new UnreadRecords(result.getRecordCount(), first(result), result.getTimestampMs());
+  }
+
+  static Histogram histogram(SearchResult result, LogBounds bounds) {
+    long[] counts = new long[result.getCountsCount()];
+    Arrays.setAll(counts, result::getCounts);
+    return new Histogram(counts, result.getUnindexedBuckets(), range(result), bounds, Origin.PEER);
+  }
+
+  static @Nullable RecordStamp first(SearchResult result) {
+    return result.hasFirst() ? stamp(result.getFirst()) : null;
+  }
+
+  private static SearchResult.Builder startingWith(@Nullable RecordStamp first) {
+    SearchResult.Builder result = SearchResult.newBuilder();
+    return first == null ? result : result.setFirst(Protos.record(first));
+  }
+
+  private static Outcome outcome(SearchResult result) {
+    return Objects.requireNonNull(OUTCOMES.get(result.getOutcome()), "a known outcome");
+  }
+
+  private static @Nullable OffsetRange range(SearchResult result) {
+    return result.hasRange()
+        ? new OffsetRange(result.getRange().getStartOffset(), result.getRange().getEndOffset())
+        : null;
+  }
+
+  private static RecordStamp stamp(RecordInfo record) {
+    return new RecordStamp(
+        record.getOffset(),
+        record.hasTimestampMs() ? record.getTimestampMs() : -1,
+        TYPES.getOrDefault(record.getTimestampType(), TimestampType.UNKNOWN),
+        record.hasLeaderEpoch() ? record.getLeaderEpoch() : -1);
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * Runs the searches of a log view on the node that hosts the partition.
+ *
+ * <p>Entry point: {@link io.whence.service.routing.PeerReplicas}.
+ */
+@NullMarked
+package io.whence.service.routing;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,245 @@
+package io.whence.service.watch;
+
+import io.whence.cluster.Cluster;
+import io.whence.cluster.Member;
+import io.whence.model.TopicId;
+import io.whence.model.WhenceException;
+import io.whence.service.peer.Peer;
+import io.whence.service.peer.Peers;
+import io.whence.source.LogSource;
+import io.whence.source.TopicInfo;
+import io.whence.v1.Origin;
+import io.whence.v1.PartitionError;
+import io.whence.v1.TimestampAnswer;
+import io.whence.v1.WatchTimestampRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps each partition of a watch on a node that hosts it. Once a second, it moves those whose node
+ * failed or lost its replica. Moving loses nothing, because every replica finds the same first
+ * record. Only {@link #tick} and {@link #close} may run outside the watch's serial task.
+ */
+final class WatchRouter {
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Nodes apply a new placement at slightly different times, so an error must persist to count. */
+  private static final int MAX_FAILURES = 5;
+
+  private static final int STABLE_ROUNDS = 30;
+
+  /** The watch that is routed. */
+  interface Owner {
+    /** Schedules a check of the local replica. */
+    void mark(WatchTarget target);
+
+    void complete(WatchTarget target, TimestampAnswer answer);
+
+    /** Schedules {@link WatchRouter#run}. */
+    void ready();
+  }
+
+  private static final class Route {
+    @Nullable PeerWatch remote;
+    boolean local;
+    int attempts;
+    int failures;
+    int stableRounds;
+  }
+
+  private final WatchTimestampRequest request;
+  private final LogSource source;
+  private final Cluster cluster;
+  private final Peers peers;
+  private final Owner owner;
+  private final Map<WatchTarget, Route> routes = new LinkedHashMap<>();
+  private final Queue<PeerWatch.Event> events = new ConcurrentLinkedQueue<>();
+  private final Set<PeerWatch> streams = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean due = new AtomicBoolean(true);
+  private volatile boolean closed;
+
+  // Confined to the timer thread.
+  private OptionalLong lastRoundNanos = OptionalLong.empty();
+
+  WatchRouter(WatchTimestampRequest request, WatchPlan plan, Peers peers, Owner owner) {
+    this.request = request;
+    this.source = plan.source();
+    this.cluster = peers.cluster(source).orElseThrow();
+    this.peers = peers;
+    this.owner = owner;
+    plan.targets().forEach(target -> routes.put(target, new Route()));
+  }
+
+  /** Extends an on-demand index on all replicas, so that any of them can take over. */
+  void requestIndexes() {
+    routes.keySet().stream()
+        .filter(target -> target.topic().isPresent())
+        .collect(
+            Collectors.toMap(
+                target -> target.partition().topic(),
+                target -> target.target().timestampMs(),
+                Math::min))
+        .forEach((topic, fromMs) -> peers.requestIndex(source, topic, fromMs));
+  }
+
+  void tick(long nowNanos) {
+    if (lastRoundNanos.isEmpty() || nowNanos - lastRoundNanos.getAsLong() >= INTERVAL_NANOS) {
+      lastRoundNanos = OptionalLong.of(nowNanos);
+      due.set(true);
+      owner.ready();
+    }
+  }
+
+  /** Delivers the peers' results, and updates the routes if that is due. */
+  void run() {
+    for (PeerWatch.Event event = events.poll(); event != null; event = events.poll()) {
+      deliver(event);
+    }
+    if (due.getAndSet(false)) {
+      reroute();
+    }
+  }
+
+  private void deliver(PeerWatch.Event event) {
+    Route route = routes.get(event.target());
+    TimestampAnswer answer = event.answer();
+    if (route == null || event.target().isClosed()) {
+      return;
+    }
+    if (!answer.hasError()) {
+      owner.complete(event.target(), answer.toBuilder().setOrigin(Origin.ORIGIN_PEER).build());
+    } else if (event.origin().equals(route.remote) && !retry(event.target(), answer.getError())) {
+      owner.complete(event.target(), answer);
+    }
+  }
+
+  /** Returns whether a failed partition moves to another replica instead of reporting its error. */
+  boolean retry(WatchTarget target, PartitionError error) {
+    Route route = routes.get(target);
+    if (route == null || currentId(target).isEmpty()) {
+      return false;
+    }
+    detach(target, route);
+    route.attempts++;
+    return switch (error.getReason()) {
+      // The nodes' topic metadata will converge.
+      case ERROR_REASON_UNKNOWN_TOPIC, ERROR_REASON_UNKNOWN_PARTITION, ERROR_REASON_STALE_TOPIC ->
+          true;
+      default -> ++route.failures < MAX_FAILURES;
+    };
+  }
+
+  private void reroute() {
+    routes.keySet().removeIf(WatchTarget::isClosed);
+    Map<Peer, List<WatchTarget>> moves = new HashMap<>();
+    routes.forEach(
+        (target, route) -> {
+          Optional<TopicId> id = currentId(target);
+          if (id.isEmpty()) {
+            owner.mark(target); // The local check reports why the partition does not exist.
+          } else {
+            update(
+                target, route, cluster.replicas(id.get(), target.partition().partition()), moves);
+          }
+        });
+    moves.forEach(this::forward);
+    Set<PeerWatch> unused = new HashSet<>(streams);
+    routes.values().forEach(route -> unused.remove(route.remote));
+    unused.forEach(PeerWatch::cancel);
+    streams.removeAll(unused);
+    if (closed) {
+      close();
+    }
+  }
+
+  private void update(
+      WatchTarget target, Route route, List<Member> replicas, Map<Peer, List<WatchTarget>> moves) {
+    boolean isLocal = isLocal(target);
+    PeerWatch remote = route.remote;
+    if (remote == null
+        ? route.local && isLocal
+        : !remote.hasEnded() && replicas.contains(remote.member())) {
+      if (++route.stableRounds == STABLE_ROUNDS) {
+        route.failures = 0;
+      }
+      return;
+    }
+    route.attempts += remote == null ? 0 : 1;
+    detach(target, route);
+    List<Peer> others = peers.others(source, replicas).stream().filter(Peer::isAvailable).toList();
+    int selves = isLocal || (others.isEmpty() && replicas.contains(cluster.self())) ? 1 : 0;
+    if (selves + others.size() == 0) {
+      return; // Wait for a replica.
+    }
+    int choice = Math.floorMod(route.attempts, selves + others.size());
+    if (choice < selves) {
+      route.local = true;
+      owner.mark(target);
+    } else {
+      moves.computeIfAbsent(others.get(choice - selves), peer -> new ArrayList<>()).add(target);
+    }
+  }
+
+  private static void detach(WatchTarget target, Route route) {
+    target.unregister();
+    route.remote = null;
+    route.local = false;
+    route.stableRounds = 0;
+  }
+
+  private void forward(Peer peer, List<WatchTarget> targets) {
+    PeerWatch stream =
+        new PeerWatch(
+            peer,
+            targets,
+            request,
+            event -> {
+              events.add(event);
+              owner.ready();
+            });
+    streams.add(stream);
+    targets.forEach(target -> Objects.requireNonNull(routes.get(target)).remote = stream);
+  }
+
+  /** Returns the topic ID if the partition exists and its topic is the one first watched. */
+  private Optional<TopicId> currentId(WatchTarget target) {
+    try {
+      TopicInfo now = source.topic(target.partition().topic());
+      return target
+          .topic()
+          .flatMap(TopicInfo::topicId)
+          .filter(
+              id -> id.equals(now.id()) && target.partition().partition() < now.partitionCount());
+    } catch (WhenceException e) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean isLocal(WatchTarget target) {
+    try {
+      return source.logs(target.partition().topic()).isLocal(target.partition().partition());
+    } catch (WhenceException e) {
+      return false;
+    }
+  }
+
+  void close() {
+    closed = true;
+    streams.forEach(PeerWatch::cancel);
+  }
+}

@@ -1,0 +1,415 @@
+package io.whence.grpc;
+
+import static io.whence.grpc.TestNodes.PARTITIONS;
+import static io.whence.grpc.TestNodes.T;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.grpc.TestNodes.TestNode;
+import io.whence.log.LogSnapshot;
+import io.whence.model.Cancellation;
+import io.whence.model.IsolationLevel;
+import io.whence.model.Origin;
+import io.whence.model.Position;
+import io.whence.model.Resolution;
+import io.whence.model.TimeWindow;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.model.WindowResolution;
+import io.whence.remote.ScanLimits;
+import io.whence.resolve.LogResolver;
+import io.whence.resolve.LogView;
+import io.whence.resolve.RandomLog;
+import io.whence.resolve.RandomLogs;
+import io.whence.service.routing.PeerReplicas;
+import io.whence.source.BrokerWait;
+import io.whence.source.LogViews;
+import io.whence.source.PartitionReads;
+import io.whence.testkit.BruteForce;
+import io.whence.testkit.OracleRecord;
+import io.whence.testkit.TextCalls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Any node returns what a standalone node returns, also while its peers fail. */
+class PeerRoutingTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final TopicPartition FIRST = new TopicPartition("t", 0);
+  private static final String LATEST = "source: 'a' queries {topic: 't' position {latest {}}}";
+  private static final String WINDOW =
+      "source: 'a' queries {topic: 't' from {epoch_ms: %d} to {epoch_ms: %d}}"
+          .formatted(T + 10, T + 900);
+  private static final String WATCH =
+      "source: 'a' queries {topic: 't' time {epoch_ms: %d}}".formatted(T + 200);
+  private static final String RESET =
+      "source: 'a' group: 'g' topics {topic: 't' partitions: 0} target {latest {}}";
+
+  @TempDir private Path directory;
+  private TestNodes cluster;
+  private TestNode entry;
+
+  private void start(Duration pingTimeout) throws IOException {
+    cluster = new TestNodes(directory, pingTimeout);
+    entry = cluster.node(0);
+    for (int partition = 0; partition < PARTITIONS; partition++) {
+      cluster.append(partition, LongStream.range(0, 100));
+      commit(partition, 40, 0);
+    }
+  }
+
+  private void commit(int partition, long offset, int epoch) {
+    cluster.standalone.calls.ok(
+        "CommitOffset",
+        "source: 'a' group: 'g' entries {topic: 't' partition: %d next_offset: %d leader_epoch: %d allow_rewind: true allow_out_of_range: true}"
+            .formatted(partition, offset, epoch));
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    cluster.close();
+  }
+
+  private static void await(Callable<Boolean> condition) {
+    Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).until(condition);
+  }
+
+  private String compare(TestNode node, String rpc, String request) {
+    String varying = "ORIGIN_\\w+|plan_id: \\S+";
+    String actual = node.calls.call(rpc, request);
+    assertThat(actual.replaceAll(varying, ""))
+        .as("%s %s", rpc, request)
+        .startsWith("OK")
+        .isEqualTo(cluster.standalone.calls.call(rpc, request).replaceAll(varying, ""));
+    return actual;
+  }
+
+  @Test
+  void randomLogs_equalBruteForceAndAStandaloneNode() throws IOException {
+    start(PATIENCE);
+    RandomLogs.check("PeerRoutingTest", 20, 10, this::checkLog);
+  }
+
+  private synchronized long checkLog(RandomLog log, LogSnapshot snapshot, long seed) {
+    Random random = new Random(seed);
+    cluster.firstLog = snapshot;
+    cluster.append(random.nextInt(PARTITIONS), random.longs(5, 0, 1_000));
+    OracleRecord record =
+        log.records().isEmpty()
+            ? OracleRecord.data(0, 0)
+            : log.records().get(random.nextInt(log.records().size()));
+    commit(0, record.offset(), Math.max(0, record.leaderEpoch() - random.nextInt(2)));
+    IsolationLevel isolation = IsolationLevel.values()[random.nextInt(2)];
+    long time = Math.max(0, Math.min(record.timestampMs(), 1L << 50)) + random.nextInt(2);
+    checkViews(log.oracle(), isolation, time, record.offset());
+    return compareAll(entry, isolation, time, record.offset())
+        + compareAll(
+            cluster.node(random.nextInt(3)),
+            isolation,
+            T + random.nextInt(300),
+            random.nextInt(120));
+  }
+
+  private void checkViews(BruteForce oracle, IsolationLevel isolation, long time, long offset) {
+    for (Position position :
+        List.of(
+            new Position.AtOrAfter(time),
+            new Position.AtOrBefore(time),
+            new Position.AllAfter(time),
+            new Position.MaxTimestamp())) {
+      Resolution found = viaPeer(isolation, view -> view.resolve(position)).value();
+      assertThat(found.origin()).isEqualTo(Origin.PEER);
+      assertThat(BruteForce.comparable(found))
+          .usingRecursiveComparison()
+          .withEqualsForType(
+              (Long a, Long b) -> a.equals(b) || (a < 0 && b < 0),
+              Long.class) // Any negative timestamp means none.
+          .isEqualTo(oracle.resolve(position, isolation));
+    }
+    TimeWindow window = new TimeWindow(time, time + 50);
+    WindowResolution found =
+        viaPeer(isolation, view -> view.window(new LogResolver(), window)).value();
+    assertThat(found.range()).isEqualTo(oracle.resolveWindow(window, isolation).range());
+    assertThat(found.recordCount())
+        .isEqualTo(oracle.resolveWindow(window, isolation).recordCount());
+    assertThat(viaPeer(isolation, view -> view.unread(offset)).recordCount())
+        .isEqualTo(oracle.unread(offset, isolation).recordCount());
+  }
+
+  private <R> R viaPeer(IsolationLevel isolation, Function<LogView, R> lookup) {
+    Function<TopicPartition, R> results =
+        BrokerWait.block(
+            Cancellation.NONE,
+            wait -> {
+              LogViews views =
+                  new LogViews(
+                      new PartitionReads(entry.a),
+                      ScanLimits.DEFAULT,
+                      wait,
+                      PeerReplicas.oneRound(entry.peers));
+              return views.resolveAll(
+                  List.of(FIRST), name -> lookup.apply(views.view(name, isolation)));
+            });
+    return results.apply(FIRST);
+  }
+
+  private int compareAll(TestNode node, IsolationLevel isolation, long time, long offset) {
+    String positions =
+        "allow_unusual_time: true queries {topic: 'missing' position {latest {}}}"
+            + Stream.of(
+                    "at_or_after $FROM",
+                    "at_or_before $FROM",
+                    "all_after $FROM",
+                    "earliest {}",
+                    "latest {}",
+                    "max_timestamp {}")
+                .map(
+                    " queries {topic: 't' partitions: [5, 0, 9, 3, 0, 1] position {%s}}"::formatted)
+                .collect(Collectors.joining());
+    List<String> calls =
+        """
+        ResolveTimestamp $SOURCE $POSITIONS
+        ResolveTimestamp $SOURCE $POSITIONS columnar: true local_only: true
+        StreamResolveTimestamp tag: 7 request {$SOURCE $POSITIONS}
+        ResolveWindow $SOURCE allow_unusual_time: true queries {topic: 't' from $FROM to $TO} queries {topic: 't' partitions: [9, 0] from $TO to $TO}
+        ResolveOffset $SOURCE queries {topic: 't' offsets: [$OFFSET, 0]} queries {topic: 't' partition: 4 offsets: $OFFSET}
+        GetHistogram $SOURCE allow_unusual_time: true topic: 't' from $FROM to $TO bucket_ms: 7
+        GetGroupLag $SOURCE queries {group: 'g'} queries {group: 'none' topics {topic: 't'}}
+        FetchOffset source: 'a' queries {group: 'g'}
+        PlanReset $SOURCE allow_unusual_time: true group: 'g' target {at_or_after $FROM}
+        PlanReset $SOURCE group: 'h' target {source_group {source: 'b' group: 'g'}}
+        """
+            .replace("$POSITIONS", positions)
+            .replace("$SOURCE", "source: 'a' isolation_level: ISOLATION_LEVEL_" + isolation)
+            .replace("$FROM", "{epoch_ms: " + time + "}")
+            .replace("$TO", "{epoch_ms: " + (time + 50) + "}")
+            .replace("$OFFSET", String.valueOf(offset))
+            .lines()
+            .toList();
+    for (String call : calls) {
+      String[] parts = call.split(" ", 2);
+      assertThat(compare(node, parts[0], parts[1])).doesNotContain("ORIGIN_BROKER");
+    }
+    return calls.size();
+  }
+
+  @Test
+  void usualLookups_sendOneRequestToOnePeer() throws IOException {
+    start(PATIENCE);
+    assertThat(compare(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_PEER");
+    assertThat(compare(entry, "ResolveWindow", WINDOW)).contains("ORIGIN_PEER");
+    compare(entry, "ResolveOffset", "source: 'a' queries {topic: 't' offsets: [1, 200]}");
+    compare(entry, "GetGroupLag", "source: 'a' queries {group: 'g'}");
+
+    await(
+        () ->
+            cluster.nodes.stream().mapToInt(node -> node.received.size()).sum()
+                == 4 + entry.hedges.get());
+  }
+
+  @Test
+  void deadPeers_areReplacedByTheNextReplica_andThenByTheBrokers() throws IOException {
+    start(PATIENCE);
+    cluster.node(1).kill();
+    compareAll(entry, IsolationLevel.READ_COMMITTED, T + 30, 50);
+
+    cluster.node(2).kill();
+    assertThat(compare(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_BROKER");
+    assertThat(entry.calls.ok("ResolveWindow", WINDOW)).contains("ORIGIN_BROKER");
+    assertThat(entry.calls.ok("PlanReset", RESET)).contains("records_skipped: 60");
+    assertThat(entry.calls.call("ResolveTimestamp", LATEST + " local_only: true"))
+        .contains("no reachable replica", "OUTCOME_FOUND");
+    assertThat(entry.calls.call("ResolveWindow", WINDOW + " local_only: true"))
+        .contains("no reachable replica", "OUTCOME_FOUND");
+  }
+
+  @Test
+  void pausedPeer_isHedged_beforeAnyTimeout() throws IOException {
+    start(Duration.ofDays(1));
+    cluster.node(1).pause();
+
+    assertThat(compare(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_PEER");
+    await(() -> entry.hedges.get() == 1);
+  }
+
+  @Test
+  void pausedLastReplica_isSkippedUntilItResponds() throws IOException {
+    start(Duration.ofMillis(300));
+    cluster.node(2).kill();
+    Runnable resume = cluster.node(1).pause();
+
+    assertThat(compare(entry, "ResolveTimestamp", LATEST)).contains("ORIGIN_BROKER");
+    assertThat(entry.peers.peer(entry.a, cluster.node(1).a.self()).isAvailable()).isFalse();
+
+    resume.run();
+    await(
+        () -> {
+          entry.peers.refresh(entry.a);
+          return compare(entry, "ResolveTimestamp", LATEST).contains("ORIGIN_PEER");
+        });
+  }
+
+  @Test
+  void laggingPeer_confirmsItsLogEnd_orReportsItsStaleness() throws IOException {
+    start(PATIENCE);
+    LogSnapshot old = cluster.kafka.snapshot(FIRST);
+    cluster.append(0, LongStream.of(300));
+    Runnable lag = () -> cluster.nodes.forEach(node -> node.a.lagging.put(0, old));
+    lag.run();
+    assertThat(entry.calls.ok("ResolveTimestamp", LATEST + " local_only: true"))
+        .contains("staleness_ms: 5000");
+    assertThat(entry.calls.ok("ResolveWindow", WINDOW + " local_only: true"))
+        .contains("staleness_ms: 5000");
+    assertThat(
+            entry.calls.call("ResolveTimestamp", LATEST + " local_only: true max_staleness_ms: 10"))
+        .contains("exceeds max_staleness_ms");
+
+    cluster.node(2).kill(); // A hedged request could still be running when the replica is reset.
+    Map.of(
+            "ResolveTimestamp",
+            LATEST,
+            "ResolveWindow",
+            WINDOW,
+            "PlanReset",
+            RESET,
+            "ResolveOffset",
+            "source: 'a' queries {topic: 't' offsets: 100}",
+            "GetGroupLag",
+            "source: 'a' queries {group: 'g'}")
+        .forEach(
+            (rpc, request) -> {
+              lag.run();
+              compare(entry, rpc, request);
+            });
+  }
+
+  @Test
+  void peersWithAnotherTopicId_areNotUsed() throws IOException {
+    start(PATIENCE);
+    entry.a.otherTopicId = new TopicId(new UUID(1, 2));
+
+    assertThat(entry.calls.ok("ResolveTimestamp", LATEST))
+        .contains("ORIGIN_BROKER")
+        .doesNotContain("ORIGIN_PEER");
+    assertThat(entry.calls.ok("ResolveWindow", WINDOW))
+        .contains("ORIGIN_BROKER")
+        .doesNotContain("ORIGIN_PEER");
+  }
+
+  @Test
+  void unindexedTopic_isReadFromTheBrokers_andIndexedByEveryNode() throws IOException {
+    start(PATIENCE);
+    cluster.nodes.forEach(node -> node.a.indexed = false);
+
+    assertThat(entry.calls.ok("ResolveTimestamp", LATEST)).doesNotContain("ORIGIN_PEER");
+    await(() -> cluster.nodes.stream().allMatch(node -> node.a.requestedIndexes.containsKey("t")));
+    assertThat(entry.calls.ok("ResolveWindow", WINDOW)).doesNotContain("ORIGIN_PEER");
+    await(
+        () -> cluster.nodes.stream().allMatch(node -> node.a.requestedIndexes.get("t") == T + 10));
+    assertThat(entry.received).as("peers never forward").isEmpty();
+  }
+
+  @Test
+  void resetPlan_keepsOneSnapshotWhileTheLogGrows() throws IOException {
+    start(PATIENCE);
+    cluster.node(2).kill();
+    cluster.node(1).onPeerRequest = () -> cluster.append(0, LongStream.of(333));
+
+    assertThat(entry.calls.ok("PlanReset", RESET))
+        .contains("end_offset: 101", "records_skipped: 61")
+        .doesNotContain(String.valueOf(T + 333));
+    assertThat(cluster.node(1).received).hasSizeGreaterThan(2);
+  }
+
+  @Test
+  void resetPlan_restartsOnAnotherReplicaWhenItsPeerDies() throws IOException {
+    start(PATIENCE);
+    TestNode doomed = cluster.node(1);
+    cluster.node(2).hosts = partition -> doomed.received.size() >= 2;
+    doomed.onPeerRequest =
+        () -> {
+          if (doomed.received.size() == 2) {
+            cluster.append(0, LongStream.of(333));
+            doomed.kill();
+          }
+        };
+
+    assertThat(compare(entry, "PlanReset", RESET)).contains("records_skipped: 61");
+  }
+
+  @Test
+  void manyClients_areNotLimitedByThePeerConnection() throws IOException {
+    start(PATIENCE);
+    cluster.node(2).kill();
+    String large = "source: 'a'" + " queries {topic: 't' position {latest {}}}".repeat(150);
+    List<TextCalls.Open> lookups = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      watch(entry.connect(""));
+    }
+    await(() -> cluster.node(1).watches.watchCount() == 12);
+    for (int i = 0; i < 16; i++) {
+      lookups.add(
+          cluster
+              .node(i % 2)
+              .connect("")
+              .open("ResolveTimestamp", TextCalls.encode("ResolveTimestamp", large)));
+    }
+
+    lookups.forEach(
+        call ->
+            assertThat(call.finish()).startsWith("OK").doesNotContain("ORIGIN_BROKER", "ERROR"));
+    entry.watches.drain();
+    await(() -> cluster.node(1).watches.watchCount() == 0);
+  }
+
+  private static TextCalls.Open watch(TextCalls client) {
+    return client.open("WatchTimestamp", TextCalls.encode("WatchTimestamp", WATCH));
+  }
+
+  @Test
+  void watch_survivesADeathAndAHandover() throws IOException {
+    start(PATIENCE);
+    TextCalls.Open watch = watch(entry.calls);
+    await(() -> cluster.node(1).watches.partitionCount() == 2);
+    cluster.node(1).kill();
+    await(() -> cluster.node(2).watches.partitionCount() == 2);
+    cluster.node(2).hosts = partition -> partition != 0;
+    entry.hosts = partition -> partition == 0;
+    IntStream.range(0, PARTITIONS)
+        .forEach(partition -> cluster.append(partition, LongStream.of(150, 250)));
+
+    String events = watch.finish();
+    assertThat(events).contains("reached_count: 6", "ORIGIN_PEER");
+    assertThat(Pattern.compile("OUTCOME_FOUND offset: 101 ").matcher(events).results()).hasSize(6);
+    await(() -> cluster.node(2).watches.watchCount() == 0);
+  }
+
+  @Test
+  void watch_reportsErrorsThatPersist() throws IOException {
+    start(PATIENCE);
+    cluster.nodes.forEach(node -> node.a.indexed = false);
+    assertThat(watch(entry.calls).finish()).contains("NOT_FOLLOWED", "failed_count: 6");
+
+    cluster.nodes.forEach(node -> node.a.indexed = true);
+    TextCalls.Open watch = watch(entry.calls);
+    watch.responded.join();
+    cluster.kafka.deleteTopic("t", Optional.empty());
+    assertThat(watch.finish()).contains("UNKNOWN_TOPIC", "failed_count: 6");
+  }
+}
