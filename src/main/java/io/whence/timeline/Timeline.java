@@ -123,7 +123,7 @@ final class Timeline {
   /** Finds the first record from an offset that is at most the last one. Requires the holes. */
   boolean firstFrom(long offset, TimelineHit hit) {
     int row = firstAscendingFrom(offset);
-    return row > 0 && offset <= descendingOffset(row - 1)
+    return (row > 0 && offset <= descendingOffset(row - 1))
         ? hit.set(Objects.requireNonNull(holes).skip(offset), ascendingMs(row - 1), marks)
         : hit.set(ascendingOffset(row), ascendingMs(row), marks);
   }

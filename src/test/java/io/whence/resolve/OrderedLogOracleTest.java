@@ -68,6 +68,7 @@ class OrderedLogOracleTest {
       log.append(ByteBuffer.wrap(batch), new FollowedEnds(0, nextOffset, stable));
     }
     log.confirm(new FollowedEnds(start, nextOffset, stable));
+    log.raiseStart(start);
     if (restarted) {
       log.close();
       log = open(replica, segmentBytes);
