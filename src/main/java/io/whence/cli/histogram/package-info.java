@@ -1,4 +1,8 @@
-/** The histogram command and its chart. Start with {@link HistogramCommand}. */
+/**
+ * The histogram command and its chart.
+ *
+ * <p>Entry point: {@link io.whence.cli.histogram.HistogramCommand}.
+ */
 @NullMarked
 package io.whence.cli.histogram;
 

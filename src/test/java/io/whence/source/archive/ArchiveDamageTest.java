@@ -304,6 +304,10 @@ class ArchiveDamageTest {
     Files.delete(partition.resolve("%020d.log".formatted(73)));
     truncate(partition.resolve("%020d.log".formatted(238)), 100);
 
+    assertThat(failureAt(log, records.get(80))).as("served from memory").isNull();
+    log.views().stream()
+        .filter(view -> List.of(73L, 238L).contains(view.index().baseOffset()))
+        .forEach(view -> view.slot().drop());
     assertThat(failureAt(log, records.get(80)).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
     assertThat(failureAt(log, records.get(80)).metadata().get("path")).endsWith("073.log");
     assertThat(failureAt(log, records.get(300)).reason()).isEqualTo(ErrorReason.DAMAGED_LOG);
