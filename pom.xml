@@ -25,7 +25,7 @@
     <test.jvm.options>-Xms512m -Xmx2g -XX:+ExitOnOutOfMemoryError -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.options>
     <!-- The constants of io.whence.testkit.Tags. Tests with these tags run only with -Pextended. -->
     <extended.tags>external-tools | root | slow</extended.tags>
-    <excludedGroups>${extended.tags} | campaign</excludedGroups>
+    <excludedGroups>${extended.tags} | endurance | campaign</excludedGroups>
 
     <quarkus.version>3.33.2</quarkus.version>
     <kafka.version>4.4.0</kafka.version>
@@ -570,7 +570,7 @@
       <id>extended</id>
       <properties>
         <groups>${extended.tags}</groups>
-        <excludedGroups>campaign</excludedGroups>
+        <excludedGroups>endurance | campaign</excludedGroups>
       </properties>
       <build>
         <plugins>

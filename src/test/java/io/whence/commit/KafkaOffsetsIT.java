@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's tools and a real broker read the offsets that we wrote, and we read a broker's. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class KafkaOffsetsIT {
   private static final List<String> GROUPS =
       List.of("billing", "größe-✓", "\uD83D\uDE80 rockets", "a", "b", "test", "polygenelubricants");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * Compares every kind of answer of followed logs with a brute-force scan of what their leaders
  * have, step by step. The seed and the log are set as for {@link RandomLogs}.
  */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class FollowedLogOracleTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final int ONLY_LOG = Integer.getInteger("whence.oracle.log", -1);

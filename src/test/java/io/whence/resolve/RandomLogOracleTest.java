@@ -12,7 +12,7 @@ class RandomLogOracleTest {
   }
 
   @Test
-  @Tag(Tags.SLOW)
+  @Tag(Tags.ENDURANCE)
   void manyRandomLogs_everyQuestion_equalBruteForce() {
     check(2_000);
   }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What went wrong in other gRPC servers, as reported in public, on ours as it ships. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class GrpcReportsProcessIT {
   private static final long T = 1_717_200_000_000L;
   private static final int MANY_PARTITIONS = 20_000;

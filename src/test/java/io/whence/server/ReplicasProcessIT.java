@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
  * Several servers behind one name: clients with {@code round_robin} spread over all, hear of a new
  * one when a connection has reached its age, and leave one that goes.
  */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class ReplicasProcessIT {
   private static final long T = 1_717_200_000_000L;
   private static final int CLIENTS = 10;

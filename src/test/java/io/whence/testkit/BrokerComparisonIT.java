@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lets the oracle stand against a real broker on the fixtures where brokers are not exact. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class BrokerComparisonIT {
 
   @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class KafkaBrokerIT {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 

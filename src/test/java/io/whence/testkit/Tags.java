@@ -11,6 +11,9 @@ public final class Tags {
   /** Runs for long: multi-broker clusters, outages, crash loops and scale tests. */
   public static final String SLOW = "slow";
 
+  /** The longest outage, crash and oracle tests. Only {@code .ci/run endurance} runs them. */
+  public static final String ENDURANCE = "endurance";
+
   /** A long campaign with its own command. Neither profile runs it. */
   public static final String CAMPAIGN = "campaign";
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that is away keeps nobody for longer than the time-out, and comes back by itself. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class KafkaGroupOutageIT {
   private static final Duration TIME_OUT = Duration.ofSeconds(3);
   private static final Duration LIMIT = TIME_OUT.plusSeconds(10);

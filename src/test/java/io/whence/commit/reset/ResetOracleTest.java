@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares plans with what a brute-force scan says, over logs and offsets that were made up. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class ResetOracleTest {
   private static final int LOGS = 1_000;
   private static final int LEAST_PLANS = 100;

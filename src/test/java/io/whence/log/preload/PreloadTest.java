@@ -211,7 +211,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  @Tag(Tags.SLOW)
+  @Tag(Tags.ENDURANCE)
   void budget_underRandomAppendsTrimsAndRetention_isNeverExceeded() throws InterruptedException {
     long seed = System.nanoTime();
     System.out.println("PreloadTest seed=" + seed);
@@ -321,7 +321,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  @Tag(Tags.SLOW)
+  @Tag(Tags.ENDURANCE)
   void start_1010Segments_readsNoLogButTheHeadersAndTheActiveOne() throws InterruptedException {
     OwnedLog log = closedLog("a", 1010, 1000);
 

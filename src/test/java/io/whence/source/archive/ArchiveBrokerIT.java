@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real broker that opens a copy of an archive answers as we do, but for its known limits. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class ArchiveBrokerIT {
   private static final Stamp NOTHING = new Stamp(-1, -1, -1);
 

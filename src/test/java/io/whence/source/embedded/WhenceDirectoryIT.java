@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real broker opens what we wrote, and answers the same; so it does for what it wrote itself. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class WhenceDirectoryIT {
   private static final LogResolver RESOLVER = new LogResolver();
   private static final long BASE_MS = 1_700_000_000_000L;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real broker compacts what was followed: answers are those of what it has left. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class CompactedTopicIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int QUESTIONS = 60;

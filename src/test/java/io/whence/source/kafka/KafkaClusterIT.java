@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is that of brute force over what the brokers have. {@code -Dwhence.campaign.answers=100000} goes
  * on until so many were judged.
  */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class KafkaClusterIT {
   private static final int ANSWERS = Integer.getInteger("whence.campaign.answers", 5_000);
 

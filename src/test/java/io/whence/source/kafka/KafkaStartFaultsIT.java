@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions that can't be asked where to begin, or at all, fail alone. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class KafkaStartFaultsIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int COUNT = 10;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real broker is followed from elsewhere than its beginning, and asked itself. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class KafkaStartIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long MINUTE_MS = 60_000;

@@ -30,15 +30,7 @@ record KafkaScaleMeasurement() implements Measurement {
     int many = FACTOR * few;
     try (FollowingLab following = new FollowingLab(many, FollowingLab.RECORDS / FACTOR)) {
       Map<String, Session> sessions = new LinkedHashMap<>();
-      // Always the same partitions, as on a server that has no others.
-      sessions.put(
-          "few",
-          new FollowingCalls(
-                  following,
-                  Question.of(following.plan, few, 16).stream()
-                      .map(q -> new Question(q.plan(), 0, few, q.timestampMs()))
-                      .toList())
-              .atOrAfter(false));
+      sessions.put("few", firstPartitions(following, few).atOrAfter(false));
       sessions.put("many", new FollowingCalls(following, many).atOrAfter(false));
       Map<String, Sample> samples = KafkaSourceMeasurement.run(sessions, lab.settings(), 5);
       double ratio = samples.get("many").p50Ms() / FACTOR / samples.get("few").p50Ms();
@@ -64,6 +56,15 @@ record KafkaScaleMeasurement() implements Measurement {
           List.of(Goal.atMost(1.3, "time per partition", few + " partitions", ratio)),
           List.of());
     }
+  }
+
+  /** Always uses the same partitions, as on a server that has no others. */
+  private static FollowingCalls firstPartitions(FollowingLab lab, int count) {
+    return new FollowingCalls(
+        lab,
+        Question.of(lab.plan, count, 16).stream()
+            .map(q -> new Question(q.plan(), 0, count, q.timestampMs()))
+            .toList());
   }
 
   private static double idlePercent(WhenceServer server, long nanos) throws InterruptedException {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Brokers that go, hang, lie or come back. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class FetchLaneOutageIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

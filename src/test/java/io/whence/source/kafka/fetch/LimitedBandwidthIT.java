@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fetching from a real broker that delivers less than the fetcher requests. */
-@Tag(Tags.SLOW)
+@Tag(Tags.ENDURANCE)
 class LimitedBandwidthIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
