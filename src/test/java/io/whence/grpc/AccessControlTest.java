@@ -45,6 +45,14 @@ class AccessControlTest {
   }
 
   @Test
+  void nodes_omitOtherSourcesAndTotalsOverHiddenTopics() {
+    assertThat(user.ok("ListNodes", ""))
+        .contains("NODE_STATE_SERVING")
+        .doesNotContain("\"b\"", "replica_count");
+    assertThat(server.root.ok("ListNodes", "")).contains("\"b\"", "replica_count");
+  }
+
+  @Test
   void listings_omitOtherSourcesTopicsAndGroups() {
     assertThat(
             List.of(

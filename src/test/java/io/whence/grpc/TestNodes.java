@@ -50,7 +50,9 @@ import io.whence.service.peer.Peers;
 import io.whence.service.watch.WatchLimits;
 import io.whence.service.watch.Watches;
 import io.whence.source.BrokerWait;
+import io.whence.source.IndexProgress;
 import io.whence.source.PartitionLogs;
+import io.whence.source.ReplicaProgress;
 import io.whence.source.SourceCatalog;
 import io.whence.source.TopicInfo;
 import io.whence.source.embedded.EmbeddedOptions;
@@ -68,6 +70,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -81,7 +84,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -253,6 +258,8 @@ final class TestNodes implements AutoCloseable {
           .intercept(this::observe)
           .addService(new ResolverGrpcService(dispatcher, operations, streams))
           .addService(new HistogramGrpcService(dispatcher, operations))
+          .addService(new ClusterGrpcService(dispatcher, operations))
+          .addService(new LogGrpcService(dispatcher, operations))
           .addService(new GroupOffsetsGrpcService(dispatcher, operations))
           .addService(PeerGrpcService.bind(dispatcher, operations.peerRoutes))
           .build()
@@ -430,6 +437,15 @@ final class TestNodes implements AutoCloseable {
     }
 
     @Override
+    public Optional<IndexProgress> indexProgress(TopicPartition partition) {
+      return Optional.of(
+          IndexProgress.of(
+              has(partition.partition())
+                  ? IndexProgress.State.FOLLOWING
+                  : IndexProgress.State.NOT_INDEXED));
+    }
+
+    @Override
     public boolean isFollower() {
       return true;
     }
@@ -466,6 +482,21 @@ final class TestNodes implements AutoCloseable {
     @Override
     public List<Member> replicas(TopicId topic, int partition) {
       return nodes.stream().filter(other -> other.hosts.test(partition)).map(this::member).toList();
+    }
+
+    /** Each replica reports its node's number as its lag. */
+    @Override
+    public List<ReplicaProgress> replicas(Predicate<String> selected) {
+      return IntStream.range(0, PARTITIONS)
+          .filter(this::has)
+          .mapToObj(
+              number ->
+                  new ReplicaProgress(
+                      new TopicPartition("t", number),
+                      IndexProgress.of(IndexProgress.State.FOLLOWING),
+                      OptionalLong.of(node.number),
+                      OptionalLong.of(0)))
+          .toList();
     }
 
     @Override

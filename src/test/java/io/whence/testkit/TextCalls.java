@@ -17,6 +17,7 @@ import io.whence.v1.AppendRequest;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.GetHistogramRequest;
+import io.whence.v1.ListNodesRequest;
 import io.whence.v1.ResolveWindowRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +35,7 @@ public record TextCalls(Channel channel, String token) {
       Stream.of(
               ResolveWindowRequest.getDescriptor(),
               GetHistogramRequest.getDescriptor(),
+              ListNodesRequest.getDescriptor(),
               AppendRequest.getDescriptor(),
               ExportRecordsRequest.getDescriptor(),
               CommitOffsetRequest.getDescriptor())

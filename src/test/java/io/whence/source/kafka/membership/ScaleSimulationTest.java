@@ -7,6 +7,7 @@ import io.whence.cluster.Node;
 import io.whence.cluster.Placement;
 import io.whence.model.TopicId;
 import io.whence.testkit.Tags;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -55,9 +56,10 @@ class ScaleSimulationTest {
         Stream.generate(() -> new TopicId(new UUID(random.nextLong(), random.nextLong())))
             .limit(topicCount)
             .toList();
-    long startNanos = System.nanoTime();
+    long startNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     List<List<Member>> before = place(nodes(count, zones), topics);
-    double seconds = (System.nanoTime() - startNanos) / 1e9;
+    double seconds =
+        (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startNanos) / 1e9;
     List<List<Member>> after = place(nodes(count + 1, zones), topics);
 
     Map<Member, Integer> loads = new HashMap<>();
