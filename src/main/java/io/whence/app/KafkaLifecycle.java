@@ -9,10 +9,12 @@ import io.whence.app.threads.PeriodicThread;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.kafka.KafkaGroupOffsets;
 import io.whence.commit.kafka.KafkaGroupOptions;
+import io.whence.commit.kafka.shared.SharingOptions;
 import io.whence.commit.lag.LagReader;
 import io.whence.commit.lag.LagSurvey;
 import io.whence.kafka.ClientProperties;
 import io.whence.ops.KafkaMetrics;
+import io.whence.service.group.PeerCommits;
 import io.whence.service.peer.Peers;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogSource;
@@ -41,7 +43,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private static final Pattern ALL = Pattern.compile(".*");
 
   /** How many groups are committed for at once: each waits for the cluster. */
-  private static final int COMMIT_THREADS = 8;
+  private static final int COMMIT_THREADS = 16;
 
   private static final Pattern NONE = Pattern.compile("(?!)");
 
@@ -137,7 +139,7 @@ final class KafkaLifecycle implements SourceLifecycle {
                 unwatchCluster =
                     metrics.watchCluster(
                         name, cluster, membership.orElseThrow().replicationFactor()));
-    KafkaGroupOffsets offsets = KafkaGroupOffsets.open(groupOptions(client));
+    KafkaGroupOffsets offsets = KafkaGroupOffsets.open(groupOptions(client), sharing(opened));
     groups = offsets;
     lagLooks = config.lagInterval().isZero() ? null : lagLooks(opened, offsets);
     return opened;
@@ -157,6 +159,18 @@ final class KafkaLifecycle implements SourceLifecycle {
             () -> PeerReplicas.oneRound(peers));
     return LagLooks.start(
         name, survey, metrics.lags(name, config.lagMaxSeries()), config.lagInterval());
+  }
+
+  private Optional<SharingOptions> sharing(KafkaSource opened) {
+    return opened
+        .cluster()
+        .map(
+            cluster ->
+                new SharingOptions(
+                    cluster,
+                    new PeerCommits(peers, opened),
+                    groupsConfig.planTtl(),
+                    resources.threads()));
   }
 
   private KafkaGroupOptions groupOptions(Map<String, Object> client) {

@@ -9,6 +9,9 @@ import java.util.Optional;
  * decide where to send a request, never whether a result is correct. Thread-safe; no method blocks.
  */
 public interface Cluster {
+  /** Followed by the cluster name. */
+  String STATE_TOPIC_PREFIX = "__whence-state-";
+
   String name();
 
   Member self();

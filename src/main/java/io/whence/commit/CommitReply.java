@@ -3,6 +3,7 @@ package io.whence.commit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * The answer to a request, which holds once it is durable. Where the commits are kept elsewhere,
@@ -10,12 +11,12 @@ import java.util.concurrent.CompletionStage;
  */
 public final class CommitReply {
   private final CompletableFuture<List<CommitResult>> results;
-  private final boolean replayed;
+  private final BooleanSupplier replayed;
   private final CompletionStage<Void> durable;
 
   private CommitReply(
       CompletableFuture<List<CommitResult>> results,
-      boolean replayed,
+      BooleanSupplier replayed,
       CompletionStage<Void> durable) {
     this.results = results;
     this.replayed = replayed;
@@ -30,7 +31,7 @@ public final class CommitReply {
    * @param durable completes when everything that the results tell of is on disk
    */
   public CommitReply(List<CommitResult> results, boolean replayed, CompletionStage<Void> durable) {
-    this(CompletableFuture.completedFuture(List.copyOf(results)), replayed, durable);
+    this(CompletableFuture.completedFuture(List.copyOf(results)), () -> replayed, durable);
   }
 
   /**
@@ -40,6 +41,12 @@ public final class CommitReply {
    * @param replayed whether this is the answer to an earlier request of the same id
    */
   public static CommitReply later(CompletionStage<List<CommitResult>> results, boolean replayed) {
+    return later(results, () -> replayed);
+  }
+
+  /** Creates a reply for which {@code replayed} is only known together with the results. */
+  public static CommitReply later(
+      CompletionStage<List<CommitResult>> results, BooleanSupplier replayed) {
     CompletableFuture<List<CommitResult>> known = results.toCompletableFuture();
     return new CommitReply(known, replayed, known.thenAccept(done -> {}));
   }
@@ -61,9 +68,9 @@ public final class CommitReply {
     return results.join();
   }
 
-  /** Returns whether this is the answer to an earlier request of the same id. */
+  /** Returns whether an earlier request had the same ID. Valid once the results are known. */
   public boolean replayed() {
-    return replayed;
+    return replayed.getAsBoolean();
   }
 
   /**

@@ -29,4 +29,12 @@ public record CommitRequest(
   public CommitRequest withEntries(List<CommitEntry> others) {
     return new CommitRequest(group, others, requestId, atomic, dryRun, writer, cause);
   }
+
+  /** Returns whether an entry's result depends on the committed offsets or on other entries. */
+  public boolean isGuarded() {
+    return atomic
+        || entries.stream()
+            .anyMatch(
+                entry -> !entry.allowRewind() || !(entry.expected() instanceof Expected.Anything));
+  }
 }

@@ -27,4 +27,15 @@ public record CommitResult(
   public Optional<WhenceException> failure() {
     return Optional.ofNullable(error);
   }
+
+  public boolean isApplied() {
+    return outcome == CommitOutcome.COMMITTED || outcome == CommitOutcome.UNCHANGED;
+  }
+
+  /**
+   * Returns whether the entry failed temporarily, so that a request with the same ID runs it again.
+   */
+  public boolean isRetriable() {
+    return error != null && error.reason().isRetriable();
+  }
 }

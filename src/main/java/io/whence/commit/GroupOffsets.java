@@ -2,7 +2,9 @@ package io.whence.commit;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import java.util.Collection;
 import java.util.List;
@@ -44,6 +46,16 @@ public interface GroupOffsets {
   default Uni<DescribedGroups> describe(Collection<String> groups, BrokerWait wait) {
     DescribedGroups none = name -> Optional.empty();
     return Uni.createFrom().item(none);
+  }
+
+  /** Returns the state that this source shares with other nodes, or empty outside a cluster. */
+  default Optional<SharedState> sharedState() {
+    return Optional.empty();
+  }
+
+  /** Runs a commit that another node has authorized and forwarded. */
+  default CompletionStage<byte[]> serveForwarded(byte[] message, Cancellation cancellation) {
+    throw WhenceException.of(ErrorReason.UNSUPPORTED, "this source accepts no forwarded commits");
   }
 
   /** Returns the guarantees that commits to this source are currently known to lack. */

@@ -43,7 +43,7 @@ public final class QuestionLimits {
    *
    * @param limit how long a question may take; at least 1 ms
    */
-  static Duration attempt(Duration limit) {
+  public static Duration attempt(Duration limit) {
     long limitMs = limit.toMillis();
     return Duration.ofMillis(Math.min(limitMs, Math.max(limitMs / ATTEMPTS, LEAST_MS)));
   }

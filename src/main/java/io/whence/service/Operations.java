@@ -23,6 +23,7 @@ import io.whence.service.group.FetchHandler;
 import io.whence.service.group.GroupDeletions;
 import io.whence.service.group.GroupListing;
 import io.whence.service.group.LagHandler;
+import io.whence.service.group.PeerCommits;
 import io.whence.service.group.PlanResetHandler;
 import io.whence.service.lookup.EncodedMessage;
 import io.whence.service.lookup.ForwardedLookup;
@@ -183,7 +184,12 @@ public final class Operations {
         new PeerRoute.Unary<>(
             TopicDescriptions.PEER_METHOD,
             lookup(TopicDescriptions.PEER_METHOD.name(), LOOKUP, TopicDescriptions::describe)),
-        route(ChangeBarrier.CREATED), route(ChangeBarrier.DELETED), route(ChangeBarrier.TRIMMED));
+        route(ChangeBarrier.CREATED),
+        route(ChangeBarrier.DELETED),
+        route(ChangeBarrier.TRIMMED),
+        new PeerRoute.Unary<>(
+            PeerCommits.METHOD,
+            write(PeerCommits.METHOD.name(), COMMIT, PeerCommits::serve, response -> 0)));
   }
 
   private static <Q, R> Operation<Q, R> lookup(

@@ -119,12 +119,12 @@ class FrameworksTest {
               "org.apache.kafka.storage..");
 
   @ArchTest
-  static final ArchRule kafkasInternals_areKnownOnlyToFetch =
+  static final ArchRule kafkasInternals_areKnownOnlyToTheProtocolPackages =
       noClasses()
           .that()
           .resideInAnyPackage(KAFKA_CLIENTS, SOURCE_KAFKA, COMMIT_KAFKA)
           .and()
-          .resideOutsideOfPackage(FETCH)
+          .resideOutsideOfPackages(FETCH, "io.whence.commit.kafka.protocol")
           .should()
           .dependOnClassesThat(
               resideInAPackage(KAFKA)

@@ -60,9 +60,11 @@ class LayersTest {
       commit.format: commit
       commit.rules: commit.format
       commit.local: commit.rules
-      commit.kafka: commit.rules kafka
+      commit.kafka.protocol: kafka
+      commit.kafka.shared: commit.kafka.protocol commit.rules
+      commit.kafka: commit.kafka.shared
       commit.lag: commit resolve
-      commit.reset: commit resolve
+      commit.reset: commit.format resolve
       v1:
       v1.peer: v1
       auth: model

@@ -1,14 +1,10 @@
 package io.whence.commit.format;
 
 import io.whence.commit.CommitEntry;
-import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.Expected;
-import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
-import io.whence.model.WhenceException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +25,6 @@ public record AnsweredRequest(long fingerprint, List<CommitResult> results) {
   private static final int RESULT_BYTES = 17;
   private static final int FIXED_BYTES = 14;
   private static final int ENTRY_BYTES = 64;
-  private static final CommitOutcome[] OUTCOMES = CommitOutcome.values();
 
   public AnsweredRequest {
     results = List.copyOf(results);
@@ -41,22 +36,8 @@ public record AnsweredRequest(long fingerprint, List<CommitResult> results) {
             .writeShort(VERSION)
             .writeLong(fingerprint)
             .writeInt(results.size());
-    results.forEach(result -> write(result, out));
+    results.forEach(result -> CommitCodec.writeResult(result, out));
     return out.toBytes();
-  }
-
-  private static void write(CommitResult result, BytesWriter out) {
-    out.writeByte(result.outcome().ordinal()).writeLong(result.before()).writeLong(result.now());
-    result.failure().ifPresent(failure -> write(failure, out));
-  }
-
-  private static void write(WhenceException failure, BytesWriter out) {
-    out.writeString(failure.reason().name().getBytes(StandardCharsets.UTF_8))
-        .writeCompactString(failure.getMessage())
-        .writeUnsignedVarint(failure.metadata().size());
-    failure
-        .metadata()
-        .forEach((name, value) -> out.writeCompactString(name).writeCompactString(value));
   }
 
   static AnsweredRequest parse(byte[] value) {
@@ -69,41 +50,9 @@ public record AnsweredRequest(long fingerprint, List<CommitResult> results) {
     int count = in.readInt();
     List<CommitResult> results = new ArrayList<>(Math.max(0, Math.min(count, value.length)));
     for (int i = 0; i < count; i++) {
-      results.add(result(in));
+      results.add(CommitCodec.readResult(in));
     }
     return new AnsweredRequest(fingerprint, results);
-  }
-
-  private static CommitResult result(BytesReader in) {
-    byte outcome = in.readByte();
-    if (outcome < 0 || outcome >= OUTCOMES.length) {
-      throw in.malformed("an outcome", Byte.toString(outcome));
-    }
-    long before = in.readLong();
-    long now = in.readLong();
-    boolean failed = OUTCOMES[outcome] == CommitOutcome.FAILED;
-    return new CommitResult(OUTCOMES[outcome], before, now, failed ? failure(in) : null);
-  }
-
-  private static ErrorReason reason(BytesReader in) {
-    String name = in.readString();
-    try {
-      return ErrorReason.valueOf(name);
-    } catch (IllegalArgumentException e) {
-      throw in.malformed("an error reason", name);
-    }
-  }
-
-  private static WhenceException failure(BytesReader in) {
-    ErrorReason reason = reason(in);
-    String message = in.readCompactString();
-    List<Object> facts = new ArrayList<>();
-    int count = in.readUnsignedVarint();
-    for (int i = 0; i < count; i++) {
-      facts.add(in.readCompactString());
-      facts.add(in.readCompactString());
-    }
-    return WhenceException.of(reason, message, facts.toArray());
   }
 
   /** Returns a number that tells requests apart; the same for the same request, in any process. */

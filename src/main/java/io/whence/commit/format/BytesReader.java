@@ -2,35 +2,39 @@ package io.whence.commit.format;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads Kafka's primitive types from front to back. What isn't there ends in a {@link
  * MalformedRecordException}. Thread safety: single-writer.
  */
-final class BytesReader {
+public final class BytesReader {
   private final ByteBuffer bytes;
   private final String what;
 
   /** {@code what} names the data in error messages. */
-  BytesReader(byte[] bytes, String what) {
+  public BytesReader(byte[] bytes, String what) {
     this.bytes = ByteBuffer.wrap(bytes);
     this.what = what;
   }
 
-  byte readByte() {
+  public byte readByte() {
     return need(1, "a byte").get();
   }
 
-  short readShort() {
+  public short readShort() {
     return need(Short.BYTES, "an int16").getShort();
   }
 
-  int readInt() {
+  public int readInt() {
     return need(Integer.BYTES, "an int32").getInt();
   }
 
-  long readLong() {
+  public long readLong() {
     return need(Long.BYTES, "an int64").getLong();
   }
 
@@ -50,7 +54,7 @@ final class BytesReader {
   }
 
   /** Reads text after an unsigned varint, which is its length and 1. */
-  String readCompactString() {
+  public String readCompactString() {
     int length = readUnsignedVarint() - 1;
     if (length < 0) {
       throw malformed("text", "null");
@@ -70,7 +74,7 @@ final class BytesReader {
     throw malformed("an unsigned varint of at most 5 bytes", "more");
   }
 
-  byte[] readBytes(int length) {
+  public byte[] readBytes(int length) {
     if (length < 0) {
       throw malformed("a length", Integer.toString(length));
     }
@@ -78,6 +82,30 @@ final class BytesReader {
     byte[] read = new byte[length];
     bytes.get(read);
     return read;
+  }
+
+  public boolean readBoolean() {
+    return readByte() != 0;
+  }
+
+  public UUID readUuid() {
+    return new UUID(readLong(), readLong());
+  }
+
+  public byte[] readRemaining() {
+    return readBytes(bytes.remaining());
+  }
+
+  public <T> List<T> readList(Function<BytesReader, T> element) {
+    List<T> values = new ArrayList<>();
+    for (int count = readInt(); count > 0; count--) {
+      values.add(element.apply(this));
+    }
+    return values;
+  }
+
+  public <T> @Nullable T readNullable(Function<BytesReader, T> present) {
+    return readBoolean() ? present.apply(this) : null;
   }
 
   MalformedRecordException malformed(String expected, String found) {

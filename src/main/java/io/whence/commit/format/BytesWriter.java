@@ -2,36 +2,40 @@ package io.whence.commit.format;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Writes Kafka's primitive types; grows as needed. Thread safety: single-writer. */
-final class BytesWriter {
+public final class BytesWriter {
   private ByteBuffer bytes;
 
-  BytesWriter(int capacity) {
+  public BytesWriter(int capacity) {
     bytes = ByteBuffer.allocate(capacity);
   }
 
-  BytesWriter writeByte(int value) {
+  public BytesWriter writeByte(int value) {
     need(1).put((byte) value);
     return this;
   }
 
-  BytesWriter writeShort(int value) {
+  public BytesWriter writeShort(int value) {
     need(Short.BYTES).putShort((short) value);
     return this;
   }
 
-  BytesWriter writeInt(int value) {
+  public BytesWriter writeInt(int value) {
     need(Integer.BYTES).putInt(value);
     return this;
   }
 
-  BytesWriter writeLong(long value) {
+  public BytesWriter writeLong(long value) {
     need(Long.BYTES).putLong(value);
     return this;
   }
 
-  BytesWriter writeBytes(byte[] value) {
+  public BytesWriter writeBytes(byte[] value) {
     need(value.length).put(value);
     return this;
   }
@@ -46,7 +50,7 @@ final class BytesWriter {
   }
 
   /** Writes text after an unsigned varint, which is its length and 1. */
-  BytesWriter writeCompactString(String text) {
+  public BytesWriter writeCompactString(String text) {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     return writeUnsignedVarint(utf8.length + 1).writeBytes(utf8);
   }
@@ -60,7 +64,7 @@ final class BytesWriter {
     return writeByte(rest);
   }
 
-  byte[] toBytes() {
+  public byte[] toBytes() {
     byte[] written = new byte[bytes.position()];
     bytes.flip();
     bytes.get(written);
@@ -75,5 +79,29 @@ final class BytesWriter {
       bytes = larger;
     }
     return bytes;
+  }
+
+  public BytesWriter writeBoolean(boolean value) {
+    return writeByte(value ? 1 : 0);
+  }
+
+  public BytesWriter writeUuid(UUID value) {
+    return writeLong(value.getMostSignificantBits()).writeLong(value.getLeastSignificantBits());
+  }
+
+  /** Writes an int32 count and the elements. */
+  public <T> BytesWriter writeList(List<T> values, BiConsumer<T, BytesWriter> element) {
+    writeInt(values.size());
+    values.forEach(value -> element.accept(value, this));
+    return this;
+  }
+
+  /** Writes a presence flag and the value, if any. */
+  public <T> BytesWriter writeNullable(@Nullable T value, BiConsumer<T, BytesWriter> present) {
+    writeBoolean(value != null);
+    if (value != null) {
+      present.accept(value, this);
+    }
+    return this;
   }
 }

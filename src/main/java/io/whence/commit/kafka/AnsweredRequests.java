@@ -90,15 +90,6 @@ final class AnsweredRequests {
     return CommitReply.later(results.copy(), known);
   }
 
-  private static boolean isOpen(CommitResult result) {
-    return result.failure().filter(failure -> failure.reason().isRetriable()).isPresent();
-  }
-
-  private static boolean isMade(CommitResult result) {
-    return result.outcome() == CommitOutcome.COMMITTED
-        || result.outcome() == CommitOutcome.UNCHANGED;
-  }
-
   /**
    * What is known of one request, and who waits for what is being done of it. State changes under
    * the lock. Thread safety: thread-safe.
@@ -145,7 +136,7 @@ final class AnsweredRequests {
     /** Lets a call wait, under the lock; returns whether it has to begin what it waits for. */
     boolean join(Cancellation call) {
       boolean begins =
-          !isBeingDone && (told.isEmpty() || told.stream().anyMatch(AnsweredRequests::isOpen));
+          !isBeingDone && (told.isEmpty() || told.stream().anyMatch(CommitResult::isRetriable));
       if (begins) {
         isBeingDone = true;
         results = new CompletableFuture<>();
@@ -172,7 +163,7 @@ final class AnsweredRequests {
       }
       List<CommitEntry> open = new ArrayList<>();
       for (int i = 0; i < told.size(); i++) {
-        if (isOpen(told.get(i))) {
+        if (told.get(i).isRetriable()) {
           open.add(request.entries().get(i));
         }
       }
@@ -185,13 +176,13 @@ final class AnsweredRequests {
       List<CommitResult> all;
       synchronized (lock) {
         waited = results;
-        all = all(done, failure);
+        all = all(done, failure == null ? null : ClusterFailures.causeOf(failure));
         told = done == null ? told : all;
         // Before anybody is told, and may send it again.
         isBeingDone = false;
         calls.clear();
-        if (told.stream().noneMatch(AnsweredRequests::isMade)
-            && (done == null || told.stream().anyMatch(AnsweredRequests::isOpen))) {
+        if (told.stream().noneMatch(CommitResult::isApplied)
+            && (done == null || told.stream().anyMatch(CommitResult::isRetriable))) {
           answers.remove(key);
         }
       }
@@ -213,7 +204,7 @@ final class AnsweredRequests {
     }
 
     private List<CommitResult> withOpen(Supplier<CommitResult> next) {
-      return told.stream().map(before -> isOpen(before) ? next.get() : before).toList();
+      return told.stream().map(before -> before.isRetriable() ? next.get() : before).toList();
     }
   }
 

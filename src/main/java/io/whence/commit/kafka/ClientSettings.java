@@ -13,8 +13,6 @@ final class ClientSettings {
 
   private static final String REQUEST_TIMEOUT = "request.timeout.ms";
   private static final int ADMIN_PAUSE_MS = 10;
-  private static final int TRANSACTION_PAUSE_MS = 2;
-  private static final int MAX_TRANSACTION_PAUSE_MS = 20;
 
   private ClientSettings() {}
 
@@ -34,18 +32,13 @@ final class ClientSettings {
     return settings;
   }
 
-  /** Returns the settings of the producer that commits for a group. */
-  static Map<String, Object> producer(KafkaGroupOptions options, String group) {
+  /** Returns the settings of the connections that carry commits. */
+  static Map<String, Object> producer(KafkaGroupOptions options) {
     Map<String, Object> settings = common(options, "transactions");
-    // One transaction after the other: the second meets the end of the first.
-    settings.put("retry.backoff.ms", TRANSACTION_PAUSE_MS);
-    settings.put("retry.backoff.max.ms", MAX_TRANSACTION_PAUSE_MS);
-    settings.put("max.block.ms", timeoutMs(options));
     settings.put("transaction.timeout.ms", (int) TRANSACTION_LIMIT.toMillis());
     settings.putAll(options.clientConfig());
     settings.put("key.serializer", ByteArraySerializer.class);
     settings.put("value.serializer", ByteArraySerializer.class);
-    settings.put("transactional.id", options.transactionPrefix() + group);
     return settings;
   }
 

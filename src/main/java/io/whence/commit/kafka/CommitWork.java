@@ -1,159 +1,234 @@
 package io.whence.commit.kafka;
 
 import io.whence.commit.CommitEntry;
-import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
-import io.whence.commit.Expected;
 import io.whence.commit.Group;
+import io.whence.commit.kafka.protocol.OffsetRequests;
 import io.whence.commit.rules.EntryFacts;
+import io.whence.kafka.Backoff;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.RenewedAdmin;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsResult;
+import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
 
 /**
- * Does one commit request: guarded ones as a compare-and-set where the cluster allows transactions,
- * all others with one request to the coordinator. Waits for the cluster. Thread safety:
- * thread-safe, but one group at a time.
+ * Runs commits in a transaction or as a plain OffsetCommit. Blocking. Thread safety: thread-safe,
+ * but one call per group at a time.
  */
 final class CommitWork {
-  private final RenewedAdmin admin;
+  private final OffsetRequests requests;
   private final TopicChecks checks;
   private final GuardedCommits guarded;
   private final TransactionSupport transactions;
 
-  /**
-   * Makes the work.
-   *
-   * @param admin commits
-   */
   CommitWork(
-      RenewedAdmin admin,
+      OffsetRequests requests,
       TopicChecks checks,
       GuardedCommits guarded,
       TransactionSupport transactions) {
-    this.admin = admin;
+    this.requests = requests;
     this.checks = checks;
     this.guarded = guarded;
     this.transactions = transactions;
   }
 
-  /**
-   * Does a request.
-   *
-   * @return what became of each entry, in order
-   * @throws WhenceException if the group as a whole is refused
-   */
-  List<CommitResult> commit(CommitRequest request, Deadline deadline) {
+  /** In cluster mode a request ID also needs a transaction, which stores the result. */
+  boolean usesTransaction(CommitRequest request) {
+    if (request.dryRun()) {
+      return false;
+    }
+    return guarded.results().isPresent()
+        ? request.isGuarded() || !request.requestId().isEmpty()
+        : request.isGuarded() && transactions.isAvailable();
+  }
+
+  /** Gives each commit of a {@link CommitBatch} its outcome. */
+  void commit(List<PendingCommit> commits, Deadline deadline) {
+    CommitRequest first = commits.get(0).request();
+    if (usesTransaction(first)) {
+      attempt(commits, () -> transactional(commits, deadline));
+    }
+    for (PendingCommit commit : commits) {
+      if (!commit.isDone()) {
+        CommitRequest request = commit.request();
+        attempt(
+            List.of(commit),
+            () ->
+                commit.succeed(
+                    request.dryRun() ? dryRun(request, deadline) : plain(request, deadline)));
+      }
+    }
+  }
+
+  /** Fails the commits if the work throws. */
+  private void attempt(List<PendingCommit> commits, Runnable work) {
     try {
-      List<EntryFacts> facts = checks.facts(request.entries(), deadline);
-      if (request.dryRun()) {
-        return dryRun(request, facts, deadline);
-      }
-      return isGuarded(request)
-          ? guarded(request, facts, deadline)
-          : plain(request, facts, deadline);
-    } catch (KafkaException e) {
-      throw guarded.failures().ofGroup(e, request.group());
+      work.run();
+    } catch (KafkaException | WhenceException e) {
+      commits.forEach(
+          commit -> commit.fail(guarded.failures().ofGroup(e, commit.request().group())));
     }
   }
 
-  /** Returns whether the outcome depends on what is committed, or on other entries. */
-  private static boolean isGuarded(CommitRequest request) {
-    return request.atomic() || request.entries().stream().anyMatch(CommitWork::isGuarded);
-  }
-
-  private static boolean isGuarded(CommitEntry entry) {
-    return !entry.allowRewind() || !(entry.expected() instanceof Expected.Anything);
-  }
-
-  private List<CommitResult> dryRun(
-      CommitRequest request, List<EntryFacts> facts, Deadline deadline) {
+  private List<CommitResult> dryRun(CommitRequest request, Deadline deadline) {
+    List<EntryFacts> facts = checks.facts(request.entries(), deadline);
     guarded.members().requireNone(request.group(), deadline);
-    return judged(request, facts, deadline).results();
+    return judge(request, new TopicChecks.Checked(facts, Optional.empty()), deadline).results();
   }
 
-  private List<CommitResult> guarded(
-      CommitRequest request, List<EntryFacts> facts, Deadline deadline) {
-    if (transactions.isAvailable()) {
-      try {
-        List<CommitResult> results = new GuardedCommit(guarded, request, facts, deadline).run();
-        // A request that fails its guards starts no transaction.
-        if (results.stream().anyMatch(result -> result.outcome() == CommitOutcome.COMMITTED)) {
-          transactions.succeeded();
-        }
-        return results;
-      } catch (KafkaException e) {
-        if (!TransactionSupport.isRejection(e)) {
-          throw e;
-        }
-        transactions.rejected(e);
-      }
+  private void transactional(List<PendingCommit> commits, Deadline deadline) {
+    transactions.requireEnabled();
+    List<CommitEntry> entries =
+        commits.stream().flatMap(commit -> commit.request().entries().stream()).toList();
+    TopicChecks.Checked checked = checks.check(commits.get(0).request().group(), entries, deadline);
+    int from = 0;
+    for (PendingCommit commit : commits) {
+      int to = from + commit.request().entries().size();
+      commit.setFacts(checked.facts().subList(from, to));
+      from = to;
     }
-    List<CommitResult> results = plain(request, facts, deadline);
-    transactions.fellBack();
-    return results;
+    if (!transact(commits, checked.committed(), deadline).isEmpty()) {
+      commits.stream()
+          .filter(commit -> !commit.isDone())
+          .forEach(commit -> attempt(List.of(commit), () -> isolate(commit, deadline)));
+    }
   }
 
-  /** What somebody commits between the reading and the writing is written over. */
-  private List<CommitResult> plain(
-      CommitRequest request, List<EntryFacts> facts, Deadline deadline) {
-    Judgement judgement = judged(request, facts, deadline);
-    if (judgement.isEmpty()) {
+  /**
+   * Repeats one commit of a rejected transaction with fresh topic checks, failing only the rejected
+   * entries.
+   */
+  private void isolate(PendingCommit commit, Deadline deadline) {
+    Map<TopicPartition, WhenceException> failed = new HashMap<>();
+    Backoff backoff = Backoff.forFailures();
+    while (true) {
+      commit.setFacts(
+          checks.facts(commit.request().entries(), deadline).stream()
+              .map(
+                  facts -> {
+                    WhenceException failure = failed.get(facts.partition());
+                    return failure == null ? facts : EntryFacts.refused(facts.partition(), failure);
+                  })
+              .toList());
+      Map<TopicPartition, WhenceException> rejected =
+          transact(List.of(commit), Optional.empty(), deadline);
+      if (rejected.isEmpty()) {
+        return;
+      }
+      // The coordinator may not know a new partition yet. The next check detects a deleted one.
+      if (rejected
+          .values()
+          .removeIf(failure -> failure.reason() == ErrorReason.UNKNOWN_PARTITION)) {
+        backoff.pause(deadline);
+      }
+      failed.putAll(rejected);
+    }
+  }
+
+  /**
+   * Returns the rejected partitions. Leaves the commits incomplete if they must fall back to plain
+   * commits.
+   */
+  private Map<TopicPartition, WhenceException> transact(
+      List<PendingCommit> commits, Optional<Group> prefetched, Deadline deadline) {
+    try {
+      GuardedCommit transaction = new GuardedCommit(guarded, commits, deadline);
+      var rejected = transaction.run(prefetched);
+      if (transaction.hasCommitted()) {
+        transactions.succeeded();
+      }
+      return explain(rejected);
+    } catch (KafkaException e) {
+      if (guarded.results().isPresent()) {
+        throw transactions.required(e);
+      }
+      transactions.rejected(e);
+      return Map.of();
+    }
+  }
+
+  /** Overwrites any commit that arrives between the read and the write. */
+  private List<CommitResult> plain(CommitRequest request, Deadline deadline) {
+    TopicChecks.Checked checked =
+        request.atomic()
+            // Without a transaction, an outdated description would apply the request partially.
+            ? new TopicChecks.Checked(checks.facts(request.entries(), deadline), Optional.empty())
+            : checks.check(request.group(), request.entries(), deadline);
+    Judgement judgement = judge(request, checked, deadline);
+    Map<TopicPartition, WhenceException> rejected;
+    try {
+      rejected =
+          judgement.isEmpty()
+              ? Map.of()
+              : explain(requests.commit(request.group(), judgement.offsets(), deadline));
+    } catch (KafkaException e) {
+      throw groupFailure(e, request.group(), deadline);
+    }
+    if (request.isGuarded()) {
+      transactions.fellBack();
+    }
+    if (rejected.isEmpty()) {
       return judgement.results();
     }
-    AlterConsumerGroupOffsetsResult answer =
-        admin
-            .client()
-            .alterConsumerGroupOffsets(
-                request.group(),
-                judgement.offsets(),
-                new AlterConsumerGroupOffsetsOptions().timeoutMs(deadline.remainingMs()));
-    Map<TopicPartition, WhenceException> refused = new HashMap<>();
-    for (TopicPartition partition : judgement.partitions()) {
-      try {
-        AdminCalls.await(answer.partitionResult(KafkaTypes.kafka(partition)), deadline);
-      } catch (RuntimeException e) {
-        refused.put(partition, refusal(e, request.group(), partition, deadline));
+    refine(request, rejected, deadline);
+    return judgement.without(checked.facts(), rejected);
+  }
+
+  /** Refreshes the topic cache, and distinguishes a deleted topic from a missing partition. */
+  private void refine(
+      CommitRequest request, Map<TopicPartition, WhenceException> rejected, Deadline deadline) {
+    try {
+      for (EntryFacts facts : checks.facts(request.entries(), deadline)) {
+        WhenceException refusal = facts.refusal();
+        if (refusal != null && !refusal.reason().isRetriable()) {
+          rejected.replace(facts.partition(), refusal);
+        }
       }
+    } catch (WhenceException e) {
+      // The other entries are committed, so report the coordinator's errors unchanged.
     }
-    return judgement.without(facts, refused);
   }
 
-  private Judgement judged(CommitRequest request, List<EntryFacts> facts, Deadline deadline) {
-    Group before = guarded.reads().settled(request.group(), Judgement.readable(facts), deadline);
-    return Judgement.of(request, facts, before, guarded.clock().millis());
+  private Judgement judge(CommitRequest request, TopicChecks.Checked checked, Deadline deadline) {
+    Group before =
+        checked
+            .committed()
+            .orElseGet(
+                () ->
+                    guarded
+                        .reads()
+                        .settled(request.group(), Judgement.readable(checked.facts()), deadline));
+    return Judgement.of(request, checked.facts(), before, guarded.clock().millis());
   }
 
-  /** Returns why a partition was refused; throws what refuses the whole group. */
-  private WhenceException refusal(
-      RuntimeException failure, String group, TopicPartition partition, Deadline deadline) {
-    ErrorReason reason = ClusterFailures.reasonOf(failure);
-    if (reason == ErrorReason.GROUP_ACTIVE) {
-      throw guarded.members().active(group, deadline);
-    }
-    if (reason == ErrorReason.UNKNOWN_GROUP) {
+  private Map<TopicPartition, WhenceException> explain(
+      Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected) {
+    Map<TopicPartition, WhenceException> explained = new HashMap<>();
+    rejected.forEach(
+        (key, failure) -> {
+          TopicPartition partition = KafkaTypes.partition(key);
+          explained.put(partition, guarded.failures().ofPartition(failure, partition));
+        });
+    return explained;
+  }
+
+  private WhenceException groupFailure(KafkaException failure, String group, Deadline deadline) {
+    return switch (ClusterFailures.reasonOf(failure)) {
+      case GROUP_ACTIVE -> guarded.members().active(group, deadline);
       // A commit creates a missing group, so this one exists with another type.
-      throw guarded
-          .members()
-          .explainRejection(group, deadline)
-          .orElseGet(() -> guarded.failures().ofGroup(failure, group));
-    }
-    if (reason == ErrorReason.LEADER_UNAVAILABLE) {
-      throw guarded.failures().untold(failure, group);
-    }
-    if (failure instanceof GroupAuthorizationException) {
-      throw guarded.failures().ofGroup(failure, group);
-    }
-    return guarded.failures().ofPartition(failure, partition);
+      case UNKNOWN_GROUP ->
+          guarded
+              .members()
+              .explainRejection(group, deadline)
+              .orElseGet(() -> guarded.failures().ofGroup(failure, group));
+      case LEADER_UNAVAILABLE -> guarded.failures().untold(failure, group);
+      default -> guarded.failures().ofGroup(failure, group);
+    };
   }
 }

@@ -5,6 +5,7 @@ import io.whence.commit.DeletedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.PartialDeletion;
 import io.whence.commit.rules.CommitFailures;
+import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.TopicPartition;
@@ -91,7 +92,7 @@ final class GroupDeletion {
   private static @Nullable RuntimeException failure(
       DeleteConsumerGroupOffsetsResult answer, TopicPartition partition, Deadline deadline) {
     try {
-      AdminCalls.await(answer.partitionResult(KafkaTypes.kafka(partition)), deadline);
+      AdminFutures.await(answer.partitionResult(KafkaTypes.kafka(partition)), deadline);
       return null;
     } catch (GroupIdNotFoundException e) {
       return null; // Somebody else removed all of it.
@@ -118,7 +119,7 @@ final class GroupDeletion {
   int group(String group, Deadline deadline) {
     int count = count(group, deadline);
     try {
-      AdminCalls.await(
+      AdminFutures.await(
           admin
               .client()
               .deleteConsumerGroups(

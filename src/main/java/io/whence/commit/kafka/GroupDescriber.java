@@ -3,6 +3,7 @@ package io.whence.commit.kafka;
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.GroupKind;
 import io.whence.commit.Membership;
+import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.source.BrokerWait;
@@ -76,7 +77,7 @@ final class GroupDescriber {
     responses.forEach(
         (name, response) -> {
           try {
-            found.put(name, convert.apply(AdminCalls.result(response)));
+            found.put(name, convert.apply(AdminFutures.result(response)));
           } catch (GroupIdNotFoundException | UnsupportedVersionException e) {
             notFound.add(name);
           } catch (RuntimeException e) {

@@ -5,6 +5,7 @@ import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
 import io.whence.commit.GroupState;
 import io.whence.commit.GroupsRead;
+import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.ErrorReason;
@@ -109,9 +110,9 @@ final class GroupDirectory {
   private List<GroupListing> listed(
       Listing listing, Predicate<GroupListing> wanted, List<WhenceException> failed) {
     leaders.failure(listing.offsetsTopic()).ifPresent(failed::add);
-    AdminCalls.result(listing.groups().errors())
+    AdminFutures.result(listing.groups().errors())
         .forEach(error -> failed.add(failures.ofCluster(error)));
-    return AdminCalls.result(listing.groups().valid()).stream().filter(wanted).toList();
+    return AdminFutures.result(listing.groups().valid()).stream().filter(wanted).toList();
   }
 
   /** One OffsetFetch batch and its pending result. */
@@ -164,7 +165,7 @@ final class GroupDirectory {
           OffsetReads.group(
               listed.groupId(),
               state(listed),
-              AdminCalls.result(result.partitionsToOffsetAndMetadata(listed.groupId()))));
+              AdminFutures.result(result.partitionsToOffsetAndMetadata(listed.groupId()))));
     } catch (RuntimeException e) {
       WhenceException failure = failures.ofGroup(e, listed.groupId());
       // Deleted or hidden by an ACL since it was listed.

@@ -2,6 +2,7 @@ package io.whence.commit.kafka;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.Group;
+import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.ErrorReason;
@@ -123,7 +124,7 @@ final class GroupFetch {
   private static Group offsets(String name, ListConsumerGroupOffsetsResult response) {
     try {
       return OffsetReads.group(
-          name, AdminCalls.result(response.partitionsToOffsetAndMetadata(name)));
+          name, AdminFutures.result(response.partitionsToOffsetAndMetadata(name)));
     } catch (GroupIdNotFoundException e) {
       return OffsetReads.group(name, Map.of());
     }

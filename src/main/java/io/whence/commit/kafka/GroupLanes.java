@@ -9,9 +9,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +84,22 @@ final class GroupLanes implements AutoCloseable {
       throw overloaded();
     }
     return task.result();
+  }
+
+  /**
+   * Offers more work to the group's last queued task, which cannot start meanwhile.
+   *
+   * @return that task's completion, or empty if there is none or it declined
+   */
+  Optional<CompletableFuture<?>> merge(String group, Predicate<Supplier<?>> accepts) {
+    synchronized (lock) {
+      requireOpen();
+      Deque<Task<?>> lane = lanes.get(group);
+      Task<?> last = lane == null ? null : lane.peekLast();
+      return last != null && accepts.test(last.work())
+          ? Optional.of(last.result())
+          : Optional.empty();
+    }
   }
 
   @GuardedBy("lock")

@@ -1,194 +1,269 @@
 package io.whence.commit.kafka;
 
-import io.whence.commit.CommitRequest;
-import io.whence.commit.CommitResult;
 import io.whence.commit.Expected;
 import io.whence.commit.Group;
-import io.whence.commit.rules.EntryFacts;
+import io.whence.commit.kafka.protocol.GroupProducer;
+import io.whence.commit.kafka.shared.ResultStore;
+import io.whence.kafka.Backoff;
 import io.whence.kafka.Deadline;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.CommitFailedException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One commit as a compare-and-set: read, judge, write in a transaction, read again what was there
- * before it, and only then end the transaction. What somebody else commits in between shows in the
- * second reading; another server that does the same is fenced, or fences this one.
+ * Runs commits of one group as a compare-and-set: read, check the guards, write in a transaction,
+ * read again, and commit only if nothing changed. The second read detects plain commits, and the
+ * producer epoch fences other servers.
  *
- * <p>Invariant: the commit is made at most once, and only where everything that it was judged by
- * was still so when its records were written. Open is a race with somebody else's transaction that
- * was undecided all the time and ends later. Waits for the cluster. Thread safety: single-writer.
+ * <p>Invariant: each commit takes effect at most once, and only if the offsets that it replaces
+ * were unchanged when its records were written. docs/group-offsets.md lists the remaining races.
+ * Blocking; not thread-safe.
  */
 final class GuardedCommit {
-  /** A transaction of a live server ends sooner; one of a dead server must be ended. */
+  /** A live server completes its transaction sooner; a dead server's must be aborted. */
   private static final Duration PATIENCE = Duration.ofMillis(50);
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
-  /** With less time left than this, another answer would hardly come. */
-  private static final int LAST_READ_MS = 50;
+  /** Leaves time for one more backoff and response. */
+  private static final int LAST_READ_MS = 250;
 
   private static final int MAX_PAUSE_SHIFT = 5;
   private static final int MAX_FAULTS = 3;
 
   private final GuardedCommits with;
-  private final CommitRequest request;
-  private final List<EntryFacts> facts;
-  private final List<TopicPartition> partitions;
+  private final String group;
+  private final List<PendingCommit> commits;
+  private final GroupProducer producer;
   private final Deadline deadline;
+  private final Backoff failureBackoff = Backoff.forFailures();
 
-  /** Null as long as none is open. */
-  private @Nullable GroupProducer producer;
+  /** One per commit, from the latest attempt. */
+  private final List<Judgement> judgements = new ArrayList<>();
 
-  /** What may have been made, or not; null when that is known. */
+  private Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected = Map.of();
+
+  /** The writes of a transaction whose outcome is unknown. */
   private @Nullable Judgement undecided;
 
   private int fenced;
   private int faults;
   private boolean rejectedWhileEmpty;
+  private boolean committed;
 
-  GuardedCommit(
-      GuardedCommits with, CommitRequest request, List<EntryFacts> facts, Deadline deadline) {
+  GuardedCommit(GuardedCommits with, List<PendingCommit> commits, Deadline deadline) {
     this.with = with;
-    this.request = request;
-    this.facts = facts;
+    this.commits = new ArrayList<>(commits);
     this.deadline = deadline;
-    partitions = Judgement.readable(facts);
+    group = commits.get(0).request().group();
+    producer = with.producers().of(group);
   }
 
   /**
-   * Commits, or refuses to.
+   * Completes the commits, unless the coordinator rejects single partitions.
    *
+   * @param prefetched stable offsets that were read while holding the group's lane
+   * @return the rejected partitions; if there are any, nothing was written
    * @throws KafkaException if nothing was committed because the cluster denies or lacks
    *     transactions
    */
-  List<CommitResult> run() {
-    producer = with.producers().take(request.group()).orElse(null);
+  Map<org.apache.kafka.common.TopicPartition, KafkaException> run(Optional<Group> prefetched) {
     try {
-      if (producer != null && !producer.meets(facts)) {
-        drop();
-      }
-      while (true) {
-        Optional<List<CommitResult>> done = attempt();
-        if (done.isPresent()) {
-          return done.get();
-        }
+      attempt(prefetched);
+      while (!commits.isEmpty() && rejected.isEmpty()) {
         requireTime();
+        attempt(Optional.empty());
       }
-    } catch (KafkaException e) {
+      return rejected;
+    } catch (RuntimeException e) {
       throw failureOf(e);
-    } finally {
-      GroupProducer last = producer;
-      if (last != null) {
-        with.producers().giveBack(request.group(), last);
-      }
     }
   }
 
-  /** Returns nothing if it is to be tried again. */
-  private Optional<List<CommitResult>> attempt() {
-    Group before = readDecided();
+  boolean hasCommitted() {
+    return committed;
+  }
+
+  private void attempt(Optional<Group> prefetched) {
+    ResultStore.Session store = with.results().map(this::deduplicate).orElse(null);
+    if (commits.isEmpty() || (with.results().isPresent() && store == null)) {
+      return;
+    }
+    Group before = prefetched.or(this::readStable).orElse(null);
+    if (before == null) {
+      return;
+    }
     Judgement unknown = undecided;
     if (unknown != null && !unknown.holdsFor(before)) {
-      return Optional.of(madeOrNot(unknown, before));
+      inferOutcome(unknown, before);
+      return;
     }
-    undecided = null; // All is as it was: that commit was not made.
-    Judgement judgement = Judgement.of(request, facts, before, with.clock().millis());
-    if (judgement.isEmpty()) {
-      return Optional.of(judgement.results());
+    undecided = null;
+    Judgement combined = judge(before);
+    if (combined.isEmpty() && store == null) {
+      succeed();
+    } else if (!producer.isInitialized()) {
+      producer.init(deadline); // Reads that precede the fence must be repeated.
+    } else if (write(combined, store)) {
+      end(combined);
     }
-    GroupProducer current = producer;
-    if (current == null) {
-      producer = open();
-      return Optional.empty(); // What was read before the others were fenced doesn't count.
+  }
+
+  /** Completes the commits that have a stored result. Returns null if the attempt must restart. */
+  private ResultStore.@Nullable Session deduplicate(ResultStore results) {
+    ResultStore.Session store =
+        awaitTransaction(
+                () ->
+                    Optional.of(results.open(deadline))
+                        .filter(
+                            read ->
+                                commits.stream()
+                                    .map(PendingCommit::call)
+                                    .noneMatch(read::isPending)),
+                () -> "the result of an earlier attempt")
+            .orElse(null);
+    if (store != null) {
+      commits.forEach(commit -> commit.deduplicate(store));
+      undecided = null;
+      awaitVisible(partitions(commits.stream().filter(PendingCommit::isDone).toList()));
+      commits.removeIf(PendingCommit::isDone);
     }
-    return write(current, judgement) ? end(current, judgement) : Optional.empty();
+    return store;
+  }
+
+  private Optional<Group> readStable() {
+    List<TopicPartition> partitions = partitions(commits);
+    AtomicReference<TopicPartition> blocked = new AtomicReference<>();
+    return awaitTransaction(
+        () -> {
+          GroupRead read = with.reads().stable(group, partitions, deadline);
+          read.undecided().stream().findFirst().ifPresent(blocked::set);
+          return Optional.of(read).filter(GroupRead::isDecided).map(GroupRead::group);
+        },
+        () -> "the committed offset of " + blocked.get());
   }
 
   /**
-   * Tells what became of a commit whose answer was lost. What is there now may have been put there
-   * by somebody who expected the same: then one of both must be told no.
+   * Repeats a read that an open transaction blocks. If that lasts, it fences the group's other
+   * producers and waits on, but returns empty, because all reads of an attempt must follow the
+   * fence.
    */
-  private List<CommitResult> madeOrNot(Judgement unknown, Group now) {
+  private <T> Optional<T> awaitTransaction(Supplier<Optional<T>> read, Supplier<String> subject) {
+    Deadline patience = deadline.within(PATIENCE);
+    Backoff backoff = Backoff.forMarkers();
+    boolean fencedOthers = false;
+    while (true) {
+      Optional<T> value = read.get();
+      if (value.isPresent()) {
+        return fencedOthers ? Optional.empty() : value;
+      }
+      if (patience.isOver() && deadline.remainingMs() < LAST_READ_MS) {
+        throw stuck(subject.get());
+      }
+      if (patience.isOver() && !fencedOthers) {
+        producer.init(deadline);
+        fencedOthers = true;
+      }
+      backoff.pause(deadline);
+    }
+  }
+
+  private static List<TopicPartition> partitions(List<PendingCommit> commits) {
+    return commits.stream()
+        .flatMap(commit -> Judgement.readable(commit.facts()).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** Checks each commit against the offsets that its predecessors leave. */
+  private Judgement judge(Group before) {
+    judgements.clear();
+    long nowMs = with.clock().millis();
+    for (PendingCommit commit : commits) {
+      judgements.add(
+          commit.judge(
+              judgements.isEmpty() ? before : judgements.get(judgements.size() - 1).after(),
+              nowMs));
+    }
+    return Judgement.combine(judgements);
+  }
+
+  /**
+   * Infers a lost outcome from the offsets. That is impossible with an expected offset, because
+   * another client may have requested the same change, and only one of them may succeed.
+   */
+  private void inferOutcome(Judgement unknown, Group now) {
     boolean exclusive =
-        request.entries().stream()
+        commits.stream()
+            .flatMap(commit -> commit.request().entries().stream())
             .anyMatch(entry -> !(entry.expected() instanceof Expected.Anything));
     if (exclusive || !unknown.isMadeIn(now)) {
-      throw untold(new TimeoutException("the response was lost"));
+      throw new TimeoutException("the response was lost");
     }
-    return unknown.results();
+    succeed();
   }
 
-  /** Reads until no transaction is open that would change what is read. */
-  private Group readDecided() {
-    Deadline patience = deadline.within(PATIENCE);
-    boolean ended = false;
-    while (true) {
-      GroupRead read = with.reads().stable(request.group(), partitions, deadline);
-      if (read.isDecided()) {
-        return read.group();
-      }
-      if (patience.isOver() && !ended) {
-        drop();
-        producer = open();
-        ended = true;
-      }
-      if (deadline.remainingMs() < LAST_READ_MS) {
-        throw undecided == null
-            ? stuck(read.undecided().iterator().next())
-            : untold(new TimeoutException("another transaction is still open"));
-      }
-      deadline.pause(PAUSE_NANOS);
+  private void succeed() {
+    for (int i = 0; i < commits.size(); i++) {
+      commits.get(i).succeed(judgements.get(i).results());
     }
+    commits.clear();
   }
 
-  /** Writes what is to be committed; returns whether it may be made final. */
-  private boolean write(GroupProducer current, Judgement judgement) {
+  /** Writes the transaction and returns whether it may be committed. */
+  private boolean write(Judgement combined, ResultStore.@Nullable Session store) {
     try {
-      current.kafka().beginTransaction();
-      current
-          .kafka()
-          .sendOffsetsToTransaction(judgement.offsets(), ForeignMember.of(request.group()));
-      Group again = with.reads().latest(request.group(), judgement.partitions(), deadline);
-      if (judgement.holdsFor(again)) {
-        return true;
+      if (!combined.isEmpty()) {
+        rejected =
+            producer.sendOffsets(judgements.stream().map(Judgement::offsets).toList(), deadline);
       }
-      current.kafka().abortTransaction();
-    } catch (CommitFailedException e) {
-      abort(current);
-      membershipRejected();
-    } catch (AuthorizationException e) {
-      abort(current);
-      throw e;
-    } catch (KafkaException e) {
-      drop();
-      passOver(e);
+      if (!rejected.isEmpty()
+          || !combined.holdsFor(with.reads().latest(group, combined.partitions(), deadline))) {
+        producer.abort(deadline);
+        return false;
+      }
+      if (store != null) {
+        for (int i = 0; i < commits.size(); i++) {
+          store.add(commits.get(i).call(), judgements.get(i).results());
+        }
+        store.writeTo(producer);
+      }
+      return true;
+    } catch (RuntimeException e) {
+
+      if (!isFenced(e)) {
+        producer.abort(deadline);
+      }
+      producer.invalidate();
+      recover(e);
+      return false;
     }
-    return false;
   }
 
   /**
-   * Fails unless the last member may just have left. Before Kafka 3.3, the coordinator rejects
-   * {@link ForeignMember} even for an empty group. No API version indicates this, so a second
-   * rejection is the evidence.
+   * Fails unless the last member may just have left. Before Kafka 3.3, the coordinator rejects an
+   * unknown member ID even for an empty group. No API version indicates this, so a second rejection
+   * is the evidence.
    */
   private void membershipRejected() {
-    Optional<WhenceException> explained =
-        with.members().explainRejection(request.group(), deadline);
+    Optional<WhenceException> explained = with.members().explainRejection(group, deadline);
     if (explained.isPresent()) {
       throw explained.get();
     }
@@ -198,70 +273,64 @@ final class GuardedCommit {
     rejectedWhileEmpty = true;
   }
 
-  /** Makes it final. */
-  private Optional<List<CommitResult>> end(GroupProducer current, Judgement judgement) {
+  private void end(Judgement combined) {
+    undecided = combined;
     try {
-      current.kafka().commitTransaction();
-      awaitSeen(judgement);
-      return Optional.of(judgement.results());
+      producer.commit(deadline);
     } catch (KafkaException e) {
-      drop();
-      if (!isFenced(e)) { // Who fenced this one has ended its transaction: nothing was made.
-        undecided = judgement;
+      if (isFenced(e)) {
+        undecided = null;
+        giveWay();
+      } else if (++faults > MAX_FAULTS) {
+        throw e;
+      } else {
+        producer.init(
+            deadline); // Completes the transaction, so that the next read shows its outcome.
       }
-      passOver(e);
+      return;
     }
-    if (undecided != null) {
-      // Ends it one way or the other, so that the next reading tells.
-      producer = open();
-    }
-    return Optional.empty();
+    committed = true;
+    awaitVisible(combined.partitions());
+    succeed();
   }
 
   /**
-   * The coordinator of the group hears of the end a moment after that of the transaction: until
-   * then a reader would not find what was acknowledged.
+   * Waits for the commit marker to reach the group coordinator, which gives clients
+   * read-your-writes.
    */
-  private void awaitSeen(Judgement judgement) {
+  private void awaitVisible(Collection<TopicPartition> partitions) {
     try {
-      Group unused = with.reads().settled(request.group(), judgement.partitions(), deadline);
+      Group unused = with.reads().settled(group, partitions, deadline);
     } catch (RuntimeException e) {
-      return; // It is made, whether it can be seen now or not.
+      // The commit is durable even if it cannot be read yet.
     }
   }
 
-  /** Ends a transaction that the broker refused to write to; the producer can go on. */
-  private void abort(GroupProducer current) {
-    try {
-      current.kafka().abortTransaction();
-    } catch (KafkaException e) {
-      drop();
-    }
-  }
-
-  /** Fails unless another attempt may do better. */
-  private void passOver(KafkaException failure) {
+  /** Rethrows a failed write unless another attempt may succeed. */
+  private void recover(RuntimeException failure) {
+    ErrorReason reason = ClusterFailures.reasonOf(failure);
     if (isFenced(failure)) {
       giveWay();
-      return;
-    }
-    faults++;
-    // What a broker doesn't explain is mostly the state of this one transaction.
-    boolean passes = undecided != null || ClusterFailures.reasonOf(failure) == ErrorReason.INTERNAL;
-    if (!passes || faults > MAX_FAULTS || failure instanceof InterruptException) {
+    } else if (reason == ErrorReason.GROUP_ACTIVE || reason == ErrorReason.UNKNOWN_GROUP) {
+      membershipRejected();
+    } else if (failure instanceof RetriableException
+        && !(failure instanceof TimeoutException)
+        && deadline.remainingMs() > LAST_READ_MS) {
+      failureBackoff.pause(deadline);
+    } else if (reason != ErrorReason.INTERNAL || ++faults > MAX_FAULTS) {
+      // Unclassified errors usually concern the producer's state, such as an expired ID.
       throw failure;
     }
   }
 
   /**
    * Returns whether another server has ended the transaction. A broker that has just done that for
-   * it says that there is none in this state. Kafka's client wraps it once it is known.
+   * it says that there is none in this state.
    */
   private static boolean isFenced(Throwable failure) {
     return failure instanceof ProducerFencedException
         || failure instanceof InvalidProducerEpochException
-        || failure instanceof InvalidTxnStateException
-        || (failure.getCause() != null && isFenced(failure.getCause()));
+        || failure instanceof InvalidTxnStateException;
   }
 
   /** Lets the server that fenced this one go first; the two must not go on in step. */
@@ -271,61 +340,38 @@ final class GuardedCommit {
     deadline.pause(Math.floorMod(System.nanoTime(), bound));
   }
 
-  private RuntimeException failureOf(KafkaException failure) {
+  private RuntimeException failureOf(RuntimeException failure) {
     if (undecided != null) {
-      return untold(failure);
+      return with.failures().untold(failure, group);
     }
-    return TransactionSupport.isRejection(failure)
-        ? failure
-        : with.failures().ofGroup(failure, request.group());
-  }
-
-  private GroupProducer open() {
-    GroupProducer opened = with.producers().open(request.group());
-    opened.meets(facts);
-    return opened;
-  }
-
-  private void drop() {
-    GroupProducer last = producer;
-    producer = null;
-    if (last != null) {
-      last.discard();
-    }
+    return failure instanceof KafkaException kafka && !TransactionSupport.isRejection(kafka)
+        ? with.failures().ofGroup(failure, group)
+        : failure;
   }
 
   private void requireTime() {
     if (deadline.isOver()) {
       throw undecided == null
-          ? WhenceException.of(
-              ErrorReason.LEADER_UNAVAILABLE,
-              "group '"
-                  + request.group()
-                  + "': repeated conflicts with concurrent commits; nothing was committed,"
-                  + " retry later",
-              "source",
-              with.source(),
-              "group",
-              request.group())
-          : untold(new TimeoutException("request timed out"));
+          ? unavailable(
+              "repeated conflicts with concurrent commits; nothing was committed, retry later")
+          : new TimeoutException("request timed out");
     }
   }
 
-  private WhenceException untold(KafkaException failure) {
-    return with.failures().untold(failure, request.group());
+  private WhenceException stuck(String subject) {
+    return unavailable(
+        "an open transaction blocks reading "
+            + subject
+            + "; retry, and if this persists, run kafka-transactions.sh find-hanging");
   }
 
-  private WhenceException stuck(TopicPartition partition) {
+  private WhenceException unavailable(String problem) {
     return WhenceException.of(
         ErrorReason.LEADER_UNAVAILABLE,
-        "group '"
-            + request.group()
-            + "': an open transaction blocks reading the committed offset of "
-            + partition
-            + "; retry, and if this persists, run kafka-transactions.sh find-hanging",
+        "group '" + group + "': " + problem,
         "source",
         with.source(),
         "group",
-        request.group());
+        group);
   }
 }

@@ -1,6 +1,8 @@
 package io.whence.commit.kafka;
 
+import io.whence.commit.kafka.shared.ResultStore;
 import java.time.InstantSource;
+import java.util.Optional;
 
 /**
  * What guarded commits are made with. Thread safety: immutable; so is none of what it holds, but
@@ -12,6 +14,7 @@ import java.time.InstantSource;
  * @param members names who keeps a group from being changed
  * @param failures says what a client is told
  * @param clock the time
+ * @param results present in cluster mode
  */
 record GuardedCommits(
     String source,
@@ -19,4 +22,5 @@ record GuardedCommits(
     GroupProducers producers,
     GroupMembers members,
     ClusterFailures failures,
-    InstantSource clock) {}
+    InstantSource clock,
+    Optional<ResultStore> results) {}

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
@@ -92,6 +93,26 @@ record Judgement(
                 now.offset(write.getKey())
                     .filter(stored -> isSame(write.getValue(), stored))
                     .isPresent());
+  }
+
+  /** Returns the group as the coordinator will report it after these writes. */
+  Group after() {
+    Map<String, TreeMap<Integer, Optional<CommittedOffset>>> changes = new HashMap<>();
+    writes.forEach(
+        (partition, entry) ->
+            changes
+                .computeIfAbsent(partition.topic(), topic -> new TreeMap<>())
+                .put(
+                    partition.partition(),
+                    Optional.of(KafkaTypes.committed(KafkaTypes.kafka(entry)))));
+    return before.with(changes);
+  }
+
+  /** Returns the net writes of consecutive judgements, without their results. */
+  static Judgement combine(List<Judgement> sequence) {
+    Map<TopicPartition, CommitEntry> writes = new LinkedHashMap<>();
+    sequence.forEach(judgement -> writes.putAll(judgement.writes()));
+    return new Judgement(sequence.get(0).before(), List.of(), writes);
   }
 
   /** Returns the partitions to write. */

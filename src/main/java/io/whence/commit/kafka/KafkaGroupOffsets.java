@@ -12,6 +12,15 @@ import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.GroupsRead;
 import io.whence.commit.OffsetChange;
+import io.whence.commit.SharedState;
+import io.whence.commit.kafka.protocol.OffsetRequests;
+import io.whence.commit.kafka.protocol.ProtocolClient;
+import io.whence.commit.kafka.shared.CommitCall;
+import io.whence.commit.kafka.shared.CommitForwarder;
+import io.whence.commit.kafka.shared.ResultStore;
+import io.whence.commit.kafka.shared.SharingOptions;
+import io.whence.commit.kafka.shared.StateTopic;
+import io.whence.commit.kafka.shared.StateTopicSetup;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.Cancellation;
@@ -20,6 +29,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +54,7 @@ import org.apache.kafka.common.KafkaException;
  *
  * <p>What the cluster doesn't tell is not made up: neither when an offset was committed, for which
  * topic id, or by whom, nor when it expires. Answers to requests with an id are remembered in
- * memory, and lost with the process.
+ * memory, or in the state topic in cluster mode, which never falls back to plain commits.
  *
  * <p>Thread safety: thread-safe. Reading waits for the cluster: not for an event loop.
  */
@@ -57,14 +67,19 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private final ClusterFailures failures;
 
   private final GroupDirectory directory;
-  private final GroupProducers producers;
+  private final ProtocolClient client;
+  private final Optional<StateTopic> state;
+  private final Optional<CommitForwarder> forwarder;
   private final TransactionSupport transactions;
   private final CommitWork commits;
   private final GroupDeletion deletion;
   private final OffsetsHistory history;
 
   private KafkaGroupOffsets(
-      KafkaGroupOptions options, RenewedAdmin readAdmin, RenewedAdmin commitAdmin) {
+      KafkaGroupOptions options,
+      RenewedAdmin readAdmin,
+      RenewedAdmin commitAdmin,
+      Optional<SharingOptions> cluster) {
     this.options = options;
     this.readAdmin = readAdmin;
     this.commitAdmin = commitAdmin;
@@ -75,18 +90,26 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     directory =
         new GroupDirectory(
             readAdmin, failures, new OffsetsLeaders(readAdmin, failures, options.source()));
-    producers = new GroupProducers(options);
+    client = new ProtocolClient(ClientSettings.producer(options), options.requestTimeout());
+    OffsetRequests requests = new OffsetRequests(client);
+    state = cluster.map(shared -> stateTopic(options, shared, commitAdmin, client));
+    forwarder = cluster.map(shared -> forwarder(options, shared, this::enqueue));
     transactions = new TransactionSupport(options.source(), options.transactionPrefix());
     GuardedCommits guarded =
         new GuardedCommits(
             options.source(),
-            new OffsetReads(commitAdmin),
-            producers,
+            new OffsetReads(commitAdmin, requests),
+            new GroupProducers(client, options.transactionPrefix()),
             new GroupMembers(readAdmin),
             failures,
-            options.clock());
+            options.clock(),
+            state.map(
+                topic ->
+                    new ResultStore(
+                        topic, options.clock(), limits(options, cluster.orElseThrow()))));
     commits =
-        new CommitWork(commitAdmin, new TopicChecks(commitAdmin, failures), guarded, transactions);
+        new CommitWork(
+            requests, new TopicChecks(commitAdmin, requests, failures), guarded, transactions);
     deletion = new GroupDeletion(commitAdmin, guarded);
     history = new OffsetsHistory(readAdmin, options, failures);
   }
@@ -97,13 +120,48 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    * @throws IllegalArgumentException if Kafka's client doesn't take the settings
    */
   public static KafkaGroupOffsets open(KafkaGroupOptions options) {
-    RenewedAdmin reading = admin(options, "groups");
+    return open(options, Optional.empty());
+  }
+
+  /** Like {@link #open(KafkaGroupOptions)}, optionally as a node of a cluster. */
+  public static KafkaGroupOffsets open(
+      KafkaGroupOptions options, Optional<SharingOptions> cluster) {
+    List<RenewedAdmin> admins = new ArrayList<>();
     try {
-      return new KafkaGroupOffsets(options, reading, admin(options, "commits"));
+      admins.add(admin(options, "groups"));
+      admins.add(admin(options, "commits"));
+      KafkaGroupOffsets offsets =
+          new KafkaGroupOffsets(options, admins.get(0), admins.get(1), cluster);
+      offsets.state.ifPresent(
+          topic -> cluster.orElseThrow().threads().newThread(topic::follow).start());
+      return offsets;
     } catch (RuntimeException e) {
-      reading.close();
+      admins.forEach(RenewedAdmin::close);
       throw e;
     }
+  }
+
+  private static StateTopic stateTopic(
+      KafkaGroupOptions options, SharingOptions shared, RenewedAdmin admin, ProtocolClient client) {
+    StateTopicSetup setup =
+        new StateTopicSetup(
+            admin, options.source(), shared.cluster().name(), limits(options, shared).longest());
+    return new StateTopic(
+        setup, client, options.clock(), options.executor(), options.requestTimeout());
+  }
+
+  private static CommitForwarder forwarder(
+      KafkaGroupOptions options, SharingOptions shared, CommitForwarder.Local local) {
+    return new CommitForwarder(
+        shared.cluster(), shared.transport(), local, options.clock(), options.executor());
+  }
+
+  private static ResultStore.Limits limits(KafkaGroupOptions options, SharingOptions shared) {
+    return new ResultStore.Limits(
+        options.requests().window(),
+        options.requests().limit(),
+        shared.planTtl(),
+        options.requestTimeout());
   }
 
   private static RenewedAdmin admin(KafkaGroupOptions options, String role) {
@@ -117,13 +175,26 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   @Override
   public List<String> warnings() {
+    if (state.isPresent()) {
+      return state.get().warnings();
+    }
     // An operator who disabled transactions needs no reminder, but callers do.
     return options.transactionPrefix().isEmpty() ? List.of() : commitWarnings();
   }
 
   @Override
   public List<String> commitWarnings() {
-    return transactions.warnings();
+    return state.isPresent() ? List.of() : transactions.warnings();
+  }
+
+  @Override
+  public Optional<SharedState> sharedState() {
+    return state.map(SharedState.class::cast);
+  }
+
+  @Override
+  public CompletionStage<byte[]> serveForwarded(byte[] message, Cancellation cancellation) {
+    return forwarder.orElseThrow().serve(message, cancellation);
   }
 
   /**
@@ -231,6 +302,12 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    */
   @Override
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {
+    if (forwarder.isPresent() && commits.usesTransaction(request)) {
+      CompletableFuture<CommitCall.Result> result =
+          forwarder.get().commit(CommitCall.of(request), cancellation);
+      return CommitReply.later(
+          result.thenApply(CommitCall.Result::entries), () -> result.join().replayed());
+    }
     boolean remembered = !request.requestId().isEmpty() && !request.dryRun();
     return remembered
         ? answered.answer(request, cancellation, this::committed)
@@ -239,7 +316,17 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   private CompletableFuture<List<CommitResult>> committed(
       CommitRequest request, Cancellation cancellation) {
-    return inTurn(request.group(), cancellation, deadline -> commits.commit(request, deadline));
+    return enqueue(CommitCall.of(request), cancellation).thenApply(CommitCall.Result::entries);
+  }
+
+  private CompletableFuture<CommitCall.Result> enqueue(CommitCall call, Cancellation cancellation) {
+    String group = call.request().group();
+    PendingCommit commit = new PendingCommit(call, whileQueued(group, cancellation));
+    CommitBatch batch = new CommitBatch(commit, commits, options.requestTimeout());
+    return commit.outcomeAfter(
+        lanes
+            .merge(group, queued -> queued instanceof CommitBatch last && last.absorb(batch))
+            .orElseGet(() -> lanes.run(group, batch)));
   }
 
   /**
@@ -267,22 +354,30 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    */
   private <T> CompletableFuture<T> inTurn(
       String group, Cancellation cancellation, Function<Deadline, T> work) {
-    Deadline turn = deadline();
+    Cancellation queued = whileQueued(group, cancellation);
     return lanes.run(
         group,
         () -> {
-          cancellation.check();
-          if (turn.isOver()) {
-            throw WhenceException.of(
-                ErrorReason.OVERLOADED,
-                "group '"
-                    + group
-                    + "': timed out waiting for earlier commits to this group; retry later",
-                "group",
-                group);
-          }
+          queued.check();
           return work.apply(deadline());
         });
+  }
+
+  /** Also cancels work that has been queued for longer than the request timeout. */
+  private Cancellation whileQueued(String group, Cancellation cancellation) {
+    Deadline turn = deadline();
+    return () -> {
+      cancellation.check();
+      if (turn.isOver()) {
+        throw WhenceException.of(
+            ErrorReason.OVERLOADED,
+            "group '"
+                + group
+                + "': timed out waiting for earlier commits to this group; retry later",
+            "group",
+            group);
+      }
+    };
   }
 
   private Deadline deadline() {
@@ -293,7 +388,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   @Override
   public void close() {
     lanes.close();
-    producers.close();
+    state.ifPresent(StateTopic::close);
+    client.close();
     commitAdmin.close();
     readAdmin.close();
   }

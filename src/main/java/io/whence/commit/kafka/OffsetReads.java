@@ -3,6 +3,8 @@ package io.whence.commit.kafka;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.GroupState;
+import io.whence.commit.kafka.protocol.OffsetRequests;
+import io.whence.kafka.Backoff;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.Cancellation;
@@ -18,9 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
@@ -37,9 +37,11 @@ final class OffsetReads {
   private static final GroupState UNTOLD = new GroupState(GroupState.SIMPLE.kind(), -1, -1);
 
   private final RenewedAdmin admin;
+  private final OffsetRequests requests;
 
-  OffsetReads(RenewedAdmin admin) {
+  OffsetReads(RenewedAdmin admin, OffsetRequests requests) {
     this.admin = admin;
+    this.requests = requests;
   }
 
   /** Reads all offsets of a group as {@link GroupFetch} does, on the calling thread. */
@@ -56,7 +58,7 @@ final class OffsetReads {
       return new GroupRead(Group.empty(group), Set.of());
     }
     Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> answer =
-        answer(ask(group, partitions, true, deadline), deadline);
+        fetch(group, partitions, true, deadline);
     Set<TopicPartition> undecided = new HashSet<>(partitions);
     answer.keySet().forEach(partition -> undecided.remove(KafkaTypes.partition(partition)));
     return new GroupRead(group(group, answer), undecided);
@@ -66,30 +68,19 @@ final class OffsetReads {
   Group latest(String group, Collection<TopicPartition> partitions, Deadline deadline) {
     return partitions.isEmpty()
         ? Group.empty(group)
-        : group(group, answer(ask(group, partitions, false, deadline), deadline));
+        : group(group, fetch(group, partitions, false, deadline));
   }
 
   /** Reads some partitions; waits a little for transactions to end, and then does without. */
   Group settled(String group, Collection<TopicPartition> partitions, Deadline deadline) {
     Deadline settling = deadline.within(SETTLING);
     GroupRead read = stable(group, partitions, deadline);
+    Backoff backoff = Backoff.forMarkers();
     while (!read.isDecided() && !settling.isOver()) {
-      settling.pause(PAUSE_NANOS);
+      backoff.pause(settling);
       read = stable(group, partitions, deadline);
     }
     return read.isDecided() ? read.group() : latest(group, partitions, deadline);
-  }
-
-  private KafkaFuture<Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata>> ask(
-      String group, Collection<TopicPartition> partitions, boolean stable, Deadline deadline) {
-    ListConsumerGroupOffsetsSpec spec = new ListConsumerGroupOffsetsSpec();
-    if (!partitions.isEmpty()) {
-      spec.topicPartitions(partitions.stream().map(KafkaTypes::kafka).toList());
-    }
-    return admin
-        .client()
-        .listConsumerGroupOffsets(Map.of(group, spec), options(stable, deadline))
-        .partitionsToOffsetAndMetadata(group);
   }
 
   static ListConsumerGroupOffsetsOptions options(boolean stable, Deadline deadline) {
@@ -98,11 +89,11 @@ final class OffsetReads {
         .timeoutMs(deadline.remainingMs());
   }
 
-  private static Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> answer(
-      KafkaFuture<Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata>> future,
-      Deadline deadline) {
+  private Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> fetch(
+      String group, Collection<TopicPartition> partitions, boolean stable, Deadline deadline) {
     try {
-      return AdminCalls.await(future, deadline);
+      return requests.fetch(
+          group, partitions.stream().map(KafkaTypes::kafka).toList(), stable, deadline);
     } catch (GroupIdNotFoundException e) {
       return Map.of(); // It has committed nothing.
     }

@@ -1,6 +1,7 @@
 package io.whence.commit.kafka;
 
 import io.whence.commit.format.OffsetChanges;
+import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.GrouplessConsumer;
 import io.whence.kafka.RenewedAdmin;
@@ -147,7 +148,7 @@ final class OffsetsHistory {
   /** Returns the end of what is there, decided or not: what has just been committed is not yet. */
   private long end(TopicPartition partition, Deadline deadline) {
     ListOffsetsOptions within = new ListOffsetsOptions().timeoutMs(deadline.remainingMs());
-    return AdminCalls.await(
+    return AdminFutures.await(
             admin
                 .client()
                 .listOffsets(Map.of(partition, OffsetSpec.latest()), within)

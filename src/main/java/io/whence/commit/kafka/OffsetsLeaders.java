@@ -1,5 +1,6 @@
 package io.whence.commit.kafka;
 
+import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.ErrorReason;
@@ -32,7 +33,7 @@ final class OffsetsLeaders {
   /** Returns why some groups cannot be listed, given the response to {@link #describe}. */
   Optional<WhenceException> failure(KafkaFuture<TopicDescription> response) {
     try {
-      return missing(AdminCalls.result(response));
+      return missing(AdminFutures.result(response));
     } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
       return Optional.empty(); // No group has committed yet, or the Describe ACL is missing.
     } catch (RuntimeException e) {

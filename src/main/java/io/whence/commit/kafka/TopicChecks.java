@@ -1,9 +1,14 @@
 package io.whence.commit.kafka;
 
 import io.whence.commit.CommitEntry;
+import io.whence.commit.Expected;
+import io.whence.commit.Group;
+import io.whence.commit.kafka.protocol.OffsetRequests;
 import io.whence.commit.rules.CommitRules;
 import io.whence.commit.rules.EntryFacts;
+import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.LruCache;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.kafka.TopicIds;
 import io.whence.model.ErrorReason;
@@ -15,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
@@ -29,9 +35,9 @@ import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
- * Asks the cluster what the commits of a request need to know of their topics: the cluster, not the
- * logs that follow it, since these may be behind it or hold only its latest part. Waits for
- * answers. Thread safety: thread-safe.
+ * Checks commit entries against the brokers, because the local replicas can lag or be partial. Log
+ * bounds are never cached. A cached topic description never rejects an entry, and the coordinator
+ * repeats its checks (existence and the Read ACL) on every write. Blocking and thread-safe.
  */
 final class TopicChecks {
   /** What brokers allow unless offset.metadata.max.bytes says otherwise; then they refuse it. */
@@ -40,16 +46,84 @@ final class TopicChecks {
   /** Of those that may lie outside the log. */
   private static final LogBounds EVERYWHERE = new LogBounds(0, Long.MAX_VALUE);
 
-  private final RenewedAdmin admin;
-  private final ClusterFailures failures;
+  private static final int MAX_CACHED_TOPICS = 2_000;
 
-  TopicChecks(RenewedAdmin admin, ClusterFailures failures) {
+  private final RenewedAdmin admin;
+  private final OffsetRequests requests;
+  private final ClusterFailures failures;
+  private final LruCache<String, TopicDescription> cache = new LruCache<>(MAX_CACHED_TOPICS);
+
+  /**
+   * The facts of each entry, in order.
+   *
+   * @param committed the group's stable offsets; present exactly if cached descriptions were used
+   */
+  record Checked(List<EntryFacts> facts, Optional<Group> committed) {}
+
+  TopicChecks(RenewedAdmin admin, OffsetRequests requests, ClusterFailures failures) {
     this.admin = admin;
+    this.requests = requests;
     this.failures = failures;
   }
 
+  /** Checks entries, in a single round trip if their topics are cached. */
+  Checked check(String group, List<CommitEntry> entries, Deadline deadline) {
+    return fromCache(group, entries, deadline)
+        .orElseGet(() -> new Checked(facts(entries, deadline), Optional.empty()));
+  }
+
+  private Optional<Checked> fromCache(String group, List<CommitEntry> entries, Deadline deadline) {
+    List<EntryFacts> facts = new ArrayList<>(entries.size());
+    Map<Node, List<org.apache.kafka.common.TopicPartition>> leaders = new HashMap<>();
+    for (CommitEntry entry : entries) {
+      TopicDescription topic = cache.get(entry.partition().topic());
+      if (topic == null || needsFreshDescription(entry)) {
+        return Optional.empty();
+      }
+      EntryFacts known = facts(entry, topic);
+      if (known.refusal() != null) {
+        return Optional.empty();
+      }
+      facts.add(known);
+      if (!entry.allowOutOfRange()) {
+        Node leader = topic.partitions().get(entry.partition().partition()).leader();
+        leaders
+            .computeIfAbsent(leader, node -> new ArrayList<>())
+            .add(KafkaTypes.kafka(entry.partition()));
+      }
+    }
+    var partitions =
+        entries.stream().map(entry -> KafkaTypes.kafka(entry.partition())).distinct().toList();
+    return requests
+        .trySnapshot(group, partitions, leaders, deadline)
+        .filter(snapshot -> snapshot.committed().size() == partitions.size())
+        .map(
+            snapshot ->
+                new Checked(
+                    facts.stream().map(known -> withBounds(known, snapshot)).toList(),
+                    Optional.of(OffsetReads.group(group, snapshot.committed()))));
+  }
+
   /**
-   * Returns the facts of each entry, in order.
+   * No later request checks the topic ID. Without a range check, an expected offset would report a
+   * deleted topic as a conflict.
+   */
+  private static boolean needsFreshDescription(CommitEntry entry) {
+    return entry.topicId() != null
+        || (entry.allowOutOfRange() && !(entry.expected() instanceof Expected.Anything));
+  }
+
+  private static EntryFacts withBounds(EntryFacts facts, OffsetRequests.Snapshot snapshot) {
+    var partition = KafkaTypes.kafka(facts.partition());
+    LogBounds bounds =
+        new LogBounds(
+            snapshot.starts().getOrDefault(partition, 0L),
+            snapshot.ends().getOrDefault(partition, 0L));
+    return new EntryFacts(facts.partition(), facts.id(), bounds, null);
+  }
+
+  /**
+   * Returns the facts of each entry, in order, from fresh topic descriptions.
    *
    * @throws WhenceException {@code LEADER_UNAVAILABLE} if nothing can be told of any topic
    */
@@ -95,11 +169,13 @@ final class TopicChecks {
     answers.forEach(
         (topic, answer) -> {
           try {
-            topics.described().put(topic, AdminCalls.await(answer, deadline));
+            topics.described().put(topic, AdminFutures.await(answer, deadline));
           } catch (RuntimeException e) {
             topics.failed().put(topic, failures.ofTopic(e, topic));
           }
         });
+    topics.described().forEach(cache::put);
+    topics.failed().keySet().forEach(cache::remove);
     requireSome(topics);
     return topics;
   }
@@ -122,6 +198,11 @@ final class TopicChecks {
       WhenceException failure = topics.failed().get(partition.topic());
       return EntryFacts.refused(partition, Objects.requireNonNull(failure));
     }
+    return facts(entry, topic);
+  }
+
+  private EntryFacts facts(CommitEntry entry, TopicDescription topic) {
+    TopicPartition partition = entry.partition();
     try {
       requirePartition(entry, topic);
       CommitRules.check(entry, TopicIds.of(topic), METADATA_MAX_CHARS);
@@ -210,7 +291,8 @@ final class TopicChecks {
     }
 
     private long end(ListOffsetsResult result, EntryFacts facts) {
-      return AdminCalls.await(result.partitionResult(KafkaTypes.kafka(facts.partition())), deadline)
+      return AdminFutures.await(
+              result.partitionResult(KafkaTypes.kafka(facts.partition())), deadline)
           .offset();
     }
   }

@@ -1,6 +1,8 @@
 package io.whence.commit.kafka;
 
 import io.whence.kafka.Deadline;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;
@@ -70,6 +72,32 @@ final class TransactionSupport {
     if (!warning.equals(previous)) {
       LOG.warn(warning);
     }
+  }
+
+  void requireEnabled() {
+    if (prefix.isEmpty()) {
+      throw required(ErrorReason.UNSUPPORTED, "set whence.kafka." + source + ".transactions=true");
+    }
+  }
+
+  /** Returns the error for a rejected transaction in cluster mode, which has no fallback. */
+  WhenceException required(KafkaException failure) {
+    return failure instanceof TransactionalIdAuthorizationException
+        ? required(
+            ErrorReason.NOT_AUTHORIZED,
+            "grant Write on transactional IDs with prefix '" + prefix + "'")
+        : required(ErrorReason.UNSUPPORTED, "upgrade the brokers (" + failure.getMessage() + ")");
+  }
+
+  private WhenceException required(ErrorReason reason, String remedy) {
+    return WhenceException.of(
+        reason,
+        "source '"
+            + source
+            + "': in cluster mode, resets, guarded commits and request IDs require transactions; "
+            + remedy,
+        "source",
+        source);
   }
 
   void succeeded() {

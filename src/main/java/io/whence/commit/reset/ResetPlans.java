@@ -44,7 +44,6 @@ public final class ResetPlans {
   /** Keeps what was planned, under a new id. */
   public ResetPlan keep(String source, String group, List<PlannedReset> partitions) {
     synchronized (lock) {
-      long nowMs = clock.millis();
       byte[] id = new byte[ID_BYTES];
       random.nextBytes(id);
       ResetPlan plan =
@@ -52,13 +51,25 @@ public final class ResetPlans {
               Base64.getUrlEncoder().withoutPadding().encodeToString(id),
               source,
               group,
-              nowMs + limits.timeToLive().toMillis(),
+              nextExpiryMs(),
               partitions);
-      plans.put(plan.id(), new KeptPlan(plan));
-      partitionCount += partitions.size();
-      dropOldest(nowMs);
+      adopt(plan);
       return plan;
     }
+  }
+
+  /** Keeps a plan under its own ID, unless it is already known. */
+  void adopt(ResetPlan plan) {
+    synchronized (lock) {
+      if (plans.putIfAbsent(plan.id(), new KeptPlan(plan)) == null) {
+        partitionCount += plan.partitions().size();
+        dropOldest(clock.millis());
+      }
+    }
+  }
+
+  long nextExpiryMs() {
+    return clock.millis() + limits.timeToLive().toMillis();
   }
 
   /**
@@ -98,7 +109,7 @@ public final class ResetPlans {
     synchronized (lock) {
       KeptPlan kept = plans.remove(id);
       if (kept != null) {
-        kept.keepUntil(clock.millis() + limits.timeToLive().toMillis());
+        kept.keepUntil(nextExpiryMs());
         plans.put(id, kept);
       }
     }

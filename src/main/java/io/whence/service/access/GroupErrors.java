@@ -56,7 +56,7 @@ record GroupErrors(String source, CallAccess access) {
     CompletionStage<Void> durable = redact(reply.durable());
     return reply.isForeseen()
         ? new CommitReply(results(reply), reply.replayed(), durable)
-        : CommitReply.later(durable.thenApply(done -> results(reply)), reply.replayed());
+        : CommitReply.later(durable.thenApply(done -> results(reply)), reply::replayed);
   }
 
   private List<CommitResult> results(CommitReply reply) {

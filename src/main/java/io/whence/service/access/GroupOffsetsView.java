@@ -17,6 +17,7 @@ import io.whence.commit.GroupOffsets;
 import io.whence.commit.GroupsRead;
 import io.whence.commit.Membership;
 import io.whence.commit.OffsetChange;
+import io.whence.commit.SharedState;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -58,6 +59,18 @@ final class GroupOffsetsView implements GroupOffsets {
   @Override
   public List<String> warnings() {
     return access.redact(source, offsets.warnings());
+  }
+
+  /** Only peers can reach this, and the sending node has authorized and audited the commit. */
+  @Override
+  public CompletionStage<byte[]> serveForwarded(byte[] message, Cancellation cancellation) {
+    return offsets.serveForwarded(message, cancellation);
+  }
+
+  /** Handlers authorize what they read from it. */
+  @Override
+  public Optional<SharedState> sharedState() {
+    return offsets.sharedState();
   }
 
   @Override
@@ -152,7 +165,7 @@ final class GroupOffsetsView implements GroupOffsets {
     CommitReply reply = errors.redact(audit.commit(allowed, offsets.commit(allowed, cancellation)));
     return CommitReply.later(
         reply.durable().thenApply(done -> merge(request, denied, reply.results().iterator())),
-        reply.replayed());
+        reply::replayed);
   }
 
   private Map<TopicPartition, WhenceException> deniedEntries(CommitRequest request) {

@@ -9,6 +9,7 @@ import io.whence.commit.reset.PlannedReset;
 import io.whence.commit.reset.ResetApplier;
 import io.whence.commit.reset.ResetPlan;
 import io.whence.commit.reset.ResetPlans;
+import io.whence.commit.reset.SharedPlans;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -42,14 +43,27 @@ public final class ApplyResetHandler {
     FallbackChoice choice = choice(request);
     LogSource source = scope.source(request.getSource());
     GroupOffsets offsets = scope.groupOffsets(source);
-    ResetPlan plan = plan(request.getPlanId(), source, scope);
-    FallbackDecision decision =
-        new FallbackDecision(choice, accepted(request, plan, scope.limits()));
+    SharedPlans shared = new SharedPlans(plans, offsets.sharedState(), scope.brokerWait());
     String writer = request.getWriter().isEmpty() ? scope.caller().name() : request.getWriter();
-    scope.listener().onPartitions(scope.rpc(), plan.partitions().size());
-    return Uni.createFrom()
-        .completionStage(applier.apply(plan.id(), decision, writer, offsets, scope.cancellation()))
-        .map(applied -> response(plan, applied, offsets.commitWarnings()));
+    return shared
+        .find(request.getPlanId())
+        .chain(
+            stored -> {
+              ResetPlan plan = stored.plan();
+              authorize(plan, source, scope);
+              FallbackDecision decision =
+                  new FallbackDecision(choice, accepted(request, plan, scope.limits()));
+              scope.listener().onPartitions(scope.rpc(), plan.partitions().size());
+              Uni<List<AppliedReset>> result =
+                  stored.applied().isPresent()
+                      ? Uni.createFrom().item(stored.applied().get())
+                      : Uni.createFrom()
+                          .completionStage(
+                              applier.apply(
+                                  plan.id(), decision, writer, offsets, scope.cancellation()))
+                          .call(applied -> shared.publishResult(plan, applied));
+              return result.map(applied -> response(plan, applied, offsets.commitWarnings()));
+            });
   }
 
   private static void check(ApplyResetRequest request, CallLimits limits) {
@@ -78,8 +92,7 @@ public final class ApplyResetHandler {
     };
   }
 
-  private ResetPlan plan(String id, LogSource source, CallScope scope) {
-    ResetPlan plan = plans.find(id);
+  private static void authorize(ResetPlan plan, LogSource source, CallScope scope) {
     PlanAccess.requireToApply(plan, scope.access());
     if (!plan.source().equals(source.name())) {
       throw WhenceException.of(
@@ -90,9 +103,8 @@ public final class ApplyResetHandler {
               + source.name()
               + "'",
           "plan_id",
-          id);
+          plan.id());
     }
-    return plan;
   }
 
   /** Returns the partitions with an accepted fallback. Rejects any that is not in the plan. */

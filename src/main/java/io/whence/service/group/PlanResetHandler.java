@@ -8,6 +8,7 @@ import io.whence.commit.reset.ResetPlanner;
 import io.whence.commit.reset.ResetPlans;
 import io.whence.commit.reset.ResetRequest;
 import io.whence.commit.reset.ResetTarget;
+import io.whence.commit.reset.SharedPlans;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -87,6 +88,9 @@ public final class PlanResetHandler {
             PeerReplicas.pinned(scope.peers()))
         .invoke(planned -> report(planned, scope))
         .map(planned -> plans.keep(source.name(), reset.group().name(), planned))
+        .call(
+            new SharedPlans(plans, scope.groupOffsets(source).sharedState(), scope.brokerWait())
+                ::publish)
         .map(plan -> response(plan, reset.target(), scope));
   }
 

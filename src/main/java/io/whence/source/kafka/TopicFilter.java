@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import io.whence.cluster.Cluster;
 import io.whence.model.WhenceException;
 import io.whence.source.ExcludedTopic;
 import java.util.Collection;
@@ -38,7 +39,9 @@ final class TopicFilter {
   }
 
   Optional<String> exclusionCause(TopicListing topic) {
-    if (topic.isInternal() || topic.name().equals(REMOTE_LOG_METADATA)) {
+    if (topic.isInternal()
+        || topic.name().equals(REMOTE_LOG_METADATA)
+        || topic.name().startsWith(Cluster.STATE_TOPIC_PREFIX)) {
       return Optional.of("it is internal to Kafka");
     }
     if (patterns.exclude().matcher(topic.name()).matches()) {

@@ -31,9 +31,9 @@ class ClientSettingsTest {
     AdminClientConfig admin = new AdminClientConfig(ClientSettings.admin(options, "groups"));
     assertThat(admin.getInt("default.api.timeout.ms")).isEqualTo(700);
     assertThat(admin.getString("client.id")).isEqualTo("whence-prod-groups");
-    ProducerConfig producer = new ProducerConfig(ClientSettings.producer(options, "g"));
-    assertThat(producer.getString("transactional.id")).isEqualTo("whence-prod-g");
-    assertThat(producer.getLong("max.block.ms")).isEqualTo(700);
+    ProducerConfig producer = new ProducerConfig(ClientSettings.producer(options));
+    assertThat(producer.getInt("transaction.timeout.ms")).isEqualTo(10_000);
+    assertThat(producer.getInt("request.timeout.ms")).isEqualTo(700);
   }
 
   @Test
@@ -41,7 +41,7 @@ class ClientSettingsTest {
     KafkaGroupOptions options =
         options(Duration.ofSeconds(6), Map.of("bootstrap.servers", "127.0.0.1:1"));
     AdminClientConfig admin = new AdminClientConfig(ClientSettings.admin(options, "groups"));
-    ProducerConfig producer = new ProducerConfig(ClientSettings.producer(options, "g"));
+    ProducerConfig producer = new ProducerConfig(ClientSettings.producer(options));
     assertThat(admin.getInt("default.api.timeout.ms")).isEqualTo(6_000);
     for (AbstractConfig client : List.of(admin, producer)) {
       assertThat(client.getInt("request.timeout.ms")).isEqualTo(6_000);
@@ -70,8 +70,7 @@ class ClientSettingsTest {
         .containsEntry("request.timeout.ms", 20_000)
         .containsEntry("security.protocol", "SASL_SSL")
         .doesNotContainKey("default.api.timeout.ms");
-    assertThat(ClientSettings.producer(options, "g"))
-        .containsEntry("security.protocol", "SASL_SSL");
+    assertThat(ClientSettings.producer(options)).containsEntry("security.protocol", "SASL_SSL");
   }
 
   @Test

@@ -2,9 +2,14 @@ package io.whence.commit.kafka;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.whence.cluster.Cluster;
+import io.whence.cluster.Member;
+import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
+import io.whence.commit.CommitTransport;
 import io.whence.commit.CommittedOffset;
+import io.whence.commit.kafka.shared.SharingOptions;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -18,19 +23,26 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 
 /** A broker with a topic of three partitions of ten records, and what tests do with its groups. */
 final class GroupCluster implements AutoCloseable {
@@ -108,6 +120,46 @@ final class GroupCluster implements AutoCloseable {
       String transactionPrefix,
       Map<String, Object> moreSettings,
       InstantSource clock) {
+    return open(timeOut, transactionPrefix, moreSettings, clock, Optional.empty());
+  }
+
+  /**
+   * Opens a node of a Whence cluster. It forwards all groups to {@code owner}, or owns them if that
+   * is null.
+   */
+  KafkaGroupOffsets node(
+      String name, String transactionPrefix, InstantSource clock, @Nullable CommitTransport owner) {
+    Member self = new Member("self", "127.0.0.1:1", "", "");
+    Map<String, Object> view =
+        Map.of(
+            "name",
+            name,
+            "self",
+            self,
+            "owners",
+            owner == null
+                ? List.of(self)
+                : List.of(new Member("owner", "127.0.0.1:2", "", ""), self));
+    Cluster members =
+        (Cluster)
+            java.lang.reflect.Proxy.newProxyInstance(
+                Cluster.class.getClassLoader(),
+                new Class<?>[] {Cluster.class},
+                (proxy, method, arguments) -> view.get(method.getName()));
+    return open(
+        Duration.ofSeconds(30),
+        transactionPrefix,
+        Map.of(),
+        clock,
+        Optional.of(new SharingOptions(members, owner, Duration.ofMinutes(10), Thread::new)));
+  }
+
+  private KafkaGroupOffsets open(
+      Duration timeOut,
+      String transactionPrefix,
+      Map<String, Object> moreSettings,
+      InstantSource clock,
+      Optional<SharingOptions> sharing) {
     Map<String, Object> settings = new HashMap<>(moreSettings);
     settings.put("bootstrap.servers", broker.bootstrapServers());
     KafkaGroupOffsets offsets =
@@ -119,7 +171,8 @@ final class GroupCluster implements AutoCloseable {
                 clock,
                 workers,
                 transactionPrefix,
-                new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(10), 100)));
+                new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(10), 100)),
+            sharing);
     opened.add(offsets);
     return offsets;
   }
@@ -139,6 +192,47 @@ final class GroupCluster implements AutoCloseable {
     var reply = offsets.commit(request, Cancellation.NONE);
     await(reply.durable());
     return reply.results();
+  }
+
+  /** Queues commits behind a blocked one, then releases them and waits. */
+  static List<CommitReply> enqueueTogether(KafkaGroupOffsets offsets, CommitRequest... requests) {
+    CompletableFuture<Void> queued = new CompletableFuture<>();
+    offsets.commit(Writes.dry(requests[0]), queued::join);
+    List<CommitReply> replies =
+        Stream.of(requests).map(request -> offsets.commit(request, Cancellation.NONE)).toList();
+    queued.complete(null);
+    replies.forEach(reply -> await(reply.durable()));
+    return replies;
+  }
+
+  /** Fences a group as earlier releases do. Its transactions stay open for ten minutes. */
+  KafkaProducer<byte[], byte[]> producerOfEarlierRelease(String group) {
+    var producer =
+        KafkaProducers.create(
+            Map.of(
+                "bootstrap.servers",
+                broker.bootstrapServers(),
+                "transactional.id",
+                "whence-cluster-" + group,
+                "transaction.timeout.ms",
+                "600000"),
+            new ByteArraySerializer(),
+            new ByteArraySerializer());
+    opened.add(() -> producer.close(Duration.ZERO));
+    producer.initTransactions();
+    return producer;
+  }
+
+  @SuppressWarnings("removal")
+  static ConsumerGroupMetadata nonMember(String group) {
+    return new ConsumerGroupMetadata(group, -1, "not-a-member", Optional.empty());
+  }
+
+  /** Each initialization and each transaction increments the epoch. */
+  int producerEpoch(String group) {
+    String id = "whence-cluster-" + group;
+    return await(admin.describeTransactions(List.of(id)).description(id).toCompletionStage())
+        .producerEpoch();
   }
 
   static long committed(KafkaGroupOffsets offsets, String group, int partition) {

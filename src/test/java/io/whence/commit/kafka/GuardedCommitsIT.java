@@ -15,24 +15,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitOutcome;
+import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.Expected;
+import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.testkit.KafkaProducers;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,7 +59,7 @@ class GuardedCommitsIT {
 
   @BeforeAll
   static void start() {
-    cluster = GroupCluster.start(Map.of());
+    cluster = GroupCluster.start(Map.of("offset.metadata.max.bytes", "100"));
   }
 
   @AfterEach
@@ -206,7 +212,7 @@ class GuardedCommitsIT {
       stranger.initTransactions();
       stranger.beginTransaction();
       stranger.sendOffsetsToTransaction(
-          Map.of(P0, new OffsetAndMetadata(8)), ForeignMember.of("open"));
+          Map.of(P0, new OffsetAndMetadata(8)), GroupCluster.nonMember("open"));
 
       assertThat(committed(offsets, "open", 0)).isEqualTo(3);
       assertThatThrownBy(
@@ -235,31 +241,106 @@ class GuardedCommitsIT {
   void openTransactionOfADeadServer_isEndedByTheNext() {
     KafkaGroupOffsets offsets = cluster.open();
     commit(offsets, request("dead", write(0, 3)));
-    GroupProducers dead =
-        new GroupProducers(
-            new KafkaGroupOptions(
-                "cluster",
-                Map.of(
-                    "bootstrap.servers",
-                    cluster.broker.bootstrapServers(),
-                    "transaction.timeout.ms",
-                    "600000"),
-                GroupCluster.TIME_OUT,
-                InstantSource.system(),
-                Runnable::run,
-                KafkaGroupOptions.usualTransactionPrefix("cluster"),
-                new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(1), 1)));
-    var producer = dead.open("dead");
-    producer.kafka().beginTransaction();
-    producer
-        .kafka()
-        .sendOffsetsToTransaction(Map.of(P0, new OffsetAndMetadata(9)), ForeignMember.of("dead"));
-    producer.discard();
+    var dead = cluster.producerOfEarlierRelease("dead");
+    dead.beginTransaction();
+    dead.sendOffsetsToTransaction(
+        Map.of(P0, new OffsetAndMetadata(9)), GroupCluster.nonMember("dead"));
 
     CommitResult result = commit(offsets, request("dead", write(0, 4))).get(0);
 
     assertThat(result.outcome()).isEqualTo(CommitOutcome.COMMITTED);
     assertThat(result.before()).isEqualTo(3);
+    assertThatThrownBy(dead::commitTransaction).isInstanceOf(ProducerFencedException.class);
     assertThat(committed(offsets, "dead", 0)).isEqualTo(4);
+  }
+
+  @Test
+  void queuedCommits_shareOneTransactionAndKeepTheirOwnResults() {
+    KafkaGroupOffsets offsets = cluster.open();
+    commit(offsets, request("queued", write(0, 1)));
+    int epoch = cluster.producerEpoch("queued");
+
+    List<CommitReply> replies =
+        GroupCluster.enqueueTogether(
+            offsets,
+            request("queued", swap(0, new Expected.Offset(1), 2)),
+            request("queued", swap(0, new Expected.Offset(1), 3)),
+            atomic(request("queued", write(0, 1), write(1, 5))),
+            request("queued", write(0, 4)));
+
+    assertThat(replies)
+        .extracting(reply -> reply.results().get(0).before())
+        .containsExactly(1L, 2L, 2L, 2L);
+    assertThat(replies)
+        .extracting(reply -> reply.results().get(0).isApplied())
+        .containsExactly(true, false, false, true);
+    assertThat(OffsetsLog.read(cluster, "queued", P0)).containsExactly(1L, 2L, 4L);
+    assertThat(committed(offsets, "queued", 0)).isEqualTo(4);
+    assertThat(committed(offsets, "queued", 1)).isEqualTo(-1);
+    assertThat(cluster.producerEpoch("queued")).isEqualTo(epoch + 1);
+  }
+
+  @Test
+  void entryThatTheCoordinatorRejects_failsAlone() {
+    KafkaGroupOffsets offsets = cluster.open();
+    CommitEntry large =
+        Writes.entry(write(0, 0).partition(), 3, -1, "m".repeat(101), Expected.ANYTHING, false);
+
+    List<CommitReply> replies =
+        GroupCluster.enqueueTogether(
+            offsets,
+            request("large", write(0, 2)),
+            request("large", large, write(1, 3)),
+            atomic(request("large", large, write(2, 3))));
+
+    assertThat(replies.get(1).results().get(0).failure().orElseThrow().reason())
+        .isEqualTo(ErrorReason.METADATA_TOO_LARGE);
+    assertThat(List.of(0, 1, 2))
+        .map(p -> committed(offsets, "large", p))
+        .containsExactly(2L, 3L, -1L);
+  }
+
+  @Test
+  void thousandGroups_keepTheirProducers() {
+    KafkaGroupOffsets offsets =
+        cluster.open(Duration.ofMinutes(2), KafkaGroupOptions.usualTransactionPrefix("cluster"));
+    commit(offsets, request("first", write(0, 1)));
+    int epoch = cluster.producerEpoch("first");
+
+    IntStream.range(0, 1_000)
+        .mapToObj(i -> offsets.commit(request("other-" + i, write(0, 1)), Cancellation.NONE))
+        .toList()
+        .forEach(reply -> await(reply.durable()));
+    commit(offsets, request("first", write(0, 2)));
+
+    assertThat(cluster.producerEpoch("first")).isEqualTo(epoch + 1);
+  }
+
+  @Test
+  void cachedTopic_doesNotHideTrimmingOrDeletion() {
+    cluster.createTopic("cached");
+    Map<CommitRequest, KafkaGroupOffsets> servers = new HashMap<>();
+    CommitRequest inRange = request("cached", Writes.inTopic(write(0, 3), "cached", null));
+    CommitRequest plain = request("cached", Writes.inTopic(anywhere(0, 3), "cached", null));
+    for (CommitRequest request : List.of(inRange, plain, atomic(plain))) {
+      servers.put(request, cluster.open());
+      assertThat(commit(servers.get(request), request)).allMatch(CommitResult::isApplied);
+    }
+
+    await(
+        cluster
+            .admin
+            .deleteRecords(Map.of(new TopicPartition("cached", 0), RecordsToDelete.beforeOffset(5)))
+            .all()
+            .toCompletionStage());
+    assertThat(commit(servers.get(inRange), inRange).get(0).failure().orElseThrow().reason())
+        .isEqualTo(ErrorReason.OFFSET_OUT_OF_RANGE);
+
+    await(cluster.admin.deleteTopics(List.of("cached")).all().toCompletionStage());
+    Awaitility.await().until(() -> !cluster.admin.listTopics().names().get().contains("cached"));
+    servers.forEach(
+        (request, server) ->
+            assertThat(commit(server, request).get(0).failure().orElseThrow().reason())
+                .isEqualTo(ErrorReason.UNKNOWN_TOPIC));
   }
 }

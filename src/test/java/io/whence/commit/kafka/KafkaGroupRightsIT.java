@@ -20,6 +20,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.testkit.KafkaAcls;
 import io.whence.testkit.Tags;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster that lets this server do less than all. */
 @Tag(Tags.SLOW)
@@ -61,6 +64,13 @@ class KafkaGroupRightsIT {
             allowed(ResourceType.TOPIC, CLOSED_TOPIC, AclOperation.DESCRIBE),
             denied(
                 ResourceType.TOPIC, OffsetsHistory.TOPIC, PatternType.LITERAL, AclOperation.READ),
+            denied(
+                ResourceType.TOPIC, "__whence-state-closed", PatternType.LITERAL, AclOperation.ALL),
+            allowed(ResourceType.TOPIC, "__whence-state-minimal", AclOperation.CREATE),
+            allowed(ResourceType.TOPIC, "__whence-state-minimal", AclOperation.READ),
+            allowed(ResourceType.TOPIC, "__whence-state-minimal", AclOperation.WRITE),
+            allowed(ResourceType.TRANSACTIONAL_ID, "whence-minimal", AclOperation.WRITE),
+            allowed(ResourceType.GROUP, "minimal", AclOperation.READ),
             denied(ResourceType.GROUP, CLOSED_GROUP, PatternType.LITERAL, AclOperation.ALL),
             denied(
                 ResourceType.TRANSACTIONAL_ID,
@@ -150,6 +160,31 @@ class KafkaGroupRightsIT {
         .extracting(Group::name)
         .contains("open")
         .doesNotContain(CLOSED_GROUP);
+  }
+
+  @Test
+  void clusterMode_needsOnlyTheDocumentedAcls() {
+    KafkaGroupOffsets node = cluster.node("minimal", "whence-", InstantSource.system(), null);
+
+    assertThat(commit(node, request("minimal", write(0, 5))).get(0).isApplied()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "open, forbidden-, NOT_AUTHORIZED, grant Write on transactional IDs",
+    "open, '', UNSUPPORTED, transactions=true",
+    "closed, whence-, NOT_AUTHORIZED, __whence-state-closed"
+  })
+  void clusterMode_rejectsGuardedCommitsInsteadOfFallingBack(
+      String name, String prefix, ErrorReason reason, String remedy) {
+    KafkaGroupOffsets node = cluster.node(name, prefix, InstantSource.system(), null);
+    commit(node, request("strict", anywhere(0, 1)));
+
+    assertThatThrownBy(() -> commit(node, request("strict", write(0, 5))))
+        .hasMessageContaining(remedy)
+        .isInstanceOfSatisfying(
+            WhenceException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+    assertThat(committed(node, "strict", 0)).isEqualTo(1);
   }
 
   private static AclBinding denied(

@@ -20,6 +20,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
+import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.CallScope;
@@ -182,7 +183,9 @@ final class ResetCalls implements AutoCloseable {
   }
 
   WhenceException refusal(String planId, Consumer<ApplyResetRequest.Builder> decision) {
-    return catchThrowableOfType(WhenceException.class, () -> apply(planId, decision));
+    return (WhenceException)
+        CallErrors.unwrap(
+            catchThrowableOfType(RuntimeException.class, () -> apply(planId, decision)));
   }
 
   static ResetTarget at(TimePoint.Builder time) {

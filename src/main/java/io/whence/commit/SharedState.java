@@ -1,0 +1,16 @@
+package io.whence.commit;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.source.BrokerWait;
+import java.util.Optional;
+
+/**
+ * Expiring values that all nodes of a cluster share. A read sees every write that completed before
+ * it on any node. {@code kind} is a fixed word that separates the IDs of different features.
+ * Thread-safe; no method blocks.
+ */
+public interface SharedState {
+  Uni<Void> put(String kind, String id, byte[] value, long expiresAtMs, BrokerWait wait);
+
+  Uni<Optional<byte[]>> get(String kind, String id, BrokerWait wait);
+}

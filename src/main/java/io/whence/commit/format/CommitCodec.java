@@ -1,0 +1,177 @@
+package io.whence.commit.format;
+
+import io.whence.commit.ChangeCause;
+import io.whence.commit.CommitEntry;
+import io.whence.commit.CommitOutcome;
+import io.whence.commit.CommitRequest;
+import io.whence.commit.CommitResult;
+import io.whence.commit.CommittedOffset;
+import io.whence.commit.Expected;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Binary encodings of commit values, shared by stored results, stored plans and forwarded commits.
+ */
+public final class CommitCodec {
+  private static final CommitOutcome[] OUTCOMES = CommitOutcome.values();
+
+  private CommitCodec() {}
+
+  public static void writeResult(CommitResult result, BytesWriter out) {
+    out.writeByte(result.outcome().ordinal()).writeLong(result.before()).writeLong(result.now());
+    result.failure().ifPresent(failure -> writeFailure(failure, out));
+  }
+
+  public static void writeFailure(WhenceException failure, BytesWriter out) {
+    out.writeString(failure.reason().name().getBytes(StandardCharsets.UTF_8))
+        .writeCompactString(failure.getMessage())
+        .writeUnsignedVarint(failure.metadata().size());
+    failure
+        .metadata()
+        .forEach((name, value) -> out.writeCompactString(name).writeCompactString(value));
+  }
+
+  public static CommitResult readResult(BytesReader in) {
+    byte outcome = in.readByte();
+    if (outcome < 0 || outcome >= OUTCOMES.length) {
+      throw in.malformed("an outcome", Byte.toString(outcome));
+    }
+    long before = in.readLong();
+    long now = in.readLong();
+    boolean failed = OUTCOMES[outcome] == CommitOutcome.FAILED;
+    return new CommitResult(OUTCOMES[outcome], before, now, failed ? readFailure(in) : null);
+  }
+
+  private static ErrorReason reason(BytesReader in) {
+    String name = in.readString();
+    try {
+      return ErrorReason.valueOf(name);
+    } catch (IllegalArgumentException e) {
+      throw in.malformed("an error reason", name);
+    }
+  }
+
+  public static WhenceException readFailure(BytesReader in) {
+    ErrorReason reason = reason(in);
+    String message = in.readCompactString();
+    List<Object> facts = new ArrayList<>();
+    int count = in.readUnsignedVarint();
+    for (int i = 0; i < count; i++) {
+      facts.add(in.readCompactString());
+      facts.add(in.readCompactString());
+    }
+    return WhenceException.of(reason, message, facts.toArray());
+  }
+
+  public static void writePartition(TopicPartition partition, BytesWriter out) {
+    out.writeCompactString(partition.topic()).writeInt(partition.partition());
+  }
+
+  public static TopicPartition readPartition(BytesReader in) {
+    return new TopicPartition(in.readCompactString(), in.readInt());
+  }
+
+  public static void writeTopicId(TopicId id, BytesWriter out) {
+    out.writeUuid(id.uuid());
+  }
+
+  public static TopicId readTopicId(BytesReader in) {
+    return new TopicId(in.readUuid());
+  }
+
+  public static void writeOffset(CommittedOffset offset, BytesWriter out) {
+    out.writeLong(offset.nextOffset())
+        .writeInt(offset.epoch())
+        .writeCompactString(offset.metadata())
+        .writeLong(offset.commitTimeMs())
+        .writeLong(offset.expiryMs())
+        .writeNullable(offset.id(), CommitCodec::writeTopicId)
+        .writeLong(offset.fence())
+        .writeLong(offset.changePosition());
+  }
+
+  public static CommittedOffset readOffset(BytesReader in) {
+    return new CommittedOffset(
+        in.readLong(),
+        in.readInt(),
+        in.readCompactString(),
+        in.readLong(),
+        in.readLong(),
+        in.readNullable(CommitCodec::readTopicId),
+        in.readLong(),
+        in.readLong());
+  }
+
+  public static void writeRequest(CommitRequest request, BytesWriter out) {
+    out.writeCompactString(request.group())
+        .writeList(request.entries(), CommitCodec::writeEntry)
+        .writeCompactString(request.requestId())
+        .writeBoolean(request.atomic())
+        .writeBoolean(request.dryRun())
+        .writeCompactString(request.writer())
+        .writeCompactString(request.cause().name());
+  }
+
+  public static CommitRequest readRequest(BytesReader in) {
+    return new CommitRequest(
+        in.readCompactString(),
+        in.readList(CommitCodec::readEntry),
+        in.readCompactString(),
+        in.readBoolean(),
+        in.readBoolean(),
+        in.readCompactString(),
+        ChangeCause.valueOf(in.readCompactString()));
+  }
+
+  private static void writeEntry(CommitEntry entry, BytesWriter out) {
+    writePartition(entry.partition(), out);
+    out.writeLong(entry.nextOffset())
+        .writeInt(entry.leaderEpoch())
+        .writeCompactString(entry.metadata());
+    writeExpected(entry.expected(), out);
+    out.writeLong(entry.writerEpoch())
+        .writeNullable(entry.topicId(), CommitCodec::writeTopicId)
+        .writeBoolean(entry.allowRewind())
+        .writeBoolean(entry.allowOutOfRange());
+  }
+
+  private static CommitEntry readEntry(BytesReader in) {
+    return new CommitEntry(
+        readPartition(in),
+        in.readLong(),
+        in.readInt(),
+        in.readCompactString(),
+        readExpected(in),
+        in.readLong(),
+        in.readNullable(CommitCodec::readTopicId),
+        in.readBoolean(),
+        in.readBoolean());
+  }
+
+  private static void writeExpected(Expected expected, BytesWriter out) {
+    if (expected instanceof Expected.Offset offset) {
+      out.writeByte(1).writeLong(offset.offset());
+    } else if (expected instanceof Expected.Change change) {
+      writeOffset(change.committed(), out.writeByte(2));
+    } else {
+      out.writeByte(expected instanceof Expected.Nothing ? 3 : 0);
+    }
+  }
+
+  private static Expected readExpected(BytesReader in) {
+    byte kind = in.readByte();
+    return switch (kind) {
+      case 0 -> Expected.ANYTHING;
+      case 1 -> new Expected.Offset(in.readLong());
+      case 2 -> new Expected.Change(readOffset(in));
+      case 3 -> Expected.NOTHING;
+      default -> throw in.malformed("a kind of expected offset", Byte.toString(kind));
+    };
+  }
+}

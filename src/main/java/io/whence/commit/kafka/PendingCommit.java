@@ -1,0 +1,147 @@
+package io.whence.commit.kafka;
+
+import io.whence.commit.CommitOutcome;
+import io.whence.commit.CommitRequest;
+import io.whence.commit.CommitResult;
+import io.whence.commit.Group;
+import io.whence.commit.kafka.shared.CommitCall;
+import io.whence.commit.kafka.shared.ResultStore;
+import io.whence.commit.rules.CommitFailures;
+import io.whence.commit.rules.CommitRules;
+import io.whence.commit.rules.EntryFacts;
+import io.whence.model.Cancellation;
+import io.whence.model.WhenceException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A commit from its arrival in the group's lane until its outcome. Used by one thread at a time.
+ */
+final class PendingCommit {
+  private final CommitCall call;
+  private final Cancellation cancellation;
+
+  private List<EntryFacts> facts = List.of();
+
+  /** The stored results of an earlier call, of which only the retriable entries run again. */
+  private List<CommitResult> earlier = List.of();
+
+  private CommitCall.@Nullable Result result;
+  private @Nullable Throwable failure;
+
+  PendingCommit(CommitCall call, Cancellation cancellation) {
+    this.call = call;
+    this.cancellation = cancellation;
+  }
+
+  CommitCall call() {
+    return call;
+  }
+
+  CommitRequest request() {
+    return call.request();
+  }
+
+  List<EntryFacts> facts() {
+    return facts;
+  }
+
+  void setFacts(List<EntryFacts> facts) {
+    this.facts = facts;
+  }
+
+  boolean isDone() {
+    return result != null || failure != null;
+  }
+
+  /** Returns false, and fails the commit, if it was cancelled while queued. */
+  boolean start() {
+    try {
+      cancellation.check();
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+    return !isDone();
+  }
+
+  /** Applies the rules of {@link AnsweredRequests} to the results that any node has stored. */
+  void deduplicate(ResultStore.Session store) {
+    ResultStore.Stored stored = store.find(call).orElse(null);
+    if (stored == null) {
+      store.overflow(call).ifPresent(this::fail);
+      return;
+    }
+    boolean sameCall = stored.callId().equals(call.id());
+    boolean isFinal = sameCall || stored.entries().stream().noneMatch(CommitResult::isRetriable);
+    if (!isFinal && stored.entries().stream().noneMatch(CommitResult::isApplied)) {
+      return;
+    }
+    if (stored.fingerprint() != CommitRules.fingerprint(request())) {
+      fail(CommitFailures.reused(request().group(), request().requestId()));
+    } else if (isFinal) {
+      result = new CommitCall.Result(stored.entries(), !sameCall);
+    } else {
+      earlier = stored.entries();
+    }
+  }
+
+  /** Checks the guards. The results cover all entries, including those of an earlier call. */
+  Judgement judge(Group before, long nowMs) {
+    if (earlier.isEmpty()) {
+      return Judgement.of(request(), facts, before, nowMs);
+    }
+    Judgement rest =
+        Judgement.of(
+            request().withEntries(retriable(request().entries())), retriable(facts), before, nowMs);
+    return new Judgement(before, merged(rest.results().iterator()::next), rest.writes());
+  }
+
+  private <T> List<T> retriable(List<T> perEntry) {
+    return IntStream.range(0, earlier.size())
+        .filter(i -> earlier.get(i).isRetriable())
+        .mapToObj(perEntry::get)
+        .toList();
+  }
+
+  private List<CommitResult> merged(Supplier<CommitResult> retried) {
+    return earlier.stream().map(entry -> entry.isRetriable() ? retried.get() : entry).toList();
+  }
+
+  void succeed(List<CommitResult> entries) {
+    result = new CommitCall.Result(entries, !earlier.isEmpty());
+  }
+
+  /**
+   * Does nothing if the commit already has an outcome. Entries that an earlier call applied stay
+   * successful.
+   */
+  void fail(Throwable cause) {
+    if (isDone()) {
+      return;
+    }
+    if (!earlier.isEmpty() && call.qualify(cause) instanceof WhenceException known) {
+      succeed(merged(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, known)));
+    } else {
+      failure = cause;
+    }
+  }
+
+  /** Reports the outcome once the commit's batch has left the lane. */
+  CompletableFuture<CommitCall.Result> outcomeAfter(CompletableFuture<?> batch) {
+    return batch.handle(
+        (ignored, thrown) -> {
+          if (thrown != null) {
+            fail(thrown);
+          }
+          if (failure != null) {
+            throw new CompletionException(failure);
+          }
+          return Objects.requireNonNull(result);
+        });
+  }
+}

@@ -1,0 +1,260 @@
+package io.whence.commit.kafka.protocol;
+
+import io.whence.kafka.Deadline;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.ConcurrentTransactionsException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.AddOffsetsToTxnRequest;
+import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
+import org.apache.kafka.common.requests.EndTxnRequest;
+import org.apache.kafka.common.requests.EndTxnResponse;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.InitProducerIdResponse;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
+import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
+
+/**
+ * The transactional producer of one consumer group. Unlike KafkaProducer, it has no thread or
+ * connection of its own, only a producer ID and epoch. It uses transaction version 2 (KIP-890)
+ * where the cluster has enabled it.
+ *
+ * <p>Invariant: if a transaction commits, no other producer has used the transactional ID since
+ * {@link #init}. Blocking; used by one thread at a time.
+ */
+public final class GroupProducer {
+  /**
+   * An unknown member ID makes the coordinator reject the commit while the group has members. With
+   * an empty ID it would overwrite the offsets of running consumers.
+   */
+  private static final String MEMBER_ID = "whence-not-a-member";
+
+  private final ProtocolClient client;
+  private final String group;
+  private final String transactionalId;
+  private final Route coordinator;
+
+  private boolean initialized;
+  private boolean version2;
+  private long producerId;
+  private short epoch;
+  private int sequence;
+
+  /** Whether a request was repeated whose first copy may still take effect. */
+  private boolean resent;
+
+  public GroupProducer(ProtocolClient client, String transactionalId, String group) {
+    this.client = client;
+    this.transactionalId = transactionalId;
+    this.group = group;
+    coordinator = new Route(Route.Kind.TRANSACTION, transactionalId);
+  }
+
+  public boolean isInitialized() {
+    return initialized;
+  }
+
+  /** Requires another {@link #init} before the next transaction. */
+  public void invalidate() {
+    initialized = false;
+  }
+
+  /** Fences all earlier producers and waits until their last transaction has completed. */
+  public void init(Deadline deadline) {
+    initialized = false;
+    var request =
+        new InitProducerIdRequest.Builder(
+            new InitProducerIdRequestData()
+                .setTransactionalId(transactionalId)
+                .setTransactionTimeoutMs(client.transactionTimeoutMs()));
+    AbstractResponse response =
+        client.retry(
+            coordinator,
+            deadline,
+            to ->
+                client.withSession(
+                    session -> {
+                      var responses =
+                          session.exchange(
+                              List.of(new BrokerSession.Call(to.node(), request)), deadline);
+                      version2 = session.featureLevel(to.node(), "transaction.version") >= 2;
+                      return ProtocolClient.checked(responses.get(0));
+                    }));
+    var assigned = ((InitProducerIdResponse) response).data();
+    startEpoch(assigned.producerId(), assigned.producerEpoch());
+    initialized = true;
+  }
+
+  private void startEpoch(long newProducerId, short newEpoch) {
+    producerId = newProducerId;
+    epoch = newEpoch;
+    sequence = 0;
+    resent = false;
+  }
+
+  /**
+   * Adds commits to the transaction in order, so that the last one for a partition wins. Returns
+   * errors of single partitions and throws all others.
+   */
+  public Map<TopicPartition, KafkaException> sendOffsets(
+      List<Map<TopicPartition, OffsetAndMetadata>> commits, Deadline deadline) {
+    if (!version2) {
+      coordinate(
+          new AddOffsetsToTxnRequest.Builder(
+              new AddOffsetsToTxnRequestData()
+                  .setTransactionalId(transactionalId)
+                  .setProducerId(producerId)
+                  .setProducerEpoch(epoch)
+                  .setGroupId(group)),
+          deadline);
+    }
+    var request =
+        TxnOffsetCommitRequest.Builder.forTopicNames(
+            new TxnOffsetCommitRequestData()
+                .setTransactionalId(transactionalId)
+                .setProducerId(producerId)
+                .setProducerEpoch(epoch)
+                .setGroupId(group)
+                .setMemberId(MEMBER_ID)
+                .setTopics(topics(commits)),
+            version2);
+    return retry(
+        Route.group(group),
+        deadline,
+        to -> {
+          var response = (TxnOffsetCommitResponse) client.send(to, request, deadline);
+          Map<TopicPartition, KafkaException> rejected = new HashMap<>();
+          for (var topic : response.data().topics()) {
+            for (var partition : topic.partitions()) {
+              OffsetRequests.collectError(
+                  topic.name(), partition.partitionIndex(), partition.errorCode(), rejected);
+            }
+          }
+          return rejected;
+        });
+  }
+
+  private static List<TxnOffsetCommitRequestTopic> topics(
+      List<Map<TopicPartition, OffsetAndMetadata>> commits) {
+    Map<String, TxnOffsetCommitRequestTopic> topics = new HashMap<>();
+    for (var commit : commits) {
+      commit.forEach(
+          (partition, offset) ->
+              topics
+                  .computeIfAbsent(
+                      partition.topic(), name -> new TxnOffsetCommitRequestTopic().setName(name))
+                  .partitions()
+                  .add(
+                      new TxnOffsetCommitRequestPartition()
+                          .setPartitionIndex(partition.partition())
+                          .setCommittedOffset(offset.offset())
+                          .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(-1))
+                          .setCommittedMetadata(offset.metadata())));
+    }
+    return List.copyOf(topics.values());
+  }
+
+  /**
+   * Adds records to the transaction, always for the same partition. Fails instead of following a
+   * leader change, so success proves that earlier reads from {@code leader} did not come from a
+   * deposed leader.
+   */
+  public void send(
+      PartitionClient partition, Endpoint leader, List<KeyValue> records, Deadline deadline) {
+    if (!version2) {
+      coordinate(
+          AddPartitionsToTxnRequest.Builder.forClient(
+              transactionalId, producerId, epoch, List.of(partition.partition())),
+          deadline);
+    }
+    for (SimpleRecord[] batch : PartitionClient.batches(records)) {
+      partition.produce(
+          leader,
+          MemoryRecords.withTransactionalRecords(
+              Compression.NONE, producerId, epoch, sequence, batch),
+          transactionalId,
+          version2,
+          deadline);
+      sequence = (sequence + batch.length) & Integer.MAX_VALUE;
+    }
+  }
+
+  /**
+   * Commits. A fencing error proves that the transaction was aborted; any other error leaves the
+   * outcome unknown.
+   */
+  public void commit(Deadline deadline) {
+    try {
+      end(true, deadline);
+    } catch (KafkaException e) {
+      throw resent ? new TimeoutException("the response was lost") : e;
+    }
+  }
+
+  /**
+   * Aborts and invalidates the producer. The coordinator can mistake a fenced producer's abort for
+   * a retry, so the epoch in its response is not used.
+   */
+  public void abort(Deadline deadline) {
+    try {
+      end(false, deadline);
+    } catch (KafkaException e) {
+      // The next init or the transaction timeout aborts it instead.
+    }
+    invalidate();
+  }
+
+  private void end(boolean commit, Deadline deadline) {
+    initialized = false;
+    var request =
+        new EndTxnRequestData()
+            .setTransactionalId(transactionalId)
+            .setProducerId(producerId)
+            .setProducerEpoch(epoch)
+            .setCommitted(commit);
+    var ended =
+        ((EndTxnResponse) coordinate(new EndTxnRequest.Builder(request, version2), deadline))
+            .data();
+    if (ended.producerId() >= 0) {
+      startEpoch(ended.producerId(), ended.producerEpoch());
+    }
+    // Without a new epoch, a delayed request could become part of the next transaction.
+    initialized = !resent;
+  }
+
+  private AbstractResponse coordinate(AbstractRequest.Builder<?> request, Deadline deadline) {
+    return retry(
+        coordinator, deadline, to -> ProtocolClient.checked(client.send(to, request, deadline)));
+  }
+
+  private <T> T retry(Route route, Deadline deadline, Function<Endpoint, T> operation) {
+    return client.retry(
+        route,
+        deadline,
+        to -> {
+          try {
+            return operation.apply(to);
+          } catch (RetriableException e) {
+            resent |= !(e instanceof ConcurrentTransactionsException);
+            throw e;
+          }
+        });
+  }
+}

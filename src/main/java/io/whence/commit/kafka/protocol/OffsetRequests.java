@@ -1,0 +1,219 @@
+package io.whence.commit.kafka.protocol;
+
+import io.whence.kafka.Deadline;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
+import org.apache.kafka.common.requests.OffsetCommitResponse;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.requests.RequestUtils;
+
+/** The OffsetFetch, OffsetCommit and ListOffsets requests of a commit. Blocking and thread-safe. */
+public final class OffsetRequests {
+  private static final Set<Errors> PARTITION_ERRORS =
+      Set.of(
+          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          Errors.UNKNOWN_TOPIC_ID,
+          Errors.TOPIC_AUTHORIZATION_FAILED,
+          Errors.OFFSET_METADATA_TOO_LARGE);
+
+  private final ProtocolClient client;
+
+  /** Log start offsets, log end offsets, and stable committed offsets as from {@link #fetch}. */
+  public record Snapshot(
+      Map<TopicPartition, Long> starts,
+      Map<TopicPartition, Long> ends,
+      Map<TopicPartition, OffsetAndMetadata> committed) {}
+
+  public OffsetRequests(ProtocolClient client) {
+    this.client = client;
+  }
+
+  /**
+   * Reads committed offsets. As with AdminClient, a partition without an offset maps to null, and
+   * an unreadable or unstable one is omitted.
+   */
+  public Map<TopicPartition, OffsetAndMetadata> fetch(
+      String group, List<TopicPartition> partitions, boolean stable, Deadline deadline) {
+    return client.retry(
+        Route.group(group),
+        deadline,
+        coordinator ->
+            committed(
+                group, client.send(coordinator, offsetFetch(group, partitions, stable), deadline)));
+  }
+
+  /**
+   * Reads log bounds and committed offsets in one round trip. Returns empty after any error,
+   * because the leaders may be outdated.
+   */
+  public Optional<Snapshot> trySnapshot(
+      String group,
+      List<TopicPartition> partitions,
+      Map<Node, List<TopicPartition>> leaders,
+      Deadline deadline) {
+    Deadline attempt = client.oneAttempt(deadline);
+    try {
+      List<BrokerSession.Call> calls = new ArrayList<>();
+      calls.add(
+          new BrokerSession.Call(
+              client.locate(Route.group(group), attempt).node(),
+              offsetFetch(group, partitions, true)));
+      leaders.forEach(
+          (leader, led) -> {
+            calls.add(
+                new BrokerSession.Call(
+                    leader, listOffsets(led, ListOffsetsRequest.EARLIEST_TIMESTAMP)));
+            calls.add(
+                new BrokerSession.Call(
+                    leader, listOffsets(led, ListOffsetsRequest.LATEST_TIMESTAMP)));
+          });
+      List<AbstractResponse> responses =
+          client.withSession(session -> session.exchange(calls, attempt));
+      Snapshot snapshot =
+          new Snapshot(new HashMap<>(), new HashMap<>(), committed(group, responses.get(0)));
+      for (int i = 1; i < responses.size(); i += 2) {
+        snapshot.starts().putAll(listed(responses.get(i)));
+        snapshot.ends().putAll(listed(responses.get(i + 1)));
+      }
+      return Optional.of(snapshot);
+    } catch (KafkaException e) {
+      client.invalidate(Route.group(group));
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Commits without a transaction. Returns errors of single partitions and throws those of the
+   * group.
+   */
+  public Map<TopicPartition, KafkaException> commit(
+      String group, Map<TopicPartition, OffsetAndMetadata> offsets, Deadline deadline) {
+    Map<String, OffsetCommitRequestTopic> topics = new HashMap<>();
+    offsets.forEach(
+        (partition, offset) ->
+            topics
+                .computeIfAbsent(
+                    partition.topic(), name -> new OffsetCommitRequestTopic().setName(name))
+                .partitions()
+                .add(
+                    new OffsetCommitRequestPartition()
+                        .setPartitionIndex(partition.partition())
+                        .setCommittedOffset(offset.offset())
+                        .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(-1))
+                        .setCommittedMetadata(offset.metadata())));
+    var request =
+        OffsetCommitRequest.Builder.forTopicNames(
+            new OffsetCommitRequestData()
+                .setGroupId(group)
+                .setTopics(List.copyOf(topics.values())));
+    return client.retry(
+        Route.group(group),
+        deadline,
+        coordinator -> {
+          var response = (OffsetCommitResponse) client.send(coordinator, request, deadline);
+          Map<TopicPartition, KafkaException> rejected = new HashMap<>();
+          for (var topic : response.data().topics()) {
+            topic
+                .partitions()
+                .forEach(
+                    p -> collectError(topic.name(), p.partitionIndex(), p.errorCode(), rejected));
+          }
+          return rejected;
+        });
+  }
+
+  /** Adds a partition's own error to {@code rejected}, and throws any other error. */
+  static void collectError(
+      String topic, int partition, short code, Map<TopicPartition, KafkaException> rejected) {
+    Errors error = Errors.forCode(code);
+    if (PARTITION_ERRORS.contains(error)) {
+      rejected.put(new TopicPartition(topic, partition), error.exception());
+    } else {
+      error.maybeThrow();
+    }
+  }
+
+  private static OffsetFetchRequest.Builder offsetFetch(
+      String group, List<TopicPartition> partitions, boolean stable) {
+    Map<String, OffsetFetchRequestTopics> topics = new HashMap<>();
+    for (TopicPartition partition : partitions) {
+      topics
+          .computeIfAbsent(partition.topic(), name -> new OffsetFetchRequestTopics().setName(name))
+          .partitionIndexes()
+          .add(partition.partition());
+    }
+    var requested =
+        new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.copyOf(topics.values()));
+    return OffsetFetchRequest.Builder.forTopicNames(
+        new OffsetFetchRequestData().setRequireStable(stable).setGroups(List.of(requested)), false);
+  }
+
+  private static Map<TopicPartition, OffsetAndMetadata> committed(
+      String group, AbstractResponse response) {
+    var fetched = ((OffsetFetchResponse) response).group(group);
+    Errors.forCode(fetched.errorCode()).maybeThrow();
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    for (var topic : fetched.topics()) {
+      for (var partition : topic.partitions()) {
+        if (partition.errorCode() == Errors.NONE.code()) {
+          offsets.put(
+              new TopicPartition(topic.name(), partition.partitionIndex()),
+              partition.committedOffset() < 0
+                  ? null
+                  : new OffsetAndMetadata(
+                      partition.committedOffset(),
+                      RequestUtils.getLeaderEpoch(partition.committedLeaderEpoch()),
+                      partition.metadata()));
+        }
+      }
+    }
+    return offsets;
+  }
+
+  static ListOffsetsRequest.Builder listOffsets(List<TopicPartition> partitions, long timestamp) {
+    Map<TopicPartition, ListOffsetsPartition> requested = new HashMap<>();
+    for (TopicPartition partition : partitions) {
+      requested.put(
+          partition,
+          new ListOffsetsPartition()
+              .setPartitionIndex(partition.partition())
+              .setTimestamp(timestamp));
+    }
+    return ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
+        .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(requested));
+  }
+
+  static Map<TopicPartition, Long> listed(AbstractResponse response) {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    for (var topic : ((ListOffsetsResponse) response).topics()) {
+      for (var partition : topic.partitions()) {
+        Errors.forCode(partition.errorCode()).maybeThrow();
+        offsets.put(
+            new TopicPartition(topic.name(), partition.partitionIndex()), partition.offset());
+      }
+    }
+    return offsets;
+  }
+}

@@ -1,0 +1,60 @@
+package io.whence.commit.reset;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.commit.SharedState;
+import io.whence.source.BrokerWait;
+import java.util.List;
+import java.util.Optional;
+import org.jboss.logging.Logger;
+
+/**
+ * One call's access to the plans of all nodes. Outside a cluster it uses only the local plans.
+ * Thread safety: immutable.
+ */
+public record SharedPlans(ResetPlans local, Optional<SharedState> state, BrokerWait brokerWait) {
+  private static final Logger LOG = Logger.getLogger("io.whence");
+  private static final String KIND = "plan";
+
+  public Uni<Void> publish(ResetPlan plan) {
+    return put(new StoredPlan(plan, Optional.empty()), plan.expiresAtMs());
+  }
+
+  /**
+   * Finds a plan and makes it available to the local {@link ResetApplier}, or fails with {@code
+   * UNKNOWN_PLAN}.
+   */
+  public Uni<StoredPlan> find(String id) {
+    if (state.isEmpty()) {
+      return Uni.createFrom().item(findLocal(id));
+    }
+    return state
+        .get()
+        .get(KIND, id, brokerWait)
+        .map(bytes -> bytes.map(StoredPlan::parse).orElseGet(() -> findLocal(id)))
+        .invoke(stored -> local.adopt(stored.plan()));
+  }
+
+  private StoredPlan findLocal(String id) {
+    return new StoredPlan(local.find(id), Optional.empty());
+  }
+
+  /**
+   * Keeps the result for another plan lifetime. Never fails: the reset is committed, and its
+   * request ID already prevents a second application.
+   */
+  public Uni<Void> publishResult(ResetPlan plan, List<AppliedReset> applied) {
+    return put(new StoredPlan(plan, Optional.of(applied)), local.nextExpiryMs())
+        .onFailure()
+        .invoke(e -> LOG.debug("cannot share the result of a reset", e))
+        .onFailure()
+        .recoverWithNull();
+  }
+
+  private Uni<Void> put(StoredPlan stored, long expiresAtMs) {
+    return state
+        .map(
+            shared ->
+                shared.put(KIND, stored.plan().id(), stored.toBytes(), expiresAtMs, brokerWait))
+        .orElse(Uni.createFrom().voidItem());
+  }
+}

@@ -1,0 +1,85 @@
+package io.whence.commit.reset;
+
+import io.whence.commit.format.BytesReader;
+import io.whence.commit.format.BytesWriter;
+import io.whence.commit.format.CommitCodec;
+import io.whence.model.RecordStamp;
+import io.whence.model.TimestampType;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A plan as other nodes read it from the shared state. It omits the bounds, effects and warnings,
+ * which applying it does not need. See docs/storage-formats.md for the layout.
+ *
+ * @param applied the result, once the plan has been applied
+ */
+public record StoredPlan(ResetPlan plan, Optional<List<AppliedReset>> applied) {
+  byte[] toBytes() {
+    return new BytesWriter(1024)
+        .writeCompactString(plan.id())
+        .writeCompactString(plan.source())
+        .writeCompactString(plan.group())
+        .writeLong(plan.expiresAtMs())
+        .writeList(plan.partitions(), StoredPlan::writePlanned)
+        .writeNullable(
+            applied.orElse(null), (list, out) -> out.writeList(list, StoredPlan::writeApplied))
+        .toBytes();
+  }
+
+  static StoredPlan parse(byte[] bytes) {
+    BytesReader in = new BytesReader(bytes, "reset plan");
+    return new StoredPlan(
+        new ResetPlan(
+            in.readCompactString(),
+            in.readCompactString(),
+            in.readCompactString(),
+            in.readLong(),
+            in.readList(StoredPlan::readPlanned)),
+        Optional.ofNullable(in.readNullable(list -> list.readList(StoredPlan::readApplied))));
+  }
+
+  private static void writePlanned(PlannedReset reset, BytesWriter out) {
+    CommitCodec.writePartition(reset.partition(), out);
+    out.writeNullable(reset.start().topicId(), CommitCodec::writeTopicId)
+        .writeNullable(reset.start().stored(), CommitCodec::writeOffset)
+        .writeCompactString(reset.outcome().name())
+        .writeNullable(reset.planned(), StoredPlan::writeTarget)
+        .writeCompactString(reset.reason())
+        .writeNullable(reset.error(), CommitCodec::writeFailure);
+  }
+
+  private static PlannedReset readPlanned(BytesReader in) {
+    return new PlannedReset(
+        new ResetStart(
+            CommitCodec.readPartition(in),
+            in.readNullable(CommitCodec::readTopicId),
+            in.readNullable(CommitCodec::readOffset)),
+        PlanOutcome.valueOf(in.readCompactString()),
+        null,
+        in.readNullable(StoredPlan::readTarget),
+        null,
+        in.readCompactString(),
+        List.of(),
+        in.readNullable(CommitCodec::readFailure));
+  }
+
+  private static void writeTarget(PlannedOffset target, BytesWriter out) {
+    out.writeLong(target.offset()).writeInt(target.leaderEpoch());
+  }
+
+  private static PlannedOffset readTarget(BytesReader in) {
+    long offset = in.readLong();
+    return new PlannedOffset(
+        offset, new RecordStamp(offset, -1, TimestampType.CREATE_TIME, in.readInt()));
+  }
+
+  private static void writeApplied(AppliedReset reset, BytesWriter out) {
+    CommitCodec.writePartition(reset.partition(), out);
+    out.writeLong(reset.before()).writeLong(reset.after());
+  }
+
+  private static AppliedReset readApplied(BytesReader in) {
+    return new AppliedReset(CommitCodec.readPartition(in), in.readLong(), in.readLong());
+  }
+}

@@ -1,0 +1,50 @@
+package io.whence.kafka;
+
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** Bounded blocking reads of AdminClient results. */
+public final class AdminFutures {
+  /** Lets the AdminClient time out first, because its error is more specific. */
+  public static final int GRACE_MS = 250;
+
+  private AdminFutures() {}
+
+  /** Returns a response without waiting; one that is still pending has timed out. */
+  public static <T> T result(KafkaFuture<T> response) {
+    return get(response, 0);
+  }
+
+  /** Blocks for a response. Throws the broker's error, or {@link TimeoutException}. */
+  public static <T> T await(KafkaFuture<T> response, Deadline deadline) {
+    return get(response, (long) deadline.remainingMs() + GRACE_MS);
+  }
+
+  private static <T> T get(KafkaFuture<T> response, long timeoutMs) {
+    try {
+      return response.get(timeoutMs, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      Throwable cause = e;
+      while (cause.getCause() != null
+          && (cause instanceof ExecutionException
+              || cause instanceof CompletionException
+              || cause.getClass() == KafkaException.class)) {
+        cause = cause.getCause();
+      }
+      if (cause instanceof RuntimeException unchecked) {
+        throw unchecked;
+      }
+      throw new IllegalStateException(cause);
+    } catch (java.util.concurrent.TimeoutException e) {
+      throw new TimeoutException("request timed out", e);
+    } catch (InterruptedException e) {
+      // The constructor restores the interrupt flag.
+      throw new InterruptException(e);
+    }
+  }
+}

@@ -1,0 +1,398 @@
+package io.whence.commit.kafka;
+
+import static io.whence.commit.kafka.GroupCluster.await;
+import static io.whence.commit.kafka.GroupCluster.commit;
+import static io.whence.commit.kafka.GroupCluster.committed;
+import static io.whence.commit.kafka.Writes.anywhere;
+import static io.whence.commit.kafka.Writes.named;
+import static io.whence.commit.kafka.Writes.request;
+import static io.whence.commit.kafka.Writes.swap;
+import static io.whence.commit.kafka.Writes.write;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whence.commit.CommitOutcome;
+import io.whence.commit.CommitReply;
+import io.whence.commit.CommitRequest;
+import io.whence.commit.CommitResult;
+import io.whence.commit.CommitTransport;
+import io.whence.commit.Expected;
+import io.whence.commit.format.RequestKey;
+import io.whence.commit.reset.AppliedReset;
+import io.whence.commit.reset.FallbackChoice;
+import io.whence.commit.reset.FallbackDecision;
+import io.whence.commit.reset.PlanLimits;
+import io.whence.commit.reset.PlanOutcome;
+import io.whence.commit.reset.PlannedOffset;
+import io.whence.commit.reset.PlannedReset;
+import io.whence.commit.reset.ResetApplier;
+import io.whence.commit.reset.ResetPlan;
+import io.whence.commit.reset.ResetPlans;
+import io.whence.commit.reset.ResetStart;
+import io.whence.commit.reset.SharedPlans;
+import io.whence.commit.reset.StoredPlan;
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.RecordStamp;
+import io.whence.model.TimestampType;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
+import io.whence.testkit.KafkaTopics;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Several nodes that share request results and plans through one broker. */
+class ClusterCommitsIT {
+  private static final String STATE = "__whence-state-test";
+
+  private static GroupCluster kafka;
+  private static KafkaGroupOffsets owner;
+
+  @BeforeAll
+  static void start() {
+    kafka = GroupCluster.start(Map.of());
+    owner = node(null);
+    commit(owner, request("first", write(0, 1)));
+  }
+
+  @AfterAll
+  static void stop() {
+    kafka.close();
+  }
+
+  private static KafkaGroupOffsets node(@Nullable CommitTransport toOwner) {
+    return kafka.node("test", "whence-cluster-", InstantSource.system(), toOwner);
+  }
+
+  private static KafkaGroupOffsets nodeAfter(Duration delay) {
+    return kafka.node(
+        "test", "whence-cluster-", InstantSource.offset(InstantSource.system(), delay), null);
+  }
+
+  private static CommitReply reply(KafkaGroupOffsets node, CommitRequest request) {
+    CommitReply reply = node.commit(request, Cancellation.NONE);
+    await(reply.durable());
+    return reply;
+  }
+
+  private static void assertFails(ErrorReason reason, Runnable call) {
+    assertThatThrownBy(call::run)
+        .isInstanceOfSatisfying(
+            WhenceException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+  }
+
+  @ParameterizedTest
+  @ValueSource(shorts = {0, 2})
+  void retryAfterTheFirstNodeIsGone_getsTheFirstResult(short transactionVersion) {
+    setTransactionVersion(transactionVersion);
+    String group = "retry-" + transactionVersion;
+    List<CommitRequest> requests =
+        List.of(
+            named(request(group, write(0, 5), write(7, 1)), "partial"),
+            named(request(group, swap(0, new Expected.Offset(8), 9)), "conflict"),
+            named(request(group, anywhere(0, 2)), "unguarded"));
+    KafkaGroupOffsets first = node(null);
+    List<CommitReply> originals = requests.stream().map(request -> reply(first, request)).toList();
+    first.close();
+    KafkaGroupOffsets second = node(null);
+    commit(second, request(group, write(0, 8)));
+
+    List<CommitReply> retries = requests.stream().map(request -> reply(second, request)).toList();
+
+    assertThat(originals).noneMatch(CommitReply::replayed);
+    assertThat(retries)
+        .allMatch(CommitReply::replayed)
+        .map(reply -> reply.results().toString())
+        .isEqualTo(originals.stream().map(reply -> reply.results().toString()).toList());
+    assertThat(committed(second, group, 0)).isEqualTo(8);
+    assertFails(
+        ErrorReason.REQUEST_ID_REUSED,
+        () -> commit(second, named(request(group, write(0, 9)), "partial")));
+    assertThat(reply(nodeAfter(Duration.ofMinutes(11)), requests.get(2)).replayed()).isFalse();
+  }
+
+  private static void setTransactionVersion(short level) {
+    FeatureUpdate update =
+        new FeatureUpdate(level, level == 0 ? UpgradeType.SAFE_DOWNGRADE : UpgradeType.UPGRADE);
+    await(
+        kafka
+            .admin
+            .updateFeatures(Map.of("transaction.version", update), new UpdateFeaturesOptions())
+            .all()
+            .toCompletionStage());
+    Awaitility.await()
+        .until(
+            () ->
+                kafka
+                        .admin
+                        .describeFeatures()
+                        .featureMetadata()
+                        .get()
+                        .finalizedFeatures()
+                        .containsKey("transaction.version")
+                    == (level > 0));
+  }
+
+  @Test
+  void retryQueuedBehindItsOriginal_isReplayed() {
+    CommitRequest request = named(request("queued", swap(0, Expected.NOTHING, 1)), "r");
+
+    assertThat(GroupCluster.enqueueTogether(owner, request, request))
+        .allMatch(reply -> reply.results().get(0).isApplied())
+        .map(CommitReply::replayed)
+        .containsExactly(false, true);
+  }
+
+  @Test
+  void resultOfADeadNodesOpenTransaction_isDiscardedAndBlocksNoOtherGroup() throws Exception {
+    RequestKey hash = RequestKey.of("dead", "r");
+    byte[] key = ("request/" + new UUID(hash.high(), hash.low())).getBytes(StandardCharsets.UTF_8);
+    var dead = kafka.producerOfEarlierRelease("dead");
+    dead.beginTransaction();
+    dead.send(
+            new ProducerRecord<>(
+                STATE, key, ByteBuffer.allocate(39).putLong(2, Long.MAX_VALUE).array()))
+        .get();
+
+    CommitRequest other = named(request("alive", write(0, 1)), "r");
+    commit(owner, other);
+    assertThat(reply(node(null), other).replayed()).isTrue();
+
+    assertThat(reply(owner, named(request("dead", write(0, 4)), "r")).replayed()).isFalse();
+    assertThat(committed(owner, "dead", 0)).isEqualTo(4);
+  }
+
+  @Test
+  void forwardedCommits_doNotFenceTheOwner() {
+    KafkaGroupOffsets entry =
+        node((member, message, timeout) -> owner.serveForwarded(message, Cancellation.NONE));
+    commit(owner, named(request("owned", write(0, 1)), "r"));
+    int epoch = kafka.producerEpoch("owned");
+
+    assertThat(commit(entry, request("owned", write(0, 2))).get(0).before()).isEqualTo(1);
+    assertThat(reply(entry, named(request("owned", write(0, 1)), "r")).replayed()).isTrue();
+    assertFails(
+        ErrorReason.REQUEST_ID_REUSED,
+        () -> commit(entry, named(request("owned", write(0, 3)), "r")));
+    assertThat(kafka.producerEpoch("owned")).isEqualTo(epoch + 1);
+  }
+
+  @Test
+  void ownersResponseIsLost_reportsItsSuccess() {
+    KafkaGroupOffsets entry =
+        node(
+            (member, message, timeout) ->
+                owner.serveForwarded(message, Cancellation.NONE).thenCompose(response -> lost()));
+
+    CommitReply reply = reply(entry, request("lost", swap(0, Expected.NOTHING, 4)));
+
+    assertThat(reply.results())
+        .containsExactly(new CommitResult(CommitOutcome.COMMITTED, -1, 4, null));
+    assertThat(reply.replayed()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void forwardedCommitArrivesAfterTheLocalRun_changesNothing(long expected) {
+    String group = "late-" + expected;
+    AtomicReference<byte[]> delayed = new AtomicReference<>();
+    KafkaGroupOffsets entry =
+        node(
+            (member, message, timeout) -> {
+              delayed.set(message);
+              return lost();
+            });
+    commit(owner, request(group, write(0, 1)));
+    assertThat(
+            commit(entry, request(group, swap(0, new Expected.Offset(expected), 7)))
+                .get(0)
+                .isApplied())
+        .isEqualTo(expected == 1);
+    commit(owner, request(group, anywhere(0, expected)));
+
+    await(owner.serveForwarded(delayed.get(), Cancellation.NONE));
+    await(nodeAfter(Duration.ofHours(1)).serveForwarded(delayed.get(), Cancellation.NONE));
+
+    assertThat(committed(owner, group, 0)).isEqualTo(expected);
+  }
+
+  @Test
+  void ownerIsSilentAndTheLocalRunFails_outcomeIsUnknown() {
+    KafkaGroupOffsets entry =
+        kafka.node("test", "", InstantSource.system(), (member, message, timeout) -> lost());
+
+    assertThatThrownBy(() -> commit(entry, request("silent", write(0, 1))))
+        .isInstanceOfSatisfying(
+            WhenceException.class, e -> assertThat(e.isOutcomeUnknown()).isTrue());
+  }
+
+  private static CompletionStage<byte[]> lost() {
+    return CompletableFuture.failedFuture(new IOException("connection reset"));
+  }
+
+  @Test
+  void competingOwners_applyExactlyOneOfTwoSwapsAndEachIdOnce() {
+    List<KafkaGroupOffsets> nodes = List.of(owner, node(null), node(null));
+    commit(owner, request("race", write(0, 0)));
+    for (int i = 0; i < 15; i++) {
+      CommitRequest swap = request("race", swap(0, new Expected.Offset(i), i + 1));
+      List<CommitReply> replies = new ArrayList<>();
+      for (int n = 0; n < 3; n++) {
+        replies.add(
+            nodes.get((i + n) % 3).commit(n == 2 ? swap : named(swap, "r" + i), Cancellation.NONE));
+      }
+      replies.forEach(reply -> await(reply.durable()));
+
+      boolean won = replies.get(0).results().get(0).isApplied();
+      assertThat(replies)
+          .map(reply -> reply.results().get(0).isApplied())
+          .containsExactly(won, won, !won);
+      assertThat(replies).filteredOn(CommitReply::replayed).hasSize(1);
+    }
+  }
+
+  @Test
+  void largePlan_appliesOnAnotherNodeOnceAndExpires() {
+    commit(owner, request("reset", write(0, 5)));
+    TopicPartition moved = write(0, 0).partition();
+    ResetStart start =
+        new ResetStart(moved, null, owner.group("reset").orElseThrow().offset(moved).orElseThrow());
+    PlannedOffset target =
+        new PlannedOffset(2, new RecordStamp(2, 9, TimestampType.CREATE_TIME, 3));
+    List<PlannedReset> rows = new ArrayList<>();
+    for (int i = 0; i < 20_000; i++) {
+      rows.add(
+          new PlannedReset(
+              new ResetStart(new TopicPartition("t".repeat(100), i), null, null),
+              PlanOutcome.SKIP,
+              null,
+              null,
+              null,
+              "skipped",
+              List.of(),
+              null));
+    }
+    rows.add(new PlannedReset(start, PlanOutcome.MOVE, null, target, null, "", List.of(), null));
+    ResetPlan plan = plans().keep("cluster", "reset", rows);
+    BrokerWait.block(
+        Cancellation.NONE,
+        wait -> new SharedPlans(plans(), owner.sharedState(), wait).publish(plan));
+
+    assertThat(apply(node(null), plan)).containsExactly(new AppliedReset(moved, 5, 2));
+    assertThat(owner.group("reset").orElseThrow().offset(moved).orElseThrow().epoch()).isEqualTo(3);
+
+    commit(owner, request("reset", write(0, 5)));
+    apply(owner, plan);
+    assertThat(committed(owner, "reset", 0)).isEqualTo(5);
+    assertFails(ErrorReason.UNKNOWN_PLAN, () -> apply(nodeAfter(Duration.ofMinutes(11)), plan));
+  }
+
+  private static ResetPlans plans() {
+    return new ResetPlans(
+        new PlanLimits(Duration.ofMinutes(10), 10, 100_000), InstantSource.system(), new Random());
+  }
+
+  private static List<AppliedReset> apply(KafkaGroupOffsets node, ResetPlan plan) {
+    ResetPlans local = plans();
+    StoredPlan found =
+        BrokerWait.block(
+            Cancellation.NONE,
+            wait -> new SharedPlans(local, node.sharedState(), wait).find(plan.id()));
+    assertThat(found.plan().partitions())
+        .map(PlannedReset::start)
+        .isEqualTo(plan.partitions().stream().map(PlannedReset::start).toList());
+    return await(
+        new ResetApplier(local)
+            .apply(
+                plan.id(),
+                new FallbackDecision(FallbackChoice.REFUSE, Set.of()),
+                "test",
+                node,
+                Cancellation.NONE));
+  }
+
+  @Test
+  void trimmedOrRecreatedStateTopic_isReadFromItsStart() {
+    String topic = "__whence-state-moving";
+    KafkaGroupOffsets first = kafka.node("moving", "whence-", InstantSource.system(), null);
+    CommitRequest request = named(request("moving", write(0, 1)), "r");
+    commit(first, request("moving", write(0, 0)));
+    commit(first, request);
+    await(
+        kafka
+            .admin
+            .deleteRecords(
+                Map.of(
+                    new org.apache.kafka.common.TopicPartition(topic, 0),
+                    RecordsToDelete.beforeOffset(1)))
+            .all()
+            .toCompletionStage());
+    assertThat(
+            reply(kafka.node("moving", "whence-", InstantSource.system(), null), request)
+                .replayed())
+        .isTrue();
+
+    await(kafka.admin.deleteTopics(List.of(topic)).all().toCompletionStage());
+    Awaitility.await().until(() -> !kafka.admin.listTopics().names().get().contains(topic));
+    KafkaGroupOffsets second = kafka.node("moving", "whence-", InstantSource.system(), null);
+    assertThat(reply(second, request).replayed()).isFalse();
+    assertThat(reply(first, request).replayed()).isTrue();
+  }
+
+  @Test
+  void unusableStateTopic_namesTheRemedy() throws Exception {
+    KafkaTopics.create(
+        kafka.admin,
+        new NewTopic("__whence-state-short", 1, (short) 1).configs(Map.of("retention.ms", "1000")));
+    KafkaGroupOffsets node = kafka.node("short", "whence-", InstantSource.system(), null);
+    assertThatThrownBy(() -> commit(node, request("short", write(0, 1))))
+        .hasMessageContaining("retention.ms to at least 600000");
+    Awaitility.await().until(() -> node.warnings().size() == 1);
+
+    var newer = kafka.producerOfEarlierRelease("newer");
+    newer.beginTransaction();
+    newer
+        .send(
+            new ProducerRecord<>(
+                STATE,
+                "plan/newer".getBytes(StandardCharsets.UTF_8),
+                ByteBuffer.allocate(10).putShort((short) 1).putLong(Long.MAX_VALUE).array()))
+        .get();
+    newer.commitTransaction();
+    Awaitility.await()
+        .untilAsserted(
+            () ->
+                assertFails(
+                    ErrorReason.UNSUPPORTED_FORMAT,
+                    () ->
+                        BrokerWait.block(
+                            Cancellation.NONE,
+                            wait -> owner.sharedState().orElseThrow().get("plan", "newer", wait))));
+  }
+}
