@@ -54,6 +54,9 @@ final class CommitBenchmark implements Callable<Integer> {
   @Option(names = "--quick")
   private boolean quick;
 
+  @Option(names = "--headlines")
+  private boolean headlinesOnly;
+
   @Option(names = "--json")
   private Path json = Path.of("");
 
@@ -71,7 +74,7 @@ final class CommitBenchmark implements Callable<Integer> {
   public Integer call() throws Exception {
     Plan plan = plan();
     Map<String, String> conditions = Conditions.of(plan);
-    Report report = new Report(conditions, measure(plan));
+    Report report = measure(plan, conditions);
     Machine.progress("finished; all committed offsets verified");
     report.lines().forEach(System.out::println);
     if (!json.toString().isEmpty()) {
@@ -93,15 +96,24 @@ final class CommitBenchmark implements Callable<Integer> {
     }
   }
 
-  private Results measure(Plan plan) throws Exception {
+  private Report measure(Plan plan, Map<String, String> conditions) throws Exception {
     Path directory = Directories.temporary("whence-load");
-    int most = plan.maxPartitions();
-    int ofOneGroup = quick ? most : Math.max(most, PARTITIONS_OF_ONE_GROUP);
+    int most = Math.max(plan.maxPartitions(), Headlines.BULK.partitions());
+    int ofOneGroup = quick || headlinesOnly ? most : Math.max(most, PARTITIONS_OF_ONE_GROUP);
     Machine.progress("starting Kafka and Whence, creating topics");
-    try (KafkaBroker broker = KafkaBroker.start(KAFKA_SETTINGS, Machine.SERVER_OPTIONS);
-        CommitServer server = CommitServer.start(directory.resolve("whence-data"), ofOneGroup)) {
-      Map<Result.Role, Peer> peers = peers(KafkaPeer.on(broker, most), server, directory);
-      return new Run(plan, peers, Machine::progress).measure();
+    try (KafkaBroker broker = KafkaBroker.start(KAFKA_SETTINGS, Machine.SERVER_OPTIONS)) {
+      KafkaPeer kafka = KafkaPeer.on(broker, most);
+      Headlines headlines = new Headlines(kafka, plan, quick);
+      headlines.measureKafkaSource(directory.resolve("whence-source"));
+      try (CommitServer server = CommitServer.start(directory.resolve("whence-data"), ofOneGroup)) {
+        headlines.measureEmbedded(server);
+        return new Report(
+            conditions,
+            headlines.rows(),
+            headlinesOnly
+                ? new Results(List.of())
+                : new Run(plan, peers(kafka, server, directory), Machine::progress).measure());
+      }
     } finally {
       Directories.delete(directory);
     }

@@ -31,11 +31,23 @@ final class CommitCaller implements Caller {
   private CommitOffsetResponse response = CommitOffsetResponse.getDefaultInstance();
   private boolean dryRun;
   private long offset;
+  private long endOffset = Long.MAX_VALUE;
+  private boolean allowRewind;
+  private boolean repeated;
 
   CommitCaller(Channel channel, String group, List<TopicPartition> partitions) {
     stub = GroupOffsetsServiceGrpc.newBlockingStub(channel);
     this.group = group;
     this.partitions = List.copyOf(partitions);
+  }
+
+  /**
+   * Enables the range check. At the log end it repeats the last offset, which is written like any
+   * other.
+   */
+  void stayWithin(long endOffset, boolean guarded) {
+    this.endOffset = endOffset;
+    allowRewind = !guarded;
   }
 
   /** Commits nothing from now on. */
@@ -46,7 +58,8 @@ final class CommitCaller implements Caller {
 
   @Override
   public void prepare() {
-    offset++;
+    repeated = offset == endOffset;
+    offset += repeated ? 0 : 1;
     CommitOffsetRequest.Builder next =
         CommitOffsetRequest.newBuilder().setGroup(group).setDryRun(dryRun);
     for (TopicPartition partition : partitions) {
@@ -55,8 +68,8 @@ final class CommitCaller implements Caller {
               .setTopic(partition.topic())
               .setPartition(partition.partition())
               .setNextOffset(offset)
-              // The topic has no records; Kafka's commits don't look.
-              .setAllowOutOfRange(true));
+              .setAllowRewind(allowRewind)
+              .setAllowOutOfRange(endOffset == Long.MAX_VALUE));
     }
     request = next.build();
   }
@@ -72,9 +85,16 @@ final class CommitCaller implements Caller {
 
   @Override
   public void check() {
+    // A warning indicates a fallback to commits without a transaction.
+    require(response.getWarningsCount() == 0, response);
     require(response.getResultsCount() == partitions.size(), response);
     for (CommitResult result : response.getResultsList()) {
-      require(result.getOutcome() == CommitOutcome.COMMIT_OUTCOME_COMMITTED, result);
+      require(
+          result.getOutcome()
+              == (repeated
+                  ? CommitOutcome.COMMIT_OUTCOME_UNCHANGED
+                  : CommitOutcome.COMMIT_OUTCOME_COMMITTED),
+          result);
     }
   }
 

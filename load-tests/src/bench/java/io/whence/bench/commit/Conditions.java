@@ -26,7 +26,7 @@ final class Conditions {
         "rounds",
         String.format(
             Locale.ROOT,
-            "median of %d interleaved rounds of %.1f s",
+            "median of %d interleaved rounds of %.1f s (a fifth of that in the first table)",
             plan.rounds(),
             plan.seconds()));
     return conditions;

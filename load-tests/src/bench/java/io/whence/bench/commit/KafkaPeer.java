@@ -27,7 +27,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * @param broker the broker, which has the topic
  */
 record KafkaPeer(KafkaBroker broker) implements Peer {
-  private static final String TOPIC = "load";
+  static final String TOPIC = "load";
 
   /** Makes the topic. */
   static KafkaPeer on(KafkaBroker broker, int partitionCount)

@@ -13,9 +13,9 @@ import java.util.Map;
  * What is printed and what is written. Thread safety: immutable.
  *
  * @param conditions of the machine and the run, by name, in order
- * @param results what was measured
+ * @param results the details of the embedded source; may be empty
  */
-record Report(Map<String, String> conditions, Results results) {
+record Report(Map<String, String> conditions, List<Comparison> headlines, Results results) {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
@@ -23,6 +23,11 @@ record Report(Map<String, String> conditions, Results results) {
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     conditions.forEach((name, value) -> lines.add("- " + name + ": " + value));
+    lines.add("");
+    lines.addAll(Comparison.table(headlines));
+    if (results.all().isEmpty()) {
+      return lines;
+    }
     lines.add("");
     lines.addAll(new MarkdownTable(results).lines());
     lines.add("");
@@ -34,6 +39,7 @@ record Report(Map<String, String> conditions, Results results) {
   void write(Path file) throws IOException {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("conditions", conditions);
+    document.put("headlines", headlines);
     document.put("results", results.all().stream().map(Report::fields).toList());
     document.put("goals", new Goals(results).lines());
     JSON.writeValue(file.toFile(), document);

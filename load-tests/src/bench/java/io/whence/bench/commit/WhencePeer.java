@@ -17,6 +17,8 @@ record WhencePeer(CommitServer server, Kind kind) implements Peer {
   enum Kind {
     /** Each caller commits for a group of its own. */
     OWN_GROUPS("Whence: CommitOffset, one group per caller"),
+    /** Like {@link #OWN_GROUPS}, with separate groups for the main table. */
+    BULK("Whence: CommitOffset"),
     /** All callers commit for one group, each for partitions of its own. */
     ONE_GROUP("Whence: CommitOffset, one group for all callers"),
     /** Each caller asks what a commit would do, for a group of its own. */
@@ -60,7 +62,8 @@ record WhencePeer(CommitServer server, Kind kind) implements Peer {
   }
 
   private String group(Cell cell, int caller) {
-    String name = "load-" + cell.partitions() + "-" + cell.callers();
+    String name =
+        (kind == Kind.BULK ? "bulk-" : "load-") + cell.partitions() + "-" + cell.callers();
     return kind == Kind.ONE_GROUP ? name : name + "-" + caller;
   }
 

@@ -1,0 +1,172 @@
+package io.whence.bench.commit;
+
+import io.whence.bench.Caller;
+import io.whence.bench.Channels;
+import io.whence.bench.Machine;
+import io.whence.bench.Rounds;
+import io.whence.bench.Sample;
+import io.whence.bench.Session;
+import io.whence.bench.WhenceServer;
+import io.whence.model.TopicPartition;
+import io.whence.testkit.KafkaCoordinators;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+
+/**
+ * Measures the main table: commits through the Kafka source, and embedded throughput. Not
+ * thread-safe.
+ */
+final class Headlines {
+  static final Cell BULK = new Cell(1000, 16);
+
+  private static final String BASELINE = "Kafka";
+
+  private final KafkaPeer kafka;
+  private final boolean quick;
+  private final int rounds;
+  private final long roundNanos;
+  private final List<Comparison> rows = new ArrayList<>();
+  private int groups;
+
+  Headlines(KafkaPeer kafka, Plan plan, boolean quick) {
+    this.kafka = kafka;
+    this.quick = quick;
+    rounds = plan.rounds();
+    roundNanos = (long) (plan.seconds() * 1e9 / 5);
+  }
+
+  List<Comparison> rows() {
+    return rows;
+  }
+
+  void measureKafkaSource(Path directory) throws Exception {
+    prepareTransactions();
+    try (TopicTraffic traffic = new TopicTraffic(kafka.broker());
+        WhenceServer server =
+            WhenceServer.start(
+                directory,
+                "whence.embedded.enabled=false",
+                "whence.kafka.prod.bootstrap=" + kafka.broker().bootstrapServers())) {
+      int port = server.port();
+      int many = quick ? 20 : 1000;
+      Map<String, Session> concurrent = new LinkedHashMap<>();
+      concurrent.put("guarded, 16 callers, one group each", session(port, 16, false, 1, true));
+      concurrent.put("guarded, 16 callers, one shared group", session(port, 16, true, 1, true));
+      Map<String, Session> single = singleCaller(port, "");
+      single.put("guarded, rotating over " + many + " groups", session(port, 1, false, many, true));
+      compare(new Cell(1, 1), single, 12);
+      compare(new Cell(1, 16), concurrent, 2);
+      traffic.start();
+      compare(new Cell(1, 1), singleCaller(port, ", live traffic"), 4);
+    }
+  }
+
+  void measureEmbedded(CommitServer server) throws Exception {
+    compare(
+        BULK,
+        Map.of(
+            "embedded with fsync, 16 callers of 1,000 entries (target: calls/s at least 1x)",
+            new WhencePeer(server, WhencePeer.Kind.BULK).open(BULK)),
+        14);
+  }
+
+  /** Enables what kafka-storage.sh enables on a new cluster; the test kit formats without it. */
+  private void prepareTransactions() throws Exception {
+    try (Admin admin = kafka.broker().admin()) {
+      var version2 = new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE);
+      admin
+          .updateFeatures(Map.of("transaction.version", version2), new UpdateFeaturesOptions())
+          .all()
+          .get();
+      KafkaCoordinators.await(admin);
+    }
+  }
+
+  private Map<String, Session> singleCaller(int port, String suffix) {
+    Map<String, Session> sessions = new LinkedHashMap<>();
+    sessions.put(
+        "guarded" + suffix + " (target: p50 at most 10x)", session(port, 1, false, 1, true));
+    sessions.put(
+        "unguarded" + suffix + " (target: p50 at most 3x)", session(port, 1, false, 1, false));
+    return sessions;
+  }
+
+  private void compare(Cell cell, Map<String, Session> whence, int warmUpRounds) throws Exception {
+    Machine.progress(String.join("; ", whence.keySet()));
+    Map<String, Session> sessions = new LinkedHashMap<>(whence);
+    try {
+      sessions.put(BASELINE, kafka.open(cell));
+      Map<String, Sample> samples =
+          new Rounds(rounds, roundNanos * (quick ? 1 : warmUpRounds))
+              .measure(sessions, name -> roundNanos);
+      whence
+          .keySet()
+          .forEach(
+              name -> rows.add(new Comparison(name, samples.get(name), samples.get(BASELINE))));
+    } finally {
+      sessions.values().forEach(Session::close);
+    }
+  }
+
+  private Session session(
+      int port, int callers, boolean sharedGroup, int groupsPerCaller, boolean guarded) {
+    Channels channels = Channels.open(port, callers);
+    List<Rotation> rotations = new ArrayList<>();
+    for (int i = 0; i < callers; i++) {
+      Deque<CommitCaller> committers = new ArrayDeque<>();
+      for (int j = 0; j < groupsPerCaller; j++) {
+        CommitCaller caller =
+            new CommitCaller(
+                channels.of(i),
+                sharedGroup ? "shared" : "source-" + groups++,
+                List.of(new TopicPartition(KafkaPeer.TOPIC, i)));
+        caller.stayWithin(TopicTraffic.RECORDS, guarded);
+        caller.prepare();
+        caller.call();
+        caller.check();
+        committers.add(caller);
+      }
+      rotations.add(new Rotation(committers));
+    }
+    return new SourceSession(channels, rotations);
+  }
+
+  /** Commits for each of its groups in turn. */
+  private record Rotation(Deque<CommitCaller> groups) implements Caller {
+    @Override
+    public void prepare() {
+      groups.addLast(groups.removeFirst());
+      groups.getLast().prepare();
+    }
+
+    @Override
+    public void call() {
+      groups.getLast().call();
+    }
+
+    @Override
+    public void check() {
+      groups.getLast().check();
+    }
+  }
+
+  private record SourceSession(Channels channels, List<Rotation> callers) implements Session {
+    @Override
+    public void verify() {
+      callers.forEach(caller -> caller.groups().forEach(CommitCaller::verify));
+    }
+
+    @Override
+    public void close() {
+      channels.close();
+    }
+  }
+}
