@@ -105,7 +105,7 @@ public final class Group {
    *
    * @param changes by topic and partition; nothing removes what is committed
    */
-  public Group with(Map<String, ? extends SortedMap<Integer, Optional<CommittedOffset>>> changes) {
+  public Group with(Map<String, ? extends Map<Integer, Optional<CommittedOffset>>> changes) {
     TreeMap<String, TopicOffsets> next = new TreeMap<>();
     for (int i = 0; i < topics.length; i++) {
       next.put(topics[i], offsets[i]);

@@ -32,8 +32,15 @@ final class TopicOffsets {
   }
 
   Optional<CommittedOffset> find(int partition) {
-    int at = Arrays.binarySearch(partitions, partition);
+    int at = indexOf(partition);
     return at < 0 ? Optional.empty() : Optional.of(offsets[at]);
+  }
+
+  private int indexOf(int partition) {
+    // Most groups have an offset for every partition.
+    boolean dense =
+        partition >= 0 && partition < partitions.length && partitions[partition] == partition;
+    return dense ? partition : Arrays.binarySearch(partitions, partition);
   }
 
   void forEach(Visitor visitor) {
@@ -43,29 +50,19 @@ final class TopicOffsets {
   }
 
   /** Returns these with changes; nothing removes what is committed. */
-  TopicOffsets with(SortedMap<Integer, Optional<CommittedOffset>> changes) {
-    return isReplacement(changes) ? replaced(changes) : merged(changes);
-  }
-
-  /** The usual commit: of partitions that have an offset. */
-  private boolean isReplacement(SortedMap<Integer, Optional<CommittedOffset>> changes) {
-    for (Map.Entry<Integer, Optional<CommittedOffset>> change : changes.entrySet()) {
-      if (change.getValue().isEmpty() || Arrays.binarySearch(partitions, change.getKey()) < 0) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private TopicOffsets replaced(SortedMap<Integer, Optional<CommittedOffset>> changes) {
+  TopicOffsets with(Map<Integer, Optional<CommittedOffset>> changes) {
     CommittedOffset[] next = offsets.clone();
-    changes.forEach(
-        (partition, offset) ->
-            next[Arrays.binarySearch(partitions, partition)] = offset.orElseThrow());
+    for (var change : changes.entrySet()) {
+      int at = indexOf(change.getKey());
+      if (at < 0 || change.getValue().isEmpty()) {
+        return merged(changes);
+      }
+      next[at] = change.getValue().get();
+    }
     return new TopicOffsets(partitions, next);
   }
 
-  private TopicOffsets merged(SortedMap<Integer, Optional<CommittedOffset>> changes) {
+  private TopicOffsets merged(Map<Integer, Optional<CommittedOffset>> changes) {
     TreeMap<Integer, CommittedOffset> all = new TreeMap<>();
     forEach(all::put);
     changes.forEach(

@@ -109,6 +109,10 @@ public final class RecordBatchBuilder {
       byte[] key = record.key();
       byte[] value = record.value();
       int fields = (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
+      for (int i = 0; i < record.headers().size(); i++) {
+        byte[] header = record.headers().get(i).value();
+        fields += header == null ? 0 : header.length;
+      }
       size = Math.addExact(size, fields + 32);
     }
     return size;

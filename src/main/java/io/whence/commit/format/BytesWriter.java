@@ -1,7 +1,10 @@
 package io.whence.commit.format;
 
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -9,34 +12,44 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes Kafka's primitive types; grows as needed. Thread safety: single-writer. */
 public final class BytesWriter {
-  private ByteBuffer bytes;
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+  private byte[] bytes;
+  private int size;
+
+  /** An exact capacity saves a copy in {@link #toBytes}. */
   public BytesWriter(int capacity) {
-    bytes = ByteBuffer.allocate(capacity);
+    bytes = new byte[capacity];
   }
 
   public BytesWriter writeByte(int value) {
-    need(1).put((byte) value);
+    int at = reserve(1);
+    bytes[at] = (byte) value;
     return this;
   }
 
   public BytesWriter writeShort(int value) {
-    need(Short.BYTES).putShort((short) value);
-    return this;
+    return writeByte(value >> 8).writeByte(value);
   }
 
   public BytesWriter writeInt(int value) {
-    need(Integer.BYTES).putInt(value);
+    int at = reserve(Integer.BYTES);
+    INT.set(bytes, at, value);
     return this;
   }
 
   public BytesWriter writeLong(long value) {
-    need(Long.BYTES).putLong(value);
+    int at = reserve(Long.BYTES);
+    LONG.set(bytes, at, value);
     return this;
   }
 
   public BytesWriter writeBytes(byte[] value) {
-    need(value.length).put(value);
+    int at = reserve(value.length);
+    System.arraycopy(value, 0, bytes, at, value.length);
     return this;
   }
 
@@ -51,6 +64,9 @@ public final class BytesWriter {
 
   /** Writes text after an unsigned varint, which is its length and 1. */
   public BytesWriter writeCompactString(String text) {
+    if (text.isEmpty()) {
+      return writeByte(1);
+    }
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     return writeUnsignedVarint(utf8.length + 1).writeBytes(utf8);
   }
@@ -62,23 +78,6 @@ public final class BytesWriter {
       rest >>>= 7;
     }
     return writeByte(rest);
-  }
-
-  public byte[] toBytes() {
-    byte[] written = new byte[bytes.position()];
-    bytes.flip();
-    bytes.get(written);
-    return written;
-  }
-
-  private ByteBuffer need(int count) {
-    if (bytes.remaining() < count) {
-      ByteBuffer larger =
-          ByteBuffer.allocate(Math.max(bytes.capacity() * 2, bytes.position() + count));
-      larger.put(bytes.flip());
-      bytes = larger;
-    }
-    return bytes;
   }
 
   public BytesWriter writeBoolean(boolean value) {
@@ -103,5 +102,18 @@ public final class BytesWriter {
       present.accept(value, this);
     }
     return this;
+  }
+
+  public byte[] toBytes() {
+    return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
+  }
+
+  private int reserve(int count) {
+    int at = size;
+    size += count;
+    if (size > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, size));
+    }
+    return at;
   }
 }

@@ -36,7 +36,7 @@ public record ChangeNote(
   static final String HEADER = "whence";
 
   private static final int VERSION = 1;
-  private static final int FIXED_BYTES = 32;
+  private static final int FIXED_BYTES = 29;
   private static final ChangeCause[] CAUSES = ChangeCause.values();
 
   public SourceRecord.Header toHeader() {

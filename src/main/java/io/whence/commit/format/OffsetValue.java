@@ -33,7 +33,7 @@ public record OffsetValue(
   private static final int VERSION = 4;
   private static final int TOPIC_ID_TAG = 0;
   private static final int UUID_BYTES = 2 * Long.BYTES;
-  private static final int FIXED_BYTES = 48;
+  private static final int FIXED_BYTES = 42;
 
   public static OffsetValue parse(byte[] value) {
     BytesReader in = new BytesReader(value, "offset value");

@@ -27,10 +27,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -203,12 +203,11 @@ final class OffsetsPartition {
     return reply;
   }
 
-  private static Map<String, TreeMap<Integer, Optional<CommittedOffset>>> changes(
-      Verdicts verdicts) {
-    Map<String, TreeMap<Integer, Optional<CommittedOffset>>> changes = new TreeMap<>();
+  private static Map<String, Map<Integer, Optional<CommittedOffset>>> changes(Verdicts verdicts) {
+    Map<String, Map<Integer, Optional<CommittedOffset>>> changes = new HashMap<>();
     for (Verdicts.Write write : verdicts.writes()) {
       changes
-          .computeIfAbsent(write.partition().topic(), name -> new TreeMap<>())
+          .computeIfAbsent(write.partition().topic(), name -> new HashMap<>())
           .put(write.partition().partition(), Optional.of(write.committed()));
     }
     return changes;
