@@ -7,6 +7,7 @@ import io.whence.app.config.PreloadConfig;
 import io.whence.app.threads.EventLoopExecutor;
 import io.whence.app.threads.NamedThreads;
 import io.whence.grpc.WarmUpServer;
+import io.whence.kafka.Deadline;
 import io.whence.log.preload.PreloadOptions;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
@@ -20,12 +21,8 @@ import io.whence.service.call.CallListener;
 import io.whence.service.call.Dispatcher;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
+import io.whence.source.SourceHealth;
 import io.whence.source.TopicInfo;
-import io.whence.v1.LatestPosition;
-import io.whence.v1.Position;
-import io.whence.v1.ResolveTimestampRequest;
-import io.whence.v1.TimePoint;
-import io.whence.v1.TimestampQuery;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.time.Clock;
@@ -35,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs lookups on the largest indexed topic before the server first reports ready, so that clients
@@ -58,6 +56,7 @@ final class LookupWarmUp {
   private final VertxInternal vertx;
   private final EventLoopExecutor loops;
   private final ServerReadiness readiness;
+  private @Nullable Deadline deadline;
   private boolean started;
   private volatile boolean done;
 
@@ -95,7 +94,7 @@ final class LookupWarmUp {
   }
 
   private synchronized boolean startOrPoll() {
-    if (!started) {
+    if (!started && !awaitsReplicas()) {
       Optional<Topic> largest =
           sources.sources().catalog().all().stream()
               .flatMap(source -> candidates(source).stream())
@@ -105,7 +104,25 @@ final class LookupWarmUp {
       largest.ifPresent(
           topic -> new NamedThreads("whence-warm-up").newThread(() -> run(topic)).start());
     }
-    return done;
+    return done || deadline().isOver();
+  }
+
+  /** An on-demand source is ready before its stored replicas have caught up. */
+  private boolean awaitsReplicas() {
+    return deadline().remainingMs() > config.warmUp().toMillis() / 2
+        && sources.healthByName().values().stream()
+            .map(SourceHealth::partitions)
+            .anyMatch(
+                replicas ->
+                    replicas.followed() >= MIN_PARTITIONS
+                        && replicas.caughtUp() < replicas.followed());
+  }
+
+  private synchronized Deadline deadline() {
+    if (deadline == null) {
+      deadline = Deadline.in(config.warmUp());
+    }
+    return deadline;
   }
 
   private List<Topic> candidates(LogSource source) {
@@ -143,12 +160,8 @@ final class LookupWarmUp {
               .record();
       long newestMs = newest == null ? System.currentTimeMillis() : newest.timestampMs();
       int calls = 0;
-      for (;
-          calls < CALLS
-              && sources.isServing()
-              && System.nanoTime() - began < config.warmUp().toNanos();
-          calls++) {
-        server.resolve(request(topic, newestMs, calls));
+      for (; calls < CALLS && sources.isServing() && !deadline().isOver(); calls++) {
+        server.resolve(topic.source.name(), topic.name, topic.partitions, newestMs, calls);
       }
       LOG.infof(
           "lookup warm-up finished: calls=%d ms=%d",
@@ -158,30 +171,5 @@ final class LookupWarmUp {
     } finally {
       done = true;
     }
-  }
-
-  /**
-   * Varies the time, position and format, because the JVM discards code that meets an unseen
-   * branch.
-   */
-  private static ResolveTimestampRequest request(Topic topic, long newestMs, int call) {
-    TimePoint.Builder time = TimePoint.newBuilder().setEpochMs(newestMs + 2 - (1L << call % 17));
-    Position.Builder position =
-        switch (call % 5) {
-          case 0 -> Position.newBuilder().setAtOrBefore(time);
-          case 1 -> Position.newBuilder().setLatest(LatestPosition.getDefaultInstance());
-          default -> Position.newBuilder().setAtOrAfter(time);
-        };
-    return ResolveTimestampRequest.newBuilder()
-        .setSource(topic.source.name())
-        .setLocalOnly(true)
-        .setAllowUnusualTime(true)
-        .setColumnar(call % 2 == 0)
-        .addQueries(
-            TimestampQuery.newBuilder()
-                .setTopic(topic.name)
-                .setPosition(position)
-                .addAllPartitions(topic.partitions))
-        .build();
   }
 }

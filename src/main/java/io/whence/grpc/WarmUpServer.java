@@ -15,10 +15,15 @@ import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
 import io.whence.service.Operations;
 import io.whence.service.call.Dispatcher;
+import io.whence.v1.LatestPosition;
+import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolverServiceGrpc;
+import io.whence.v1.TimePoint;
+import io.whence.v1.TimestampQuery;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -62,8 +67,12 @@ public final class WarmUpServer implements AutoCloseable {
             .build();
   }
 
-  /** Runs one lookup. The response is not decoded, because a server never does that. */
-  public void resolve(ResolveTimestampRequest request) {
+  /**
+   * Runs lookup number {@code call}. The response is not decoded, because a server never does that.
+   */
+  public void resolve(
+      String source, String topic, List<Integer> partitions, long newestMs, int call) {
+    ResolveTimestampRequest request = request(source, topic, partitions, newestMs, call);
     var method = ResolverServiceGrpc.getResolveTimestampMethod();
     var undecoded =
         method.toBuilder(
@@ -71,6 +80,32 @@ public final class WarmUpServer implements AutoCloseable {
             .build();
     ClientCalls.blockingUnaryCall(
         channel, undecoded, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
+  }
+
+  /**
+   * Varies the time, position and format, because the JVM discards code that meets an unseen
+   * branch.
+   */
+  private static ResolveTimestampRequest request(
+      String source, String topic, List<Integer> partitions, long newestMs, int call) {
+    TimePoint.Builder time = TimePoint.newBuilder().setEpochMs(newestMs + 2 - (1L << call % 17));
+    Position.Builder position =
+        switch (call % 5) {
+          case 0 -> Position.newBuilder().setAtOrBefore(time);
+          case 1 -> Position.newBuilder().setLatest(LatestPosition.getDefaultInstance());
+          default -> Position.newBuilder().setAtOrAfter(time);
+        };
+    return ResolveTimestampRequest.newBuilder()
+        .setSource(source)
+        .setLocalOnly(true)
+        .setAllowUnusualTime(true)
+        .setColumnar(call % 2 == 0)
+        .addQueries(
+            TimestampQuery.newBuilder()
+                .setTopic(topic)
+                .setPosition(position)
+                .addAllPartitions(partitions))
+        .build();
   }
 
   @Override

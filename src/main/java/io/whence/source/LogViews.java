@@ -150,7 +150,7 @@ public final class LogViews {
     LogView view = view(partition, isolation);
     return view.snapshot().isEmpty()
         ? view.remoteStalenessMs()
-        : reads.source().stalenessMs(partition);
+        : reads.topic(partition.topic()).stalenessMs(partition.partition());
   }
 
   /** Asks an on-demand source to index the topics and times that lookups read from the brokers. */

@@ -54,8 +54,12 @@ final class LookupRounds {
   }
 
   <K, T> Uni<Function<K, T>> run(Collection<K> keys, Function<K, T> lookup) {
-    Batch<K, T> batch = new Batch<>(lookup);
-    keys.stream().distinct().forEach(batch::attempt);
+    Batch<K, T> batch = new Batch<>(lookup, keys.size());
+    for (K key : keys) {
+      if (!batch.contains(key)) {
+        batch.attempt(key);
+      }
+    }
     Function<K, T> results = batch::result;
     if (batch.suspended.isEmpty()) {
       return Uni.createFrom().item(results);
@@ -91,12 +95,17 @@ final class LookupRounds {
 
   private final class Batch<K, T> {
     private final Function<K, T> lookup;
-    private final Map<K, T> results = new HashMap<>();
+    private final Map<K, T> results;
     private final Map<K, RuntimeException> failures = new HashMap<>();
     private final Map<K, ResponsePending> suspended = new LinkedHashMap<>();
 
-    Batch(Function<K, T> lookup) {
+    Batch(Function<K, T> lookup, int size) {
+      this.results = new HashMap<>(2 * size);
       this.lookup = lookup;
+    }
+
+    boolean contains(K key) {
+      return results.containsKey(key) || failures.containsKey(key) || suspended.containsKey(key);
     }
 
     void attempt(K key) {

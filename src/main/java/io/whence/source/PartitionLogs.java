@@ -15,6 +15,14 @@ public interface PartitionLogs {
   int count();
 
   /**
+   * Returns these logs with staleness measured up to this moment, for one request. Reading the
+   * clock for each partition would cost as much as the lookup.
+   */
+  default PartitionLogs asOfNow() {
+    return this;
+  }
+
+  /**
    * Returns the log of a partition as it is at this moment.
    *
    * @param partition 0 or above

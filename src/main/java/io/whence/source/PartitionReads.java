@@ -38,6 +38,7 @@ public final class PartitionReads {
   private final LogSource source;
   private final boolean usesBrokers;
   private final long maxStalenessMs;
+  private final long sourceStalenessMs;
   private final Map<String, Topic> topics = new HashMap<>();
   private final Map<String, TopicInfo> infos = new HashMap<>();
   private @Nullable Topic lastTopic;
@@ -53,6 +54,7 @@ public final class PartitionReads {
 
   public PartitionReads(LogSource source, boolean localOnly, long maxStalenessMs) {
     this.source = source;
+    this.sourceStalenessMs = source.stalenessMs();
     this.usesBrokers = source.isFollower() && !localOnly;
     this.maxStalenessMs = maxStalenessMs;
   }
@@ -270,7 +272,7 @@ public final class PartitionReads {
     private Topic(String name) {
       this.name = name;
       try {
-        logs = source.logs(name);
+        logs = source.logs(name).asOfNow();
         count = logs.count();
       } catch (WhenceException e) {
         failure = e;
@@ -361,14 +363,22 @@ public final class PartitionReads {
       int slot = table.slot(number, partition);
       LogSnapshot snapshot = table.get(slot);
       if (snapshot == null) {
+        // Read first, so that the snapshot is at least as fresh as reported.
+        table.setStalenessMs(slot, logs().stalenessMs(partition, sourceStalenessMs));
         snapshot = logs().snapshot(partition);
         table.set(slot, number, partition, snapshot);
       }
       return snapshot;
     }
 
-    public long stalenessMs(int partition, long sourceStalenessMs) {
-      return logs().stalenessMs(partition, sourceStalenessMs);
+    /** Returns the staleness of the partition's {@link #snapshot}. */
+    public long stalenessMs(int partition) {
+      int slot = table().slot(number, partition);
+      if (table().get(slot) == null) {
+        snapshot(partition);
+        slot = table().slot(number, partition);
+      }
+      return table().stalenessMs(slot);
     }
 
     private PartitionLogs logs() {

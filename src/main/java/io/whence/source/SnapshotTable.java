@@ -17,6 +17,8 @@ public final class SnapshotTable {
   private long[] keys = new long[0];
   private @Nullable LogSnapshot[] values = new LogSnapshot[0];
 
+  private long[] stalenessMs = new long[0];
+
   /** How many slots are in use: a power of two, at least twice the number of entries. */
   private int slots;
 
@@ -27,6 +29,7 @@ public final class SnapshotTable {
     clear();
     slots = Integer.highestOneBit(Math.max(1, count)) << 2;
     if (slots > keys.length) {
+      stalenessMs = new long[slots];
       keys = new long[slots];
       values = new LogSnapshot[slots];
     }
@@ -35,6 +38,7 @@ public final class SnapshotTable {
   /** Drops all snapshots, so that they can be garbage collected. */
   public void clear() {
     if (keys.length > MAX_KEPT_SLOTS) {
+      stalenessMs = new long[0];
       keys = new long[0];
       values = new LogSnapshot[0];
     } else {
@@ -67,6 +71,15 @@ public final class SnapshotTable {
     return values[slot];
   }
 
+  long stalenessMs(int slot) {
+    return stalenessMs[slot];
+  }
+
+  /** Call it before {@link #set}. */
+  void setStalenessMs(int slot, long ms) {
+    stalenessMs[slot] = ms;
+  }
+
   /** Stores a snapshot, or removes it if null. Slots obtained earlier become invalid. */
   void set(int slot, int topic, int partition, @Nullable LogSnapshot snapshot) {
     boolean added = keys[slot] == 0;
@@ -80,7 +93,9 @@ public final class SnapshotTable {
   private void grow() {
     long[] oldKeys = keys;
     @Nullable LogSnapshot[] oldValues = values;
+    long[] oldStaleness = stalenessMs;
     slots *= 2;
+    stalenessMs = new long[slots];
     keys = new long[slots];
     values = new LogSnapshot[slots];
     for (int i = 0; i < slots / 2; i++) {
@@ -88,6 +103,7 @@ public final class SnapshotTable {
         int slot = slot(oldKeys[i]);
         keys[slot] = oldKeys[i];
         values[slot] = oldValues[i];
+        stalenessMs[slot] = oldStaleness[i];
       }
     }
   }

@@ -124,13 +124,24 @@ public final class HistogramCommand implements Callable<Integer> {
 
   private void printCaveats(GetHistogramResponse response) {
     Tally tally = new Tally();
+    PartitionSet deleted = new PartitionSet();
     PartitionSet unindexed = new PartitionSet();
     for (PartitionHistogram partition : response.getPartitionsList()) {
       if (partition.hasError()) {
         tally.failed(response.getTopic(), partition.getPartition(), partition.getError());
       } else if (partition.getUnindexedBuckets() > 0) {
         unindexed.add(response.getTopic(), partition.getPartition());
+      } else if (partition.getBounds().getLogStartOffset() > 0
+          && partition.getCountsCount() > 0
+          && partition.getCounts(0) == 0) {
+        deleted.add(response.getTopic(), partition.getPartition());
       }
+    }
+    if (!deleted.isEmpty()) {
+      output.note(
+          "Older records were deleted from "
+              + deleted
+              + ", so the first buckets may have held more records.");
     }
     if (!unindexed.isEmpty()) {
       output.note(

@@ -63,7 +63,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private @Nullable Workspace workspace;
   private boolean mayUseLargeBuffers;
   private boolean onWorker;
-  private long sourceStalenessMs;
+
   private int nextQuery;
   private int nextIndex;
   private boolean firstPass;
@@ -201,7 +201,6 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     firstPass = first;
     nextQuery = 0;
     nextIndex = 0;
-    sourceStalenessMs = reads().source().stalenessMs();
   }
 
   private Step resolveQuery(QueryRows query, TimeSlice slice) {
@@ -281,7 +280,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         scope.cancellation().check();
         answer.set(resolver.resolveFromLog(log, position, isolation, scope.cancellation()));
       }
-      long stalenessMs = topic.stalenessMs(partition, sourceStalenessMs);
+      long stalenessMs = topic.stalenessMs(partition);
       if (reads().isFresh(topic, partition, position, answer.outcome(), stalenessMs)) {
         space().results().set(row, partition, answer, stalenessMs);
       } else if (!topic.defer(partition)) {

@@ -133,7 +133,7 @@ public final class SearchHandler {
         throw mismatch;
       }
       // Read first, so that a pause of this process cannot make the snapshot look fresher.
-      long stalenessMs = reads.topic(name.topic()).stalenessMs(name.partition(), 0);
+      long stalenessMs = reads.topic(name.topic()).stalenessMs(name.partition());
       LogSnapshot log =
           partition.getPinId() == 0
               ? take(name)

@@ -1,7 +1,6 @@
 package io.whence.source.kafka.replica;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Since when a partition is not known any more to have all that the cluster has. Invariant: who has
@@ -37,12 +36,16 @@ final class Completeness {
     return ageMs(asOfNanos, now);
   }
 
+  long stalenessMs(long nowNanos) {
+    return ageMs(asOfNanos, nowNanos);
+  }
+
   long maxStalenessMs() {
     return maxStalenessMs;
   }
 
   private static long ageMs(long nanos, long now) {
-    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(now - nanos));
+    return Math.max(0, (now - nanos) / 1_000_000);
   }
 
   /** It has not all, and begins anew. */

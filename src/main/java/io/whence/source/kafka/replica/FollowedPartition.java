@@ -175,6 +175,10 @@ public final class FollowedPartition implements PartitionFeed {
     return completeness.stalenessMs();
   }
 
+  long stalenessMs(long nowNanos) {
+    return completeness.stalenessMs(nowNanos);
+  }
+
   /**
    * Returns the log as it is at this moment.
    *
@@ -182,9 +186,13 @@ public final class FollowedPartition implements PartitionFeed {
    *     the reason of that; before it was fetched, {@code NOT_READY} where it may pass
    */
   LogSnapshot snapshot() {
+    return snapshot(System.nanoTime());
+  }
+
+  LogSnapshot snapshot(long nowNanos) {
     while (true) {
       int before = cuts.get();
-      requireComplete();
+      requireComplete(nowNanos);
       LogSnapshot known = log.snapshot();
       if (cuts.get() == before) {
         return known; // Else it may be one of a log that has just been begun anew.
@@ -192,14 +200,14 @@ public final class FollowedPartition implements PartitionFeed {
     }
   }
 
-  private void requireComplete() {
+  private void requireComplete(long nowNanos) {
     FetchFault now = fault;
     if (!completeness.isCaughtUp()) {
       throw failure(
           now == null || now.reason().isRetriable() ? ErrorReason.NOT_READY : now.reason(),
           "has not caught up with the leader since startup" + progress());
     }
-    long stalenessMs = stalenessMs();
+    long stalenessMs = stalenessMs(nowNanos);
     if (stalenessMs > completeness.maxStalenessMs()) {
       throw failure(
           now == null ? ErrorReason.LEADER_UNAVAILABLE : now.reason(),

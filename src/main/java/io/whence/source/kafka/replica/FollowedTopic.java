@@ -90,6 +90,33 @@ public final class FollowedTopic implements PartitionLogs {
     return hosts(partition) ? partition(partition).stalenessMs() : 0;
   }
 
+  @Override
+  public PartitionLogs asOfNow() {
+    return new AsOf(this, System.nanoTime());
+  }
+
+  private record AsOf(FollowedTopic topic, long nanos) implements PartitionLogs {
+    @Override
+    public int count() {
+      return topic.count;
+    }
+
+    @Override
+    public boolean isLocal(int partition) {
+      return topic.isLocal(partition);
+    }
+
+    @Override
+    public LogSnapshot snapshot(int partition) {
+      return topic.partition(partition).snapshot(nanos);
+    }
+
+    @Override
+    public long stalenessMs(int partition, long ofSource) {
+      return topic.hosts(partition) ? topic.byNumber[partition].stalenessMs(nanos) : 0;
+    }
+  }
+
   /** Returns a partition's replica, or throws {@code NOT_FOLLOWED} if it is not hosted. */
   public FollowedPartition partition(int partition) {
     if (!hosts(partition)) {
