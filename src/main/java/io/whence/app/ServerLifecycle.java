@@ -10,6 +10,7 @@ import io.whence.app.config.StartRefusal;
 import io.whence.app.config.WhenceConfig;
 import io.whence.app.server.GrpcServerHandle;
 import io.whence.app.server.HealthTicker;
+import io.whence.app.server.HttpApiServer;
 import io.whence.app.threads.Workers;
 import io.whence.grpc.ProtoWarmUp;
 import io.whence.grpc.TimestampStreams;
@@ -62,7 +63,7 @@ class ServerLifecycle {
     this.watches = watches;
   }
 
-  void onStart(@Observes StartupEvent event, LookupWarmUp warmUp) {
+  void onStart(@Observes StartupEvent event, LookupWarmUp warmUp, HttpApiServer http) {
     health.begin();
     List<String> problems =
         EnvironmentChecks.problems(
@@ -87,7 +88,7 @@ class ServerLifecycle {
         config.grpc().host(), server.port(), server.security());
     if (LaunchMode.current() == LaunchMode.NORMAL) {
       requireHttpPort();
-      StopSignals.install(this::announceStop);
+      StopSignals.install(() -> announceStop(http));
     }
     watches.start();
     warmUp.register();
@@ -131,13 +132,14 @@ class ServerLifecycle {
   }
 
   /** Tells load balancers, and goes on answering until these had time to notice. */
-  private void announceStop() {
+  private void announceStop(HttpApiServer http) {
     stopServing();
     LOG.infof(
         "stopping: delay=%s grace=%s",
         Durations.format(config.shutdown().delay()), Durations.format(config.shutdown().grace()));
     try {
       Thread.sleep(config.shutdown().delay().toMillis());
+      http.drain();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

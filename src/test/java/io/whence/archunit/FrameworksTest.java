@@ -19,6 +19,7 @@ class FrameworksTest {
   private static final String GENERATED = "io.whence.v1..";
   private static final String APP = "io.whence.app..";
   private static final String GRPC = "io.whence.grpc..";
+  private static final String HTTP = "io.whence.http";
   private static final String OPS = "io.whence.ops..";
   private static final String LAUNCH = "io.whence.launch";
   private static final String CLI = "io.whence.cli..";
@@ -43,14 +44,22 @@ class FrameworksTest {
               "io.smallrye.health..",
               "io.smallrye.common..",
               "org.eclipse.microprofile..",
-              "io.micrometer..",
-              "io.vertx..");
+              "io.micrometer..");
+
+  @ArchTest
+  static final ArchRule vertx_isKnownOnlyToTheServersEdge =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(GENERATED, APP, GRPC, HTTP, OPS, LAUNCH)
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.vertx..");
 
   @ArchTest
   static final ArchRule grpc_isKnownOnlyToTheEdges =
       noClasses()
           .that()
-          .resideOutsideOfPackages(GENERATED, APP, GRPC, CLI)
+          .resideOutsideOfPackages(GENERATED, APP, GRPC, HTTP, CLI)
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.grpc..", "com.google.rpc..");
@@ -59,7 +68,7 @@ class FrameworksTest {
   static final ArchRule protobuf_isKnownOnlyToServiceAndTheEdges =
       noClasses()
           .that()
-          .resideOutsideOfPackages(GENERATED, APP, GRPC, CLI, "io.whence.service..")
+          .resideOutsideOfPackages(GENERATED, APP, GRPC, HTTP, CLI, "io.whence.service..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("com.google.protobuf..");

@@ -79,12 +79,13 @@ class LayersTest {
       service.topic: service.request
       service: service.watch service.group service.topic
       grpc: service
+      http: grpc time
       ops: service.call source.kafka commit.lag commit.local
       app.config: source.kafka
       app.threads: app.config ops
       app.tls: model
       app.access: app.threads
-      app.server: app.threads app.tls grpc
+      app.server: app.threads app.tls http
       app: app.server source.embedded source.archive commit.kafka
       launch:
       cli.output: v1
@@ -189,7 +190,11 @@ class LayersTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "io.whence.v1..", "io.whence.service..", "io.whence.grpc..", "io.whence.cli..")
+              "io.whence.v1..",
+              "io.whence.service..",
+              "io.whence.grpc..",
+              "io.whence.http",
+              "io.whence.cli..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.whence.v1..");

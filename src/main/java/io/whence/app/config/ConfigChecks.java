@@ -38,7 +38,7 @@ final class ConfigChecks {
     checks.limits(config);
     checks.groups(config.groups());
     checks.grpc(config.grpc());
-    checks.port("whence.http.port", config.http().port());
+    checks.http(config.http());
     checks.traces(config.traces());
     checks.problems.addAll(EncryptionChecks.problems(config.grpc(), config.http()));
     config.archive().forEach(checks::archive);
@@ -118,6 +118,19 @@ final class ConfigChecks {
     double ratio = traces.ratio().orElse(1.0);
     if (!(ratio >= 0 && ratio <= 1)) {
       problems.add("whence.traces.ratio: " + ratio + " is not between 0 and 1");
+    }
+  }
+
+  private void http(HttpConfig http) {
+    port("whence.http.port", http.port());
+    port("whence.http.tls-port", http.tlsPort());
+    for (String host : http.allowedHosts().orElse(List.of())) {
+      if (!host.strip().matches("[\\w.-]+")) {
+        problems.add(
+            "whence.http.allowed-hosts: '"
+                + host
+                + "' must be a host name without a scheme, port or wildcard");
+      }
     }
   }
 

@@ -1,9 +1,10 @@
 package io.whence.app.config;
 
 import io.smallrye.config.WithDefault;
+import java.util.List;
 import java.util.Optional;
 
-/** The HTTP server of metrics and health, below {@code whence.http.}. */
+/** Health, metrics, the HTTP API and the console, below {@code whence.http.}. */
 public interface HttpConfig {
   /** Address for health and metrics. Default: {@code whence.grpc.host}. */
   Optional<String> host();
@@ -13,9 +14,36 @@ public interface HttpConfig {
   int port();
 
   /**
-   * Allow a non-loopback address; HTTP is never encrypted. If {@code whence.http.host} is unset,
-   * {@code whence.grpc.allow-plaintext} also allows it.
+   * Allow a non-loopback address; this port is never encrypted. If {@code whence.http.host} is
+   * unset, {@code whence.grpc.allow-plaintext} also allows it.
    */
   @WithDefault("false")
   boolean allowPlaintext();
+
+  /**
+   * Serve the HTTP API and the console: {@code on}, {@code off}, or {@code auto} for only when both
+   * ports are on loopback and gRPC requires no client certificate.
+   */
+  @WithDefault("auto")
+  ApiMode api();
+
+  /**
+   * HTTPS port on {@code whence.grpc.host}, used if {@code api} is {@code on} and gRPC has TLS; 0
+   * picks a free port and logs it.
+   */
+  @WithDefault("8443")
+  int tlsPort();
+
+  /**
+   * Host names, without ports, that the HTTP API and the console accept besides localhost and IP
+   * addresses.
+   */
+  Optional<List<String>> allowedHosts();
+
+  /** The values of {@code whence.http.api}. */
+  enum ApiMode {
+    AUTO,
+    ON,
+    OFF
+  }
 }

@@ -26,6 +26,7 @@ record DemoNextSteps(OutputOptions output, String topic, LocalDateTime from) {
             + from.plusHours(1));
     suggest("lag --source embedded " + DemoGroups.GROUP);
     suggest("reset --source embedded " + DemoGroups.GROUP + " --by-duration 3h --dry-run");
+    output.line("Console: " + server.consoleUrl(), Ink.BOLD);
     output.line("Log: " + server.directory().resolve("server.log"));
     output.line(
         "To stop it: kill "

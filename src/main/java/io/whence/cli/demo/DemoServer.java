@@ -44,6 +44,7 @@ final class DemoServer implements AutoCloseable {
   private Optional<Process> process = Optional.empty();
   private boolean finished;
   private int port;
+  private int httpPort;
 
   private DemoServer(Path directory) {
     this.directory = directory;
@@ -67,7 +68,6 @@ final class DemoServer implements AutoCloseable {
       throw new IOException("interrupted");
     }
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    int httpPort;
     try (ServerSocket grpc = bind(wantedPort);
         ServerSocket http = new ServerSocket(0, 1, loopback)) {
       port = grpc.getLocalPort();
@@ -90,6 +90,10 @@ final class DemoServer implements AutoCloseable {
   /** Returns the server as HOST:PORT. */
   synchronized String address() {
     return "localhost:" + port;
+  }
+
+  synchronized String consoleUrl() {
+    return "http://localhost:" + httpPort + "/";
   }
 
   /** Returns the id of the process. */

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,6 +118,8 @@ class ConfigTest {
     "whence.grpc.port, 65536",
     "whence.grpc.port, -1",
     "whence.http.port, 70000",
+    "whence.http.tls-port, 70000",
+    "whence.http.allowed-hosts, whence.test:8443",
     "whence.limits.partitions-per-call, 0",
     "whence.limits.default-deadline, 0s",
     "whence.limits.stream-stall, 0s",
@@ -355,6 +359,28 @@ class ConfigTest {
           .isEqualTo(
               good ? List.of() : List.of(key + ": '" + value + "' is neither true nor false"));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.1, '', HTTP_PORT",
+    "::1, grpc.tls.certificate=a, HTTP_PORT",
+    "127.0.0.1, grpc.tls.certificate=a grpc.tls.client-ca=b, NONE",
+    "127.0.0.1, grpc.host=0.0.0.0 grpc.allow-plaintext=true, NONE",
+    "0.0.0.0, http.allow-plaintext=true, NONE",
+    "127.0.0.1, http.api=off, NONE",
+    "0.0.0.0, http.api=on grpc.allow-plaintext=true, HTTP_PORT",
+    "0.0.0.0, http.api=on http.allow-plaintext=true, NEEDS_TLS",
+    "0.0.0.0, http.api=on grpc.allow-plaintext=true grpc.tls.certificate=a, TLS_PORT"
+  })
+  void httpApi_followsTheTlsRulesOfGrpc(String httpHost, String settings, HttpExposure expected) {
+    WhenceConfig config =
+        config(
+            Stream.of(settings.split(" "))
+                .filter(setting -> !setting.isEmpty())
+                .map(setting -> setting.split("="))
+                .collect(Collectors.toMap(pair -> "whence." + pair[0], pair -> pair[1])));
+    assertThat(HttpExposure.of(config.grpc(), config.http(), httpHost)).isEqualTo(expected);
   }
 
   private static WhenceConfig config(Map<String, String> settings) {

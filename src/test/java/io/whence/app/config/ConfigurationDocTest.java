@@ -52,6 +52,7 @@ class ConfigurationDocTest {
           entry(URI.class, "URL"),
           entry(Duration.class, "duration"),
           entry(MemorySize.class, "size"),
+          entry(HttpConfig.ApiMode.class, "enum"),
           entry(PreloadOptions.Mode.class, "enum"));
 
   @Test

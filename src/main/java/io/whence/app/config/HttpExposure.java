@@ -1,0 +1,42 @@
+package io.whence.app.config;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.stream.Stream;
+
+/** Where the HTTP API and the console are served. The default never bypasses gRPC's TLS. */
+public enum HttpExposure {
+  NONE,
+  HTTP_PORT,
+  TLS_PORT,
+  /** The API was enabled on an address that requires encryption, so the server must not start. */
+  NEEDS_TLS;
+
+  /** {@code httpHost} is the effective address, which a Quarkus setting can override. */
+  public static HttpExposure of(GrpcConfig grpc, HttpConfig http, String httpHost) {
+    return switch (http.api()) {
+      case OFF -> NONE;
+      case AUTO ->
+          isLoopback(grpc.host()) && isLoopback(httpHost) && grpc.tls().clientCa().isEmpty()
+              ? HTTP_PORT
+              : NONE;
+      case ON -> {
+        if (grpc.tls().certificate().isPresent()) {
+          yield TLS_PORT;
+        }
+        if (isLoopback(httpHost) || grpc.allowPlaintext()) {
+          yield HTTP_PORT;
+        }
+        yield NEEDS_TLS;
+      }
+    };
+  }
+
+  private static boolean isLoopback(String host) {
+    try {
+      return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.whence.http;
+
+import io.netty.util.NetUtil;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.HostAndPort;
+import io.vertx.ext.web.RoutingContext;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.util.List;
+
+/**
+ * Keeps other websites from using a visitor's network access or client certificate. The Host check
+ * prevents DNS rebinding, which needs a name, and the Origin check prevents cross-site requests.
+ * Immutable.
+ */
+record BrowserGuard(List<String> allowedHosts) {
+  private static final String POLICY =
+      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
+          + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+  void check(RoutingContext route) {
+    route
+        .response()
+        .putHeader("Content-Security-Policy", POLICY)
+        .putHeader("X-Content-Type-Options", "nosniff")
+        .putHeader("Cross-Origin-Resource-Policy", "same-origin")
+        .putHeader("Referrer-Policy", "same-origin")
+        .putHeader("Cache-Control", "no-store");
+    HostAndPort authority = route.request().authority();
+    if (authority == null || !isAllowed(authority.host())) {
+      reject(route, "this host name is not allowed; add it to whence.http.allowed-hosts");
+    } else if (!isSameOrigin(route.request(), authority)) {
+      reject(route, "cross-origin requests are not allowed; a proxy must preserve the Host header");
+    } else {
+      route.next();
+    }
+  }
+
+  private boolean isAllowed(String host) {
+    return host.equalsIgnoreCase("localhost")
+        || NetUtil.isValidIpV4Address(host)
+        || NetUtil.isValidIpV6Address(host)
+        || allowedHosts.stream().map(String::strip).anyMatch(host::equalsIgnoreCase);
+  }
+
+  /** A plaintext request can have an HTTPS origin if a proxy terminated TLS. */
+  private static boolean isSameOrigin(HttpServerRequest request, HostAndPort authority) {
+    String own = authority.host() + (authority.port() < 0 ? "" : ":" + authority.port());
+    return request.headers().getAll("Origin").stream()
+        .allMatch(
+            origin ->
+                origin.equalsIgnoreCase("https://" + own)
+                    || (!request.isSSL() && origin.equalsIgnoreCase("http://" + own)));
+  }
+
+  private static void reject(RoutingContext route, String message) {
+    route.request().resume();
+    ConnectErrors.send(route.response(), WhenceException.of(ErrorReason.ACCESS_DENIED, message));
+  }
+}

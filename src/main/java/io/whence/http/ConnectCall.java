@@ -1,0 +1,170 @@
+package io.whence.http;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.whence.grpc.GrpcErrors;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallErrors;
+import io.whence.service.call.Connection;
+import io.whence.service.call.Dispatcher;
+import io.whence.service.call.EventLoop;
+import io.whence.service.call.Overload;
+import io.whence.service.call.RequestContext;
+import io.whence.service.call.UnreadAnswers;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jboss.logging.Logger;
+
+/**
+ * Runs one RPC and writes its response. Confined to the request's event loop, except that workers
+ * convert JSON.
+ */
+final class ConnectCall {
+  private static final Logger LOG = Logger.getLogger("io.whence");
+
+  private final Dispatcher dispatcher;
+  private final Procedure procedure;
+  private final RequestContext context;
+  private final HttpServerResponse response;
+  private final HttpConnection socket;
+  private final Duration stall;
+  private final EventLoop loop;
+  private Status.Code status = Status.Code.CANCELLED;
+
+  ConnectCall(
+      Dispatcher dispatcher,
+      Procedure procedure,
+      RequestContext context,
+      HttpServerRequest request,
+      Duration stall) {
+    this.dispatcher = dispatcher;
+    this.procedure = procedure;
+    this.context = context;
+    this.response = request.response();
+    this.socket = request.connection();
+    this.stall = stall;
+    this.loop = dispatcher.threads().currentLoop().get();
+  }
+
+  /** Returns the status that was sent, or CANCELLED if there was none. */
+  Status.Code status() {
+    return status;
+  }
+
+  void run(Uni<Buffer> body) {
+    response.putHeader("Content-Type", procedure.contentType());
+    Uni<Message> request = body.chain(this::parse).emitOn(loop);
+    if (procedure.isStream()) {
+      request.subscribe().with(this::stream, this::fail);
+    } else {
+      request
+          .chain(message -> dispatcher.call(procedure.unary(), message, context))
+          .chain(this::print)
+          .emitOn(loop)
+          .subscribe()
+          .with(this::succeed, this::fail);
+    }
+  }
+
+  /** Requests the next message only when the socket has accepted the previous one. */
+  private void stream(Message request) {
+    response.setChunked(true);
+    var subscription =
+        dispatcher.stream(procedure.stream(), request, context)
+            .onItem()
+            .transformToUniAndConcatenate(message -> print(message).emitOn(loop).chain(this::write))
+            .onItem()
+            .ignoreAsUni()
+            .emitOn(loop)
+            .subscribe()
+            .with(done -> succeed(Envelopes.success()), this::fail);
+    context.onCancel(subscription::cancel);
+    if (context.deadlineNanos().isPresent()) {
+      context.onCancel(
+          loop.schedule(
+              () -> fail(CallErrors.deadlineExceeded()),
+              Duration.ofNanos(context.remainingNanos())));
+    }
+  }
+
+  private Uni<Message> parse(Buffer body) {
+    return onWorker(
+            () -> {
+              context.check();
+              return procedure.parse(body);
+            })
+        .onFailure(RejectedExecutionException.class)
+        .transform(full -> Overload.error("server overloaded: the worker queue is full", 0));
+  }
+
+  /** Stays on this thread if the pool is full, because a completed write must be acknowledged. */
+  private Uni<Buffer> print(Object message) {
+    Supplier<Buffer> json = () -> procedure.print(message);
+    return onWorker(json).onFailure(RejectedExecutionException.class).recoverWithItem(json);
+  }
+
+  private <T> Uni<T> onWorker(Supplier<T> work) {
+    Connection connection = context.caller().connection();
+    return Uni.createFrom()
+        .item(work)
+        .runSubscriptionOn(
+            task -> dispatcher.threads().workers().execute(procedure.pool(), connection, task));
+  }
+
+  private Uni<Void> write(Buffer bytes) {
+    return isOpen()
+        ? Uni.createFrom()
+            .completionStage(
+                track(response.write(bytes), bytes.length()).otherwiseEmpty().toCompletionStage())
+        : Uni.createFrom().voidItem();
+  }
+
+  /** Counts bytes as unread until they are written, and disconnects a client that stops reading. */
+  private Future<Void> track(Future<Void> write, int bytes) {
+    UnreadAnswers unread = context.caller().connection().unread();
+    unread.add(bytes);
+    Runnable cancelTimer = loop.schedule(socket::close, stall);
+    return write.onComplete(
+        done -> {
+          unread.add(-bytes);
+          cancelTimer.run();
+        });
+  }
+
+  private void succeed(Buffer bytes) {
+    if (isOpen()) {
+      status = Status.Code.OK;
+      track(response.end(bytes), bytes.length());
+    } else if (!procedure.isStream()) {
+      dispatcher.abandoned(procedure.unary());
+    }
+  }
+
+  private void fail(Throwable cause) {
+    if (!(cause instanceof WhenceException)) {
+      LOG.errorf(cause, "HTTP call failed: rpc=%s", procedure.name());
+    }
+    if (!isOpen()) {
+      return;
+    }
+    WhenceException failure =
+        cause instanceof WhenceException known ? known : CallErrors.internal();
+    status = GrpcErrors.code(failure.reason());
+    if (procedure.isStream()) {
+      response.end(Envelopes.failure(failure));
+    } else {
+      ConnectErrors.send(response, failure);
+    }
+  }
+
+  private boolean isOpen() {
+    return !response.ended() && !response.closed();
+  }
+}

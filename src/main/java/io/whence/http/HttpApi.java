@@ -1,0 +1,125 @@
+package io.whence.http;
+
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import io.whence.service.Operations;
+import io.whence.service.call.Dispatcher;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The routes of the HTTP API and the console. Thread-safe. */
+public final class HttpApi {
+  /** Receives the gRPC status code and the duration of each call. */
+  public interface Listener {
+    void ended(String rpc, String status, long nanos);
+  }
+
+  private final Dispatcher dispatcher;
+  private final Listener listener;
+  private final Duration stall;
+  private final RequestBodies bodies;
+  private final HttpContexts contexts = new HttpContexts();
+  private final AtomicInteger unaryCalls = new AtomicInteger();
+  private final CountDownLatch drained = new CountDownLatch(1);
+  private volatile boolean draining;
+
+  /** {@code stall} limits the time to receive a request and to send each response message. */
+  public HttpApi(Dispatcher dispatcher, Listener listener, long maxBodyBytes, Duration stall) {
+    this.dispatcher = dispatcher;
+    this.listener = listener;
+    this.stall = stall;
+    this.bodies = new RequestBodies(maxBodyBytes, stall);
+  }
+
+  /** Adds the routes without affecting any other path, such as health and metrics. */
+  public void mount(
+      Router router, Operations operations, List<String> allowedHosts, InstantSource clock) {
+    BrowserGuard guard = new BrowserGuard(allowedHosts);
+    for (Procedure procedure : Procedure.all(operations)) {
+      router
+          .post("/" + procedure.method().getFullMethodName())
+          .handler(guard::check)
+          .handler(route -> handle(route, procedure));
+    }
+    router
+        .get("/console/time")
+        .handler(guard::check)
+        .blockingHandler(new PastedTimes(clock)::handle, false);
+    ConsoleFiles files = new ConsoleFiles();
+    for (String path : List.of("/", "/console/:file", "/console/:library/:file")) {
+      router
+          .get(path)
+          .method(HttpMethod.HEAD)
+          .handler(guard::check)
+          .blockingHandler(files::handle, false);
+    }
+  }
+
+  /** Rejects new calls and waits for running unary calls. Returns false on timeout. */
+  public boolean drain(Duration timeout) throws InterruptedException {
+    draining = true;
+    return unaryCalls.get() == 0 || drained.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void handle(RoutingContext route, Procedure procedure) {
+    String expected = procedure.contentType();
+    String given = String.valueOf(route.request().getHeader("Content-Type"));
+    try {
+      if (given.replaceFirst("(?i) ?; ?charset=\"?utf-8\"?$", "").equalsIgnoreCase(expected)) {
+        checkProtocol(route.request());
+        start(route, procedure);
+      } else {
+        ConnectErrors.send(
+            route.response().putHeader("Accept-Post", expected),
+            415,
+            WhenceException.of(ErrorReason.INVALID_ARGUMENT, "Content-Type must be " + expected));
+      }
+    } catch (WhenceException e) {
+      ConnectErrors.send(route.response(), e);
+    }
+    route.request().resume();
+  }
+
+  private static void checkProtocol(HttpServerRequest request) {
+    if (!request.headers().getAll("Connect-Protocol-Version").stream().allMatch("1"::equals)) {
+      throw WhenceException.of(ErrorReason.INVALID_ARGUMENT, "Connect-Protocol-Version must be 1");
+    }
+    if (!request.headers().getAll("Content-Encoding").stream()
+        .allMatch("identity"::equalsIgnoreCase)) {
+      throw WhenceException.of(
+          ErrorReason.UNSUPPORTED, "the only supported Content-Encoding is identity");
+    }
+  }
+
+  private void start(RoutingContext route, Procedure procedure) {
+    long startNanos = System.nanoTime();
+    ConnectCall call =
+        new ConnectCall(dispatcher, procedure, contexts.create(route), route.request(), stall);
+    int weight = procedure.isStream() ? 0 : 1;
+    unaryCalls.addAndGet(weight);
+    route.addEndHandler(
+        ended -> {
+          listener.ended(procedure.name(), call.status().name(), System.nanoTime() - startNanos);
+          if (unaryCalls.addAndGet(-weight) == 0 && draining) {
+            drained.countDown();
+          }
+        });
+    call.run(
+        draining
+            ? Uni.createFrom()
+                .failure(
+                    WhenceException.of(
+                        ErrorReason.DRAINING,
+                        "the server is shutting down; retry on another server"))
+            : bodies.read(route));
+  }
+}

@@ -1,0 +1,97 @@
+package io.whence.http;
+
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import io.whence.auth.Credentials;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallTrace;
+import io.whence.service.call.Caller;
+import io.whence.service.call.Connection;
+import io.whence.service.call.RequestContext;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Builds the dispatcher's context from an HTTP request. Thread-safe. */
+final class HttpContexts {
+  private final AtomicLong unreadBytes = new AtomicLong();
+  private final AtomicLong heldBytes = new AtomicLong();
+
+  /** Weak, because Quarkus owns the connections' close handlers. */
+  private final Map<HttpConnection, Connection> connections =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  RequestContext create(RoutingContext route) {
+    Disconnect signal = new Disconnect();
+    route.addEndHandler(ended -> signal.cancel());
+    RequestContext context =
+        new RequestContext(caller(route.request()), OptionalLong.empty(), signal);
+    String timeout = route.request().getHeader("Connect-Timeout-Ms");
+    if (timeout == null) {
+      return context;
+    }
+    if (!timeout.matches("[0-9]{1,10}")) {
+      throw WhenceException.of(
+          ErrorReason.INVALID_ARGUMENT, "Connect-Timeout-Ms must have 1 to 10 digits");
+    }
+    return context.within(Duration.ofMillis(Long.parseLong(timeout)));
+  }
+
+  private Caller caller(HttpServerRequest request) {
+    // The socket's address, because forwarding headers must not make a client a trusted proxy.
+    HttpConnection socket = request.connection();
+    var remote = socket.remoteAddress(true);
+    InetSocketAddress address =
+        remote != null && remote.isInetSocket()
+            ? new InetSocketAddress(remote.hostAddress(), remote.port())
+            : null;
+    return new Caller(
+        address,
+        connections.computeIfAbsent(socket, key -> new Connection(unreadBytes, heldBytes)),
+        CallTrace.NONE,
+        new Credentials(
+            header(request, "authorization"),
+            header(request, "x-forwarded-client-cert"),
+            socket.sslSession(),
+            address),
+        header(request, "x-request-id"));
+  }
+
+  private static String header(HttpServerRequest request, String name) {
+    return String.join(",", request.headers().getAll(name));
+  }
+
+  private static final class Disconnect implements RequestContext.Signal {
+    private final Queue<Runnable> actions = new ConcurrentLinkedQueue<>();
+    private volatile boolean cancelled;
+
+    void cancel() {
+      cancelled = true;
+      for (Runnable action = actions.poll(); action != null; action = actions.poll()) {
+        action.run();
+      }
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return cancelled;
+    }
+
+    @Override
+    public Runnable onCancel(Runnable action) {
+      actions.add(action);
+      if (cancelled) {
+        cancel();
+      }
+      return () -> actions.remove(action);
+    }
+  }
+}

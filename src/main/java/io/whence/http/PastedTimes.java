@@ -1,0 +1,78 @@
+package io.whence.http;
+
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import io.whence.service.request.FieldPath;
+import io.whence.service.request.Rounding;
+import io.whence.service.request.TimePoints;
+import io.whence.time.ParsedTime;
+import io.whence.time.TimeFormatException;
+import io.whence.time.TimeParser;
+import io.whence.time.ZoneParser;
+import io.whence.v1.TimePoint;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Parses the console's time fields as the CLI would. It reads no data, so it needs no credentials.
+ * Immutable.
+ */
+record PastedTimes(InstantSource clock) {
+  private static final int MAX_LENGTH = 200;
+
+  void handle(RoutingContext route) {
+    HttpServerRequest request = route.request();
+    try {
+      long epochMs = epochMs(request.getParam("text", ""), request.getParam("zone", "UTC"));
+      route.response().putHeader("Content-Type", "application/json").end(Long.toString(epochMs));
+    } catch (WhenceException e) {
+      ConnectErrors.send(route.response(), e);
+    }
+  }
+
+  long epochMs(String text, String zone) {
+    if (text.length() > MAX_LENGTH || zone.length() > MAX_LENGTH) {
+      throw WhenceException.of(
+          ErrorReason.INVALID_TIME, "a time may have at most " + MAX_LENGTH + " characters");
+    }
+    Instant now = Instant.ofEpochMilli(clock.millis());
+    TimeParser parser =
+        new TimeParser(Optional.of(parse(zone, ZoneParser::parse)), Optional.empty(), false, now);
+    return new TimePoints(now.toEpochMilli(), false)
+        .epochMs(point(parse(text, parser::parse)), Rounding.UP, FieldPath.of("time"));
+  }
+
+  private static <T> T parse(String text, Function<String, T> parser) {
+    try {
+      return parser.apply(text);
+    } catch (TimeFormatException e) {
+      throw WhenceException.of(ErrorReason.INVALID_TIME, "'" + text + "' " + e.getMessage());
+    }
+  }
+
+  private static TimePoint point(ParsedTime time) {
+    TimePoint.Builder point = TimePoint.newBuilder();
+    if (time instanceof ParsedTime.EpochMillis millis) {
+      point.setEpochMs(millis.value());
+    } else if (time instanceof ParsedTime.Epoch epoch) {
+      point.setRfc3339(epoch.instant().toString());
+    } else if (time instanceof ParsedTime.Absolute absolute) {
+      point.setRfc3339(absolute.dateTime().toInstant().toString());
+    } else if (time instanceof ParsedTime.Local local) {
+      point
+          .getLocalTimeBuilder()
+          .setDateTime(local.date() + local.time().map(value -> "T" + value).orElse(""))
+          .setZone(local.zone().getId());
+    } else if (time instanceof ParsedTime.Ago ago) {
+      point
+          .getAgoBuilder()
+          .setSeconds(ago.duration().getSeconds())
+          .setNanos(ago.duration().getNano());
+    }
+    return point.build();
+  }
+}

@@ -1,0 +1,78 @@
+package io.whence.http;
+
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallErrors;
+import io.whence.service.call.Overload;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Buffers request bodies within limits on size, total memory and time. Thread-safe. */
+final class RequestBodies {
+  /** A parsed request is several times larger than its body. */
+  private static final int HEAP_SHARE = 32;
+
+  private final AtomicLong totalBytes = new AtomicLong();
+  private final long maxBytes;
+  private final long maxTotalBytes;
+  private final Duration timeout;
+
+  RequestBodies(long maxBytes, Duration timeout) {
+    this.maxBytes = maxBytes;
+    this.maxTotalBytes = Math.max(maxBytes, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    this.timeout = timeout;
+  }
+
+  /** Charges the body until the response ends. Discards the rest of a rejected body. */
+  Uni<Buffer> read(RoutingContext route) {
+    CompletableFuture<Buffer> result = new CompletableFuture<>();
+    HttpServerRequest request = route.request();
+    Buffer body = Buffer.buffer();
+    if (request.isEnded()) {
+      return Uni.createFrom().item(body);
+    }
+    long timer =
+        route
+            .vertx()
+            .setTimer(
+                Math.max(1, timeout.toMillis()),
+                id -> result.completeExceptionally(CallErrors.deadlineExceeded()));
+    route.addEndHandler(
+        ended -> {
+          route.vertx().cancelTimer(timer);
+          totalBytes.addAndGet(-body.length());
+          if (!request.isEnded()) {
+            request.handler(null).endHandler(null);
+          }
+        });
+    request.handler(chunk -> append(body, chunk, result));
+    request.endHandler(end -> result.complete(body));
+    if ("100-continue".equalsIgnoreCase(request.getHeader("Expect"))) {
+      route.response().writeContinue();
+    }
+    return Uni.createFrom().completionStage(result);
+  }
+
+  private void append(Buffer body, Buffer chunk, CompletableFuture<Buffer> result) {
+    if (result.isDone()) {
+      return;
+    }
+    if ((long) body.length() + chunk.length() > maxBytes) {
+      result.completeExceptionally(
+          WhenceException.of(
+              ErrorReason.LIMIT_EXCEEDED,
+              "the request body exceeds " + maxBytes + " bytes; split the request"));
+      return;
+    }
+    body.appendBuffer(chunk);
+    if (totalBytes.addAndGet(chunk.length()) > maxTotalBytes) {
+      result.completeExceptionally(
+          Overload.error("server overloaded: pending HTTP requests use too much memory", 0));
+    }
+  }
+}

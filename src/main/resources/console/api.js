@@ -1,0 +1,87 @@
+// A Connect client. 64-bit integers stay strings, so offsets are never rounded.
+/** @import { Request, Response, Rpc } from 'whence' */
+
+export class ApiError extends Error {
+  /** @param {{code?: string, message?: string, details?: {debug?: {reason: string}}[]}} error */
+  constructor(error) {
+    super(error.message);
+    this.code = error.code;
+    this.reason = error.details?.[0]?.debug?.reason;
+  }
+}
+
+export const token = () => sessionStorage.getItem('token') ?? '';
+
+/** @param {string} path @param {RequestInit} [options] */
+async function send(path, options) {
+  const response = await fetch(path, options).catch(() => {
+    throw new Error('The server is unreachable. Check that it is running.');
+  });
+  if (response.ok) return response;
+  throw new ApiError(await response.json().catch(() => ({ message: `The server returned HTTP ${response.status}.` })));
+}
+
+/** @param {Rpc} rpc @param {string} type @param {BodyInit} body @param {AbortSignal} [signal] */
+function post(rpc, type, body, signal) {
+  const headers = new Headers({ 'Content-Type': type, 'Connect-Protocol-Version': '1' });
+  if (token()) headers.set('Authorization', `Bearer ${token()}`);
+  return send(`whence.v1.${rpc}`, { method: 'POST', headers, body, signal });
+}
+
+/**
+ * @template {Rpc} R
+ * @param {R} rpc @param {Request<R>} request @param {AbortSignal} [signal]
+ * @returns {Promise<Response<R>>}
+ */
+export async function call(rpc, request, signal) {
+  return (await post(rpc, 'application/json', JSON.stringify(request), signal)).json();
+}
+
+const HEADER_BYTES = 5;
+const END_OF_STREAM = 2;
+
+/**
+ * Throws unless the server confirms that the stream is complete.
+ * @template {Rpc} R
+ * @param {R} rpc @param {Request<R>} request @param {AbortSignal} signal
+ * @returns {AsyncGenerator<Response<R>>}
+ */
+export async function* stream(rpc, request, signal) {
+  const payload = new TextEncoder().encode(JSON.stringify(request));
+  const header = new DataView(new ArrayBuffer(HEADER_BYTES));
+  header.setUint32(1, payload.length);
+  const reader = (await post(rpc, 'application/connect+json', new Blob([header, payload]), signal)).body?.getReader();
+  let pending = new Uint8Array();
+  /** @param {number} length */
+  async function read(length) {
+    const bytes = new Uint8Array(length);
+    for (let filled = 0; filled < length; ) {
+      const chunk = pending.length ? pending : (await reader?.read())?.value;
+      if (!chunk) throw new Error('The connection closed before the response was complete.');
+      const part = chunk.subarray(0, length - filled);
+      bytes.set(part, filled);
+      filled += part.length;
+      pending = chunk.subarray(part.length);
+    }
+    return bytes.buffer;
+  }
+  try {
+    for (;;) {
+      const envelope = new DataView(await read(HEADER_BYTES));
+      const message = JSON.parse(new TextDecoder().decode(await read(envelope.getUint32(1))));
+      if (envelope.getUint8(0) !== END_OF_STREAM) yield message;
+      else if (message.error) throw new ApiError(message.error);
+      else return;
+    }
+  } finally {
+    await reader?.cancel();
+  }
+}
+
+/** @param {string} text @param {string} zone @returns {Promise<number>} */
+export async function parseTime(text, zone) {
+  return (await send(`console/time?${new URLSearchParams({ text, zone })}`)).json();
+}
+
+/** @param {number} ms */
+export const timePoint = (ms) => ({ rfc3339: new Date(ms).toISOString() });

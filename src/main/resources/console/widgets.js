@@ -1,0 +1,167 @@
+// Templates shared by the views. lit-html inserts every value as text.
+import { ApiError } from './api.js';
+import { label } from './format.js';
+import { html } from './lit-html/lit-html.js';
+import { here, param, replace } from './route.js';
+import { redraw, refresh, state } from './store.js';
+
+const ICONS = {
+  topics: 'M4 20v-7M9.3 20V4M14.7 20V9M20 20v-4',
+  groups: 'M4 6h9M4 12h15M4 18h5M13 4v4M19 10v4M9 16v4',
+  status: 'M4 4h16v6H4zM4 14h16v6H4zM8 7h.1M8 17h.1',
+  rewind: 'M11 6l-8 6 8 6zM21 6l-8 6 8 6z',
+  refresh: 'M20 13a8 8 0 1 1-2-6.5L20 9M20 4v5h-5',
+  theme: 'M20 14A8 8 0 1 1 10 4a7 7 0 0 0 10 10z',
+  lock: 'M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3',
+  copy: 'M9 9h11v11H9zM5 15H4V4h11v1',
+  download: 'M12 4v11M8 11l4 4 4-4M5 20h14',
+  search: 'M4 10a6 6 0 1 0 12 0 6 6 0 1 0-12 0M15 15l5 5',
+  alert: 'M12 3l10 17H2zM12 10v4M12 17h.1',
+  check: 'M5 13l4 4L19 7',
+};
+
+/** @param {keyof ICONS} name */
+export const icon = (name) => html`<svg viewBox="0 0 24 24" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;
+
+/** @param {string} title @param {unknown} subtitle @param {unknown} [actions] */
+export const heading = (title, subtitle, actions) => html`
+  <div class="heading"><div><h1>${title}</h1><p>${subtitle}</p></div>${actions}</div>`;
+
+/** @param {string} constant */
+export function badge(constant) {
+  const tones = {
+    bad: /FAILED|CORRUPT|UNREACHABLE|UNAVAILABLE|DEGRADED|BELOW_START|STALE|UNKNOWN/,
+    warn: /BEHIND|FALLBACK|WARMING|CATCHING|BACKFILL|REBALANCE|AHEAD|NOT_READY|PARTIAL/,
+    good: /FOUND|CAUGHT_UP|STABLE|SERVING|READY|COMPLETE|FOLLOWING/,
+    info: /MOVE/,
+  };
+  const tone = Object.entries(tones).find(([, pattern]) => pattern.test(constant))?.[0];
+  return html`<span class="badge ${tone}">${label(constant)}</span>`;
+}
+
+/** @param {string} constant @param {(string | undefined)[]} details */
+export const outcome = (constant, ...details) => [
+  badge(constant),
+  details.filter(Boolean).map((detail) => html`<small>${detail}</small>`),
+];
+
+/** @param {Record<string, unknown>} values */
+export const stats = (values) => html`
+  <dl class="stats">${Object.entries(values).map(([name, value]) => html`<div><dt>${name}<dd>${value}</div>`)}</dl>`;
+
+/** @param {number} share @param {string} text */
+export const meter = (share, text) => html`
+  <span class="meter">${text}<span><i .style=${`width: ${100 * (share || 0)}%`}></i></span></span>`;
+
+/** Shows the texts that are set. @param {(string | false | undefined)[]} texts */
+export const warnings = (...texts) =>
+  texts.filter(Boolean).map((text) => html`<p class="notice warn">${icon('alert')}${text}</p>`);
+
+/** @param {unknown} error */
+export const message = (error) => (error instanceof Error ? error.message : String(error));
+
+/** @param {unknown} error */
+export const errorNotice = (error) =>
+  error ? html`<p class="notice bad" role="alert">${icon('alert')}${message(error)}</p>` : '';
+
+/** @param {string} title @param {string} [hint] */
+export const empty = (title, hint) => html`<div class="blank">${icon('search')}<h3>${title}</h3><p>${hint}</p></div>`;
+
+/** @param {string} id */
+export const dialog = (id) => /** @type {HTMLDialogElement} */ (document.getElementById(id));
+
+/** @param {unknown} error */
+export function failure(error) {
+  const code = error instanceof ApiError && error.code;
+  const denial = (code === 'unauthenticated' && 'Token required') || (code === 'permission_denied' && 'Access denied');
+  return html`
+    <div class="blank" role="alert">
+      ${icon(denial ? 'lock' : 'alert')}
+      <h3>${denial || 'Could not load this view'}</h3>
+      <p>${message(error)}</p>
+      <button @click=${denial ? () => dialog('token').showModal() : refresh}>
+        ${denial ? 'Enter a token' : 'Retry'}
+      </button>
+    </div>`;
+}
+
+/** Shows an error that arrived inside a response. @param {import('whence').PartitionError} error */
+export const resultFailure = ({ reason, message }) =>
+  failure(new ApiError({ message, code: reason === 'ERROR_REASON_ACCESS_DENIED' ? 'permission_denied' : '' }));
+
+/** @template T @param {import('./store.js').Query<T>} query @param {(value: T) => unknown} show */
+export function loaded({ value, error }, show) {
+  if (error) return failure(error);
+  if (value !== undefined) return show(value);
+  return html`<div class="loading" role="status" aria-label="Loading"><i></i><i></i><i></i><i></i></div>`;
+}
+
+/** @param {(value: string) => void} handle @returns {(event: Event) => void} */
+export const onValue = (handle) => (event) => handle(/** @type {HTMLInputElement} */ (event.target).value);
+
+/** @param {(fields: Record<string, string>) => void} handle @returns {(event: Event) => void} */
+export const onSubmit = (handle) => (event) => {
+  event.preventDefault();
+  const data = new FormData(/** @type {HTMLFormElement} */ (event.target));
+  handle(Object.fromEntries([...data].map(([name, value]) => [name, String(value)])));
+};
+
+/**
+ * @param {string} name @param {string} current @param {(value: string) => void} change
+ * @param {(string | [value: string, text: string])[]} options
+ */
+export function select(name, current, options, change) {
+  const pairs = options.map((option) => (typeof option === 'string' ? [option, option] : option));
+  if (!pairs.some(([value]) => value === current)) pairs.push([current, current]);
+  return html`
+    <select aria-label=${name} title=${name} @change=${onValue(change)}>
+      ${pairs.map(([value, text]) => html`<option value=${value} .selected=${value === current}>${text}</option>`)}
+    </select>`;
+}
+
+/** @param {string} name */
+export const filterBox = (name) => html`
+  <input type="search" aria-label=${name} placeholder=${name} .value=${param('q')}
+    @input=${onValue((q) => replace({ q, page: '' }))}>`;
+
+/** @template T @param {T[]} rows @param {(row: T) => string} name */
+export function filtered(rows, name) {
+  const text = param('q').trim().toLowerCase();
+  return rows.filter((row) => name(row).toLowerCase().includes(text));
+}
+
+/** @param {Record<string, string>} titles by the value of the "tab" parameter */
+export function tabs(titles) {
+  const links = Object.entries(titles).map(([tab, title]) => {
+    return html`<a href=${here({ tab, page: '', sort: '' })} aria-current=${tab === param('tab')}>${title}</a>`;
+  });
+  return html`<nav class="tabs" aria-label="Sections">${links}</nav>`;
+}
+
+/** @param {string} title @param {() => string} text */
+export function copyButton(title, text, disabled = false) {
+  const button = state(['copy', title], () => ({ copied: false }));
+  /** @param {boolean} copied */
+  function show(copied) {
+    button.copied = copied;
+    redraw();
+  }
+  async function copy() {
+    try {
+      await navigator.clipboard.writeText(text());
+      show(true);
+      setTimeout(show, 1500, false);
+    } catch {
+      // Browsers offer the clipboard only on localhost and HTTPS.
+      save('whence.txt', [text()]);
+    }
+  }
+  return html`<button ?disabled=${disabled} @click=${copy}>${icon(button.copied ? 'check' : 'copy')}${title}</button>`;
+}
+
+/** @param {string} name @param {BlobPart[]} parts */
+export function save(name, parts) {
+  const href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}

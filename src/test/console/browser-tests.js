@@ -1,0 +1,231 @@
+// Uses the console in headless Chromium, and compares what it shows with gRPC and the CLI.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { chromium } from 'playwright-core';
+import { at, grpcClients, START } from './clients.js';
+import { eventually, ROOT } from './stack.js';
+
+const ORDERS = { view: 'topic', source: 'prod', topic: 'orders' };
+const MARKUP = `-<img src=x onerror="alert(1)"> it's $(echo no) #&=`;
+
+export const launchBrowser = () =>
+  chromium.launch({ executablePath: process.env.CHROMIUM, args: ['--disable-gpu', '--disable-quic'] });
+
+/**
+ * @param {import('node:test').TestContext} t @param {import('./stack.js').Server} server
+ * @param {import('playwright-core').Browser} browser
+ */
+export async function browserTests(t, server, browser) {
+  const grpc = grpcClients(server.grpc);
+  const page = await browser.newPage({ permissions: ['clipboard-read', 'clipboard-write'] });
+  /** @type {string[]} */
+  const violations = [];
+  page.on('pageerror', (error) => violations.push(error.message));
+  page.on('console', (line) => /Content Security/.test(line.text()) && violations.push(line.text()));
+  page.on('request', (request) => new URL(request.url()).origin === server.http || violations.push(request.url()));
+
+  /** @param {Record<string, string | number>} params */
+  const open = (params) =>
+    page.goto(`${server.http}/#${new URLSearchParams(Object.entries(params).map((entry) => entry.map(String)))}`);
+  /** @param {string} name */
+  const click = (name) => page.getByRole('button', { name, exact: true }).click();
+  /** @param {string | RegExp} text */
+  const sees = (text) => page.locator('main').getByText(text).first().waitFor();
+  /** @param {number} column @param {unknown[]} values */
+  const hasColumn = (column, values) =>
+    eventually(async () =>
+      assert.deepEqual(await page.locator(`td:nth-child(${column})`).allInnerTexts(), values.map(String)),
+    );
+  const selection = () => ['from', 'to'].map((name) => Number(new URLSearchParams(page.url()).get(name)));
+  /** @param {string} label @param {string} text */
+  async function enter(label, text) {
+    await page.getByLabel(label, { exact: true }).fill(text);
+    await page.keyboard.press('Enter');
+  }
+  /** @param {string} token */
+  async function signIn(token) {
+    await page.getByRole('button', { name: /^Token/ }).click();
+    await enter('Token', token);
+  }
+  /** @param {string} name */
+  async function copied(name) {
+    await click(name);
+    return page.evaluate(() => navigator.clipboard.readText());
+  }
+  /** @param {string} name */
+  async function downloaded(name) {
+    const [file] = await Promise.all([page.waitForEvent('download'), click(name)]);
+    return readFileSync(await file.path(), 'utf8');
+  }
+  /** @param {string} command */
+  const shell = (command) =>
+    execFileSync('bash', ['-c', `./${command}`], {
+      cwd: ROOT,
+      encoding: 'utf8',
+      env: { ...process.env, WHENCE_SKIP_BUILD: '1', WHENCE_SERVER: server.grpc, WHENCE_TOKEN: 'admin' },
+    });
+  /** @param {string} group @param {bigint} nextOffset */
+  async function commit(group, nextOffset) {
+    const entries = [0, 1, 2, 3].map((partition) => ({ topic: 'orders', partition, nextOffset, allowRewind: true }));
+    await eventually(async () =>
+      assert.ifError((await grpc.groups.commitOffset({ source: 'prod', group, entries })).results[0].error),
+    );
+  }
+  async function billingOffsets() {
+    const { results } = await grpc.groups.fetchOffset({ source: 'prod', queries: [{ group: 'billing' }] });
+    return results[0].offsets.map((row) => Number(row.committed?.nextOffset));
+  }
+  async function apply() {
+    await click('Apply…');
+    await click('Apply reset');
+  }
+
+  await t.test('the policy denies topics, records and resets', async () => {
+    await open({});
+    await sees('Token required');
+    await signIn('viewer');
+    await hasColumn(1, ['orders']);
+    await open({ ...ORDERS, from: START, to: START + 1000, tab: 'records' });
+    await sees('Access denied');
+    await open({ view: 'reset', source: 'prod', group: 'billing', at: START });
+    await sees('Resume from');
+    await sees('Access denied');
+  });
+  await signIn('admin');
+
+  await t.test('a dragged window equals gRPC and survives a reload', async () => {
+    await open(ORDERS);
+    await sees('2,400 records');
+    const chart = page.getByRole('application');
+    const width = (await chart.boundingBox())?.width ?? 0;
+    await chart.dragTo(chart, {
+      sourcePosition: { x: width * 0.254, y: 50 },
+      targetPosition: { x: width * 0.496, y: 50 },
+    });
+    await sees('Records in window');
+    const [from, to] = selection();
+    assert.deepEqual([from - START, to - START], [150_000, 300_000]);
+    await page.reload();
+    const { results } = await grpc.resolver.resolveWindow({
+      source: 'prod',
+      queries: [{ topic: 'orders', from: at(from), to: at(to) }],
+    });
+    const { answers } = results[0];
+    await hasColumn(
+      2,
+      answers.map((row) => row.range?.startOffset),
+    );
+    await hasColumn(
+      3,
+      answers.map((row) => row.range?.endOffset),
+    );
+    await hasColumn(
+      4,
+      answers.map((row) => row.recordCount),
+    );
+    assert.equal((await downloaded('Download')).trim().split('\n').length, 600);
+  });
+
+  await t.test('the keyboard and pasted times select windows', async () => {
+    for (const key of ['Home', 'ArrowRight', 'Shift+ArrowRight', 'Enter'])
+      await page.getByRole('application').press(key);
+    await hasColumn(3, [15, 15, 15, 15]);
+    await page.getByLabel('Time zone').selectOption('Asia/Shanghai');
+    await enter('From', '2024-03-09 10:01:00 to 09/Mar/2024:02:02:00 +0000');
+    await hasColumn(6, Array(4).fill('2024-03-09 10:01:00.000'));
+    await enter('From', '2024-03-09 10:01:30');
+    await hasColumn(4, [30, 30, 30, 30]);
+    await enter('From', '03/09/2024 10:00');
+    await sees('ambiguous');
+  });
+
+  await t.test('offsets above 2^53 stay exact, and copies equal the CLI output', async () => {
+    await open({ view: 'topic', source: 'old', topic: 'large', from: 1709964002000, to: 1709964004000 });
+    await hasColumn(2, [9007199254740995n, 73314510714175490n]);
+    const command = await copied('CLI command');
+    assert.equal(await copied('Spark JSON'), shell(`${command} --format spark`).trim());
+    assert.deepEqual(
+      (await downloaded('Download')).split('\n').sort(),
+      shell(command.replace('window', 'export')).split('\n').sort(),
+    );
+  });
+
+  await t.test('a reset is applied and undone', async () => {
+    await commit('billing', 300n);
+    await open({ view: 'reset', source: 'prod', group: 'billing' });
+    await enter('Resume from', '2024-03-09 02:01');
+    await hasColumn(6, [240, 240, 240, 240]);
+    assert.deepEqual(await billingOffsets(), [300, 300, 300, 300]);
+    await apply();
+    await sees('Reset applied to 4 partitions');
+    assert.deepEqual(await billingOffsets(), [60, 60, 60, 60]);
+    assert.match(await downloaded('Save previous offsets'), /^(orders,\d,300\n){4}$/);
+    await page.reload();
+    await page.getByRole('link', { name: 'Plan undo' }).click();
+    await hasColumn(7, [240, 240, 240, 240]);
+    await apply();
+    await sees('Reset applied');
+    assert.deepEqual(await billingOffsets(), [300, 300, 300, 300]);
+  });
+
+  await t.test('fallbacks need consent, and an outdated plan changes nothing', async () => {
+    await open({ view: 'reset', source: 'prod', group: 'billing', at: START + 3_600_000 });
+    await sees('0 of 4');
+    assert.ok(await page.getByRole('button', { name: 'Apply…' }).isDisabled());
+    await page.getByRole('checkbox').check();
+    await commit('billing', 301n);
+    await apply();
+    await click('Plan again');
+    await hasColumn(3, [301, 301, 301, 301]);
+  });
+
+  await t.test('groups are ranked by time lag, and names stay text in pages and commands', async () => {
+    await commit(MARKUP, 400n);
+    await open({ view: 'groups' });
+    await hasColumn(1, ['billing', MARKUP]);
+    await page.getByRole('link', { name: MARKUP }).click();
+    await hasColumn(5, [400, 400, 400, 400]);
+    assert.equal(await page.locator('h1').innerText(), MARKUP);
+    for (const group of [MARKUP, 'é\\\n\t']) {
+      await open({ view: 'reset', source: 'prod', group, topic: 'orders', at: START });
+      await hasColumn(3, Array(4).fill(group === MARKUP ? 400 : '–'));
+      assert.equal(JSON.parse(shell(`${await copied('CLI command')} --format json`)).group, group);
+    }
+  });
+
+  await t.test('records stay text', async () => {
+    const topic = { source: 'embedded', topic: `markup-${Date.now()}` };
+    await grpc.log.createTopic(topic);
+    const records = [{ value: Buffer.from(MARKUP) }, { value: Buffer.from([255]) }, {}];
+    await grpc.log.append({ ...topic, entries: [{ ...topic, records }] });
+    await open({ view: 'topic', ...topic, from: START, to: Date.now() + 1, tab: 'records' });
+    await hasColumn(4, [MARKUP, 'base64 /w==', 'null']);
+  });
+
+  await t.test('status shows nodes and index coverage', async () => {
+    await open({ view: 'status' });
+    await hasColumn(3, ['Serving', 'Serving', 'Serving']);
+    await open({ view: 'status', tab: 'coverage', q: 'orders' });
+    await hasColumn(3, ['4 of 4']);
+  });
+
+  await t.test('a failed request can be retried, and 5,000 topics are paged and filtered', async () => {
+    await open({ ...ORDERS, topic: 'missing' });
+    await sees('Could not load');
+    await page.route('**/ListTopics', (route) => route.abort());
+    await open({});
+    await sees('unreachable');
+    const topics = Array.from({ length: 5000 }, (_, i) => ({ source: 'prod', topic: `t${i}`, partitionCount: 1 }));
+    await page.route('**/ListTopics', (route) => route.fulfill({ json: { sources: [], topics } }));
+    await click('Retry');
+    await click('Next');
+    await sees('26–50 of 5,000');
+    await page.keyboard.type('/t4999');
+    await hasColumn(1, ['t4999']);
+    await page.keyboard.type('x');
+    await sees('No topic matches');
+  });
+
+  await t.test('there was no script error, CSP violation or external request', () => assert.deepEqual(violations, []));
+}

@@ -1,0 +1,87 @@
+package io.whence.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Message;
+import io.whence.model.WhenceException;
+import io.whence.v1.CommitOffsetRequest;
+import io.whence.v1.CreateTopicRequest;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JsonMessagesTest {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'entries':[{'nextOffset':9007199254740993}]}",
+        "\uFEFF{'entries':[{'next_offset':'9007199254740993'}],\r\n'group':null}\r\n"
+      })
+  void largeOffset_staysExact(String json) {
+    assertThat(JsonMessages.print(parse(json)))
+        .contains("\"partition\":0,\"nextOffset\":\"9007199254740993\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "[]",
+        "{",
+        "{'entries':[",
+        "{}{}",
+        "{group:a}",
+        "{'dryrun':true}",
+        "{'dryRun':'yes'}",
+        "{'dryRun':false,'dry_run':true}",
+        "{'group':'a','group':'b'}",
+        "{'group':['a']}",
+        "{'group':{}}",
+        "{'group':'\\ud800'}",
+        "{'entries':[null]}",
+        "{'entries':[[]]}",
+        "{'entries':[{'nextOffset':1.5}]}",
+        "{'entries':[{'nextOffset':1e999999999}]}",
+        "{'entries':[{'nextOffset':9223372036854775808}]}"
+      })
+  void malformedOrAmbiguousJson_isRejected(String json) {
+    assertRejected(json, "invalid request body");
+  }
+
+  @Test
+  void otherEncoding_isRejected() {
+    byte[] latin1 = "{\"group\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> JsonMessages.parse(latin1, CommitOffsetRequest.getDefaultInstance()))
+        .hasMessageContaining("not UTF-8");
+  }
+
+  @Test
+  void expensiveJson_isRejectedBeforeConversion() {
+    assertRejected("{'entries':" + "[".repeat(100_000), "32 levels");
+    assertRejected("{'entries':[" + "{},".repeat(250_000) + "{}]}", "250000 values");
+    assertRejected(
+        "{'entries':[{'nextOffset':'" + "9".repeat(3_000_000) + "'}]}",
+        "nextOffset is not a valid int64");
+  }
+
+  @Test
+  void mapKeys_areNotFieldNames() {
+    var request = CreateTopicRequest.newBuilder().putConfig("a.b", "1").putConfig("c", "2").build();
+    assertThat(JsonMessages.parse(JsonMessages.print(request).getBytes(UTF_8), request))
+        .isEqualTo(request);
+  }
+
+  private static void assertRejected(String json, String message) {
+    assertThatThrownBy(() -> parse(json))
+        .isInstanceOf(WhenceException.class)
+        .hasMessageContaining(message);
+  }
+
+  private static Message parse(String json) {
+    return JsonMessages.parse(
+        json.replace("'", "\"").getBytes(UTF_8), CommitOffsetRequest.getDefaultInstance());
+  }
+}
