@@ -4,6 +4,12 @@ import static io.whence.grpc.TestNodes.PARTITIONS;
 import static io.whence.grpc.TestNodes.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.commit.Commits;
+import io.whence.commit.Group;
+import io.whence.commit.GroupsRead;
+import io.whence.commit.lag.LagReader;
+import io.whence.commit.lag.LagSurvey;
+import io.whence.commit.lag.TopicLag;
 import io.whence.grpc.TestNodes.TestNode;
 import io.whence.log.LogSnapshot;
 import io.whence.model.Cancellation;
@@ -30,6 +36,7 @@ import io.whence.testkit.TextCalls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -221,6 +228,23 @@ class PeerRoutingTest {
         () ->
             cluster.nodes.stream().mapToInt(node -> node.received.size()).sum()
                 == 4 + entry.hedges.get());
+  }
+
+  @Test
+  void lagSurvey_countsRecordsOnPeers() throws IOException {
+    start(PATIENCE);
+    Group group =
+        Commits.group("g", Map.of("t", Map.of(0, Commits.offset(10), 1, Commits.offset(95))));
+    LagSurvey survey =
+        new LagSurvey(
+            entry.a,
+            () -> new GroupsRead(List.of(group), List.of()),
+            new LagReader(),
+            () -> Instant.ofEpochMilli(T + 500),
+            () -> PeerReplicas.oneRound(entry.peers));
+
+    assertThat(survey.look(Cancellation.NONE).lags())
+        .containsExactly(new TopicLag("g", "t", 95, 95, 490));
   }
 
   @Test

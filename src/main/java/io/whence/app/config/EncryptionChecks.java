@@ -1,5 +1,6 @@
 package io.whence.app.config;
 
+import com.google.common.net.InternetDomainName;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -29,6 +30,9 @@ final class EncryptionChecks {
   }
 
   private void files(TlsConfig tls) {
+    if (tls.peerName().filter(name -> !InternetDomainName.isValid(name)).isPresent()) {
+      problems.add("whence.grpc.tls.peer-name: is not a host name; omit any port or wildcard");
+    }
     if (tls.certificate().isPresent() && tls.key().isEmpty()) {
       problems.add("whence.grpc.tls.key: is missing; whence.grpc.tls.certificate requires it");
     }

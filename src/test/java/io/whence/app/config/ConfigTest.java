@@ -252,6 +252,7 @@ class ConfigTest {
     "certificate=a.pem, whence.grpc.tls.key: is missing",
     "key=a.key, whence.grpc.tls.certificate: is missing",
     "client-ca=a.pem, whence.grpc.tls.certificate: is missing",
+    "peer-name=*.example.com, whence.grpc.tls.peer-name: is not a host name",
     "reload=0s, whence.grpc.tls.reload: 0ms is not positive",
   })
   void tls_whatGoesTogetherNamed(String setting, String problem) {
