@@ -156,7 +156,7 @@ final class KafkaLifecycle implements SourceLifecycle {
             () -> offsets.groups(wanted.asMatchPredicate().and(owned)),
             new LagReader(),
             resources.clock(),
-            () -> PeerReplicas.oneRound(peers));
+            () -> PeerReplicas.perSearch(peers));
     return LagLooks.start(
         name, survey, metrics.lags(name, config.lagMaxSeries()), config.lagInterval());
   }

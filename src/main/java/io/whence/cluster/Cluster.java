@@ -49,4 +49,9 @@ public interface Cluster {
   default boolean owns(String group) {
     return owners(group).indexOf(self()) == 0;
   }
+
+  /** Returns whether previous owners may still have more complete replicas than this node. */
+  default boolean isWarming() {
+    return nodes().contains(new Node(self(), Node.State.WARMING));
+  }
 }

@@ -136,14 +136,14 @@ public final class Operations {
   public final Operation<TrimLogRequest, TrimLogResponse> trimLog =
       write("TrimLog", ADMIN, sync(TrimHandler::trim), TrimLogResponse::getResultsCount);
 
-  /** The methods that only other members of a cluster may call. */
-  public final List<PeerRoute> peerRoutes;
+  private final List<PeerRoute> peerRoutes;
 
   public Operations(
       PartitionResolver resolver, Watches watches, ResetPlans plans, InstantSource clock) {
     Workspaces workspaces = new Workspaces();
     peerRoutes =
-        Stream.concat(lookupRoutes(resolver, watches, workspaces), peerRoutes().stream()).toList();
+        Stream.concat(lookupRoutes(resolver, watches, workspaces), otherPeerRoutes().stream())
+            .toList();
 
     resolveTimestamp =
         new Operation.Sliced<>(
@@ -176,7 +176,12 @@ public final class Operations {
             ApplyResetResponse::getPartitionsCount);
   }
 
-  private static List<PeerRoute> peerRoutes() {
+  /** Returns the methods that only other members of a cluster may call. */
+  public List<PeerRoute> peerRoutes() {
+    return peerRoutes;
+  }
+
+  private static List<PeerRoute> otherPeerRoutes() {
     return List.of(
         new PeerRoute.Unary<>(
             NodeListing.PEER_METHOD,

@@ -38,6 +38,9 @@ public final class LogViews {
   /** Why partitions have no local replica. One that appears later is ignored (I4). */
   private final Map<TopicPartition, WhenceException> missing = new HashMap<>();
 
+  private final Map<TopicPartition, Boolean> prefersPeers = new HashMap<>();
+  private final boolean clustered;
+
   private record Key(TopicPartition partition, IsolationLevel isolation) {}
 
   public LogViews(PartitionReads reads, ScanLimits limits, BrokerWait wait) {
@@ -51,6 +54,7 @@ public final class LogViews {
   private LogViews(PartitionReads reads, LookupRounds rounds, Cancellation cancellation) {
     this.reads = reads;
     this.rounds = rounds;
+    this.clustered = reads.source().cluster().isPresent();
     this.cancellation = cancellation;
   }
 
@@ -75,14 +79,34 @@ public final class LogViews {
 
   /** Returns a view whose log end is current, or throws why it could not be confirmed. */
   public LogView confirmed(TopicPartition partition, IsolationLevel isolation) {
-    reads.requireConfirmed(partition);
+    requireConfirmed(partition);
     return view(partition, isolation);
+  }
+
+  /** Throws why the local log end could not be confirmed, unless the view does not use it. */
+  public void requireConfirmed(TopicPartition partition) {
+    if (preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isEmpty()) {
+      reads.requireConfirmed(partition);
+    }
+  }
+
+  private Optional<LogView> preferredPeer(TopicPartition partition, IsolationLevel isolation) {
+    boolean preferred =
+        clustered
+            && prefersPeers.computeIfAbsent(
+                partition, key -> reads.topic(key.topic()).prefersPeers(key.partition()));
+    Optional<LogView> peer =
+        preferred ? rounds.peers().view(reads, partition, isolation) : Optional.empty();
+    if (preferred && peer.isEmpty()) {
+      prefersPeers.put(partition, false);
+    }
+    return peer;
   }
 
   /** Returns a view that may lack the leader's newest records. */
   public LogView view(TopicPartition partition, IsolationLevel isolation) {
     Key key = new Key(partition, isolation);
-    LogView view = remoteViews.get(key);
+    LogView view = preferredPeer(partition, isolation).orElse(remoteViews.get(key));
     if (view != null) {
       return view;
     }

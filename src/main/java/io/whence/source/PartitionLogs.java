@@ -8,6 +8,9 @@ import io.whence.log.LogSnapshot;
  * implementations are thread-safe.
  */
 public interface PartitionLogs {
+  /** Beyond this, routing prefers another replica. */
+  long HEALTHY_STALENESS_MS = 10_000;
+
   /**
    * Returns how many partitions the topic has: one more than the highest number. Always the same; a
    * topic that grows has other logs from then on.
@@ -45,5 +48,17 @@ public interface PartitionLogs {
   /** Returns whether this node has a caught-up replica of a partition. Never throws. */
   default boolean isLocal(int partition) {
     return true;
+  }
+
+  /** Returns whether the last fetch of this node's replica failed. Never throws. */
+  default boolean isFailing(int partition) {
+    return false;
+  }
+
+  /** Returns whether a local replica is keeping up with its leader. Never throws. */
+  default boolean isHealthy(int partition) {
+    return isLocal(partition)
+        && !isFailing(partition)
+        && stalenessMs(partition, 0) <= HEALTHY_STALENESS_MS;
   }
 }

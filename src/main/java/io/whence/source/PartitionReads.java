@@ -1,6 +1,7 @@
 package io.whence.source;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.cluster.Cluster;
 import io.whence.log.LogSnapshot;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetResolution;
@@ -43,6 +44,7 @@ public final class PartitionReads {
   private final Map<String, TopicInfo> infos = new HashMap<>();
   private @Nullable Topic lastTopic;
   private boolean hasDeferred;
+  private @Nullable Boolean warming;
   private @Nullable SnapshotTable snapshots;
 
   /** The partitions whose log end could not be confirmed; null before {@link #confirm}. */
@@ -339,6 +341,19 @@ public final class PartitionReads {
     /** Returns the partition count, or 0 if the topic is unavailable. */
     public int count() {
       return count;
+    }
+
+    /**
+     * Returns whether peers should be tried before a local replica that is failing or incomplete.
+     */
+    public boolean prefersPeers(int partition) {
+      if (warming == null) {
+        warming = source.cluster().filter(Cluster::isWarming).isPresent();
+      }
+      return usesBrokers
+          && partition < count
+          && isLocal(partition)
+          && (warming || !logs().isHealthy(partition));
     }
 
     /** See {@link PartitionLogs#isLocal}. */

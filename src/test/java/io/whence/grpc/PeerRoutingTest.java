@@ -241,10 +241,41 @@ class PeerRoutingTest {
             () -> new GroupsRead(List.of(group), List.of()),
             new LagReader(),
             () -> Instant.ofEpochMilli(T + 500),
-            () -> PeerReplicas.oneRound(entry.peers));
+            () -> PeerReplicas.perSearch(entry.peers));
 
     assertThat(survey.look(Cancellation.NONE).lags())
         .containsExactly(new TopicLag("g", "t", 95, 95, 490));
+
+    cluster.firstLog = LogSnapshot.unindexed("a", 0, 100, 100);
+    assertThat(survey.look(Cancellation.NONE).lags())
+        .extracting(TopicLag::offsets)
+        .containsExactly(95L);
+  }
+
+  @Test
+  void failingReplicas_areReplacedByHealthyOnes() throws IOException {
+    start(PATIENCE);
+    TextCalls.Open watch = watch(entry.calls);
+    await(() -> cluster.node(1).watches.partitionCount() == 2);
+    cluster.node(2).hosts = partition -> true;
+    entry.a.failing = true;
+    cluster.node(1).a.failing = true;
+    IntStream.range(0, PARTITIONS)
+        .forEach(partition -> cluster.append(partition, LongStream.of(250)));
+
+    assertThat(watch.finish()).contains("reached_count: 6");
+    compare(entry, "ResolveTimestamp", LATEST);
+    compare(entry, "ResolveWindow", WINDOW);
+    compare(entry, "ResolveOffset", "source: 'a' queries {topic: 't' partition: 1 offsets: 200}");
+    compare(entry, "GetGroupLag", "source: 'a' queries {group: 'g'}");
+    compare(
+        entry,
+        "PlanReset",
+        "source: 'b' group: 'h' target {source_group {source: 'a' group: 'g'}}");
+
+    cluster.node(2).kill();
+    assertThat(entry.calls.call("ResolveTimestamp", LATEST)).contains("STORAGE_FULL");
+    assertThat(entry.calls.call("ResolveWindow", WINDOW)).contains("STORAGE_FULL");
   }
 
   @Test

@@ -261,7 +261,7 @@ final class TestNodes implements AutoCloseable {
           .addService(new ClusterGrpcService(dispatcher, operations))
           .addService(new LogGrpcService(dispatcher, operations))
           .addService(new GroupOffsetsGrpcService(dispatcher, operations))
-          .addService(PeerGrpcService.bind(dispatcher, operations.peerRoutes))
+          .addService(PeerGrpcService.bind(dispatcher, operations.peerRoutes()))
           .build()
           .start();
     }
@@ -345,6 +345,7 @@ final class TestNodes implements AutoCloseable {
     /** Replicas that lag until their log end is confirmed. */
     final Map<Integer, LogSnapshot> lagging = new ConcurrentHashMap<>();
 
+    volatile boolean failing;
     volatile boolean indexed = true;
     volatile TopicId otherTopicId;
     private final NodeKey key = new NodeKey();
@@ -382,6 +383,11 @@ final class TestNodes implements AutoCloseable {
         }
 
         @Override
+        public boolean isFailing(int partition) {
+          return failing;
+        }
+
+        @Override
         public boolean isLocal(int partition) {
           return has(partition);
         }
@@ -389,6 +395,9 @@ final class TestNodes implements AutoCloseable {
         @Override
         public LogSnapshot snapshot(int partition) {
           require(partition);
+          if (failing) {
+            throw WhenceException.of(ErrorReason.STORAGE_FULL, "the disk is full");
+          }
           return partition == 0 && firstLog != null
               ? firstLog
               : lagging.getOrDefault(partition, all.snapshot(partition));
@@ -411,6 +420,19 @@ final class TestNodes implements AutoCloseable {
     @Override
     public Uni<Map<TopicPartition, WhenceException>> catchUp(
         Collection<TopicPartition> partitions, BrokerWait wait) {
+      if (failing) {
+        return Uni.createFrom()
+            .item(
+                partitions.stream()
+                    .collect(
+                        Collectors.toMap(
+                            each -> each,
+                            each ->
+                                has(each.partition())
+                                    ? WhenceException.of(
+                                        ErrorReason.STORAGE_FULL, "the disk is full")
+                                    : notHosted())));
+      }
       partitions.forEach(partition -> lagging.remove(partition.partition()));
       return Uni.createFrom()
           .item(

@@ -29,6 +29,7 @@ import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.LatestPosition;
+import io.whence.v1.ListNodesRequest;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
@@ -105,6 +106,7 @@ class StandaloneServiceTest {
             Stream.of(
                     ResolveWindowRequest.getDescriptor(),
                     GetHistogramRequest.getDescriptor(),
+                    ListNodesRequest.getDescriptor(),
                     AppendRequest.getDescriptor(),
                     ExportRecordsRequest.getDescriptor(),
                     CommitOffsetRequest.getDescriptor())

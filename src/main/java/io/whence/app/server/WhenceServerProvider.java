@@ -81,7 +81,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
       builder.addService(
           PeerGrpcService.bind(
               Arc.container().instance(Dispatcher.class).get(),
-              Arc.container().instance(Operations.class).get().peerRoutes));
+              Arc.container().instance(Operations.class).get().peerRoutes()));
     }
   }
 

@@ -22,9 +22,11 @@ import io.whence.source.PeerViews;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -100,7 +102,34 @@ public final class LagSurvey {
     return views
         .reads()
         .confirm(() -> lookups.stream().map(Lookup::partition).distinct().toList(), wait)
-        .chain(() -> views.resolveAll(lookups, lookup -> read(views, lookup, nowMs)));
+        .chain(() -> views.resolveAll(lookups, lookup -> read(views, lookup, nowMs)))
+        .chain(
+            results ->
+                source.cluster().isEmpty()
+                    ? Uni.createFrom().item(results)
+                    : readUnindexed(
+                        new LogViews(views.reads(), ScanLimits.POLL, wait),
+                        lookups,
+                        results,
+                        nowMs));
+  }
+
+  /** Uses the brokers only for the groups whose offsets precede a peer's index. */
+  private Uni<Function<Lookup, PartitionLag>> readUnindexed(
+      LogViews brokers, List<Lookup> lookups, Function<Lookup, PartitionLag> results, long nowMs) {
+    Set<Lookup> missed = new HashSet<>();
+    for (Lookup lookup : lookups) {
+      try {
+        var unused = results.apply(lookup);
+      } catch (RuntimeException e) {
+        if (brokers.reads().canFallBack(e)) {
+          missed.add(lookup);
+        }
+      }
+    }
+    return brokers
+        .resolveAll(missed, lookup -> read(brokers, lookup, nowMs))
+        .map(retried -> lookup -> (missed.contains(lookup) ? retried : results).apply(lookup));
   }
 
   private PartitionLag read(LogViews views, Lookup lookup, long nowMs) {

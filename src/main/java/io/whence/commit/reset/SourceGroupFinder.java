@@ -84,7 +84,7 @@ final class SourceGroupFinder {
     if (committed.isEmpty()) {
       return Aim.nowhere(name() + " has no committed offset for this partition");
     }
-    views.reads().requireConfirmed(partition);
+    views.requireConfirmed(partition);
     LogView other;
     try {
       other = views.view(partition, IsolationLevel.READ_UNCOMMITTED);

@@ -189,7 +189,7 @@ public final class LagHandler {
 
     private PartitionLag lag(TopicPartition partition, Optional<CommittedOffset> committed) {
       // Outside the try block: a failed confirmation does not mean that the topic is missing.
-      logs.requireConfirmed(partition);
+      views.requireConfirmed(partition);
       LogView log;
       Optional<TopicId> topicId;
       try {

@@ -5,6 +5,7 @@ import io.whence.log.LogSnapshot;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.OffsetResolution;
+import io.whence.model.Origin;
 import io.whence.model.RecordStamp;
 import io.whence.model.TopicPartition;
 import io.whence.resolve.PartitionResolver;
@@ -198,7 +199,9 @@ public final class OffsetHandler {
     private OffsetAnswer resolve(Lookup lookup) {
       OffsetResolution resolution =
           views.view(lookup.partition(), isolation).offset(resolver, lookup.offset());
-      logs.requireFresh(lookup.partition(), resolution);
+      if (resolution.origin() != Origin.PEER) {
+        logs.requireFresh(lookup.partition(), resolution);
+      }
       return found(lookup.offset(), resolution)
           .setStalenessMs(views.stalenessMs(lookup.partition(), isolation))
           .build();

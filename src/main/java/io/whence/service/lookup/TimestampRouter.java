@@ -68,7 +68,7 @@ final class TimestampRouter {
   }
 
   private @Nullable Partition route(QueryRows query, int partition) {
-    if (query.topic().isLocal(partition)) {
+    if (query.topic().isLocal(partition) && !query.topic().prefersPeers(partition)) {
       return null;
     }
     try {

@@ -74,7 +74,11 @@ public final class HedgedRequests<K, V> {
       Peers peers, LogSource source, List<K> partitions, Protocol<K, V> protocol, BrokerWait wait) {
     HedgedRequests<K, V> requests =
         new HedgedRequests<>(peers, source, protocol, wait.cancellation().remainingNanos());
-    return wait.await(requests.remaining(), () -> requests.start(partitions), sent -> sent)
+    requests.add(partitions);
+    return new BrokerWait(wait.cancellation(), wait.executor(), peers.waits)
+        .await(requests.remaining(), requests::start, sent -> sent)
+        .onFailure(BrokerWait::isOverloaded)
+        .recoverWithNull()
         .eventually(
             () -> {
               requests.finished.complete(false);
@@ -86,7 +90,7 @@ public final class HedgedRequests<K, V> {
     return Duration.ofNanos(deadlineNanos - System.nanoTime());
   }
 
-  private List<CompletableFuture<Boolean>> start(List<K> partitions) {
+  private void add(List<K> partitions) {
     IdentityHashMap<List<Member>, List<Peer>> resolved = new IdentityHashMap<>();
     for (K partition : partitions) {
       items.add(
@@ -96,6 +100,9 @@ public final class HedgedRequests<K, V> {
                   protocol.replicas(partition), members -> peers.others(source, members))));
     }
     unsettled.set(items.size());
+  }
+
+  private List<CompletableFuture<Boolean>> start() {
     dispatch(items);
     return List.of(finished);
   }

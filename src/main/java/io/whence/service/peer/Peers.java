@@ -13,12 +13,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** This node's peers in the clusters of all its sources. Thread-safe; no method blocks. */
 public final class Peers implements AutoCloseable {
   /** Routes nothing. Forwarded calls get this instance, which limits a request to one hop. */
   public static final Peers NONE = new Peers(null, PeerListener.NOOP, Duration.ZERO);
+
+  private static final int MAX_WAITS = 512;
+
+  /** Separate from broker waits, so that a hanging broker does not block in-memory lookups. */
+  final Semaphore waits = new Semaphore(MAX_WAITS);
 
   private final PeerChannel.@Nullable Factory channels;
   private final PeerListener listener;

@@ -28,6 +28,7 @@ final class PeerLog {
   private final TopicPartition partition;
   private final List<Member> replicas;
   private final boolean canUseBrokers;
+  private final boolean keepPartial;
   private final Set<LogSearch> queued = new LinkedHashSet<>();
   private final Map<LogSearch, SearchResult> results = new HashMap<>();
   private SearchProtocol.@Nullable Reply first;
@@ -35,7 +36,13 @@ final class PeerLog {
   private boolean pending;
   private boolean needsBrokers;
 
-  PeerLog(TopicInfo topic, TopicPartition partition, List<Member> replicas, boolean canUseBrokers) {
+  PeerLog(
+      TopicInfo topic,
+      TopicPartition partition,
+      List<Member> replicas,
+      boolean canUseBrokers,
+      boolean keepPartial) {
+    this.keepPartial = keepPartial;
     this.topic = topic;
     this.partition = partition;
     this.replicas = replicas;
@@ -108,7 +115,9 @@ final class PeerLog {
   /** Ends a round. {@code reply} is null if no peer responded. */
   void complete(SearchProtocol.@Nullable Reply reply) {
     pending = false;
-    if (canUseBrokers && (reply == null || !reply.isComplete())) {
+    boolean usable =
+        reply != null && (keepPartial ? !reply.results().hasError() : reply.isComplete());
+    if (canUseBrokers && !usable) {
       // After losing a peer, another replica can serve the next attempt.
       needsBrokers = first == null || reply != null;
       failure = lostSnapshot();

@@ -28,29 +28,42 @@ import java.util.Set;
  */
 public final class PeerReplicas implements PeerViews {
   private final Peers peers;
-  private final boolean pin;
+  private final Mode mode;
 
   private final Map<PartitionReads, Map<TopicPartition, PeerLog>> logs = new LinkedHashMap<>();
 
   private final Set<Key> declined = new HashSet<>();
 
+  private enum Mode {
+    ONE_ROUND,
+    PER_SEARCH,
+    PINNED
+  }
+
   private record Key(String source, TopicPartition partition) {}
 
-  private PeerReplicas(Peers peers, boolean pin) {
+  private PeerReplicas(Peers peers, Mode mode) {
     this.peers = peers;
-    this.pin = pin;
+    this.mode = mode;
   }
 
   /**
    * Serves one {@link LogViews#resolveAll} with one search per lookup, and the bounds afterwards.
    */
   public static PeerViews oneRound(Peers peers) {
-    return new PeerReplicas(peers, false);
+    return new PeerReplicas(peers, Mode.ONE_ROUND);
+  }
+
+  /**
+   * Like {@link #oneRound}, but a search outside the peer's index fails alone with NOT_FOLLOWED.
+   */
+  public static PeerViews perSearch(Peers peers) {
+    return new PeerReplicas(peers, Mode.PER_SEARCH);
   }
 
   /** Serves searches that depend on each other. Check {@link #restartIfLost} at the end. */
   public static PeerViews pinned(Peers peers) {
-    return new PeerReplicas(peers, true);
+    return new PeerReplicas(peers, Mode.PINNED);
   }
 
   /** Only passes on index requests, for lookups that have already tried the peers. */
@@ -93,7 +106,7 @@ public final class PeerReplicas implements PeerViews {
       if (isOnlySelf(cluster, replicas)) {
         return Optional.empty();
       }
-      log = new PeerLog(topic, partition, replicas, reads.usesBrokers());
+      log = new PeerLog(topic, partition, replicas, reads.usesBrokers(), mode == Mode.PER_SEARCH);
       ofSource.put(partition, log);
     }
     return log.isDeclined()
@@ -120,7 +133,7 @@ public final class PeerReplicas implements PeerViews {
             peers,
             reads.source(),
             pending.stream().map(PeerLog::query).toList(),
-            new SearchProtocol(!reads.usesBrokers(), pin),
+            new SearchProtocol(!reads.usesBrokers(), mode == Mode.PINNED),
             wait)
         .invoke(
             replies -> {

@@ -132,7 +132,6 @@ public final class SearchHandler {
       if (mismatch != null) {
         throw mismatch;
       }
-      // Read first, so that a pause of this process cannot make the snapshot look fresher.
       long stalenessMs = reads.topic(name.topic()).stalenessMs(name.partition());
       LogSnapshot log =
           partition.getPinId() == 0

@@ -1,9 +1,13 @@
 package io.whence.service.watch;
 
 import io.whence.cluster.Member;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallErrors;
+import io.whence.service.lookup.TimestampAnswers;
 import io.whence.service.peer.Peer;
 import io.whence.service.peer.PeerMethod;
 import io.whence.service.routing.PeerProtos;
+import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
@@ -17,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a watch that runs on one peer. Thread-safe. */
 final class PeerWatch {
@@ -60,6 +65,20 @@ final class PeerWatch {
             PeerMethod.WATCH,
             ForwardedWatch.newBuilder().addAllTopics(topics).setRequest(request).build(),
             response -> received(response, events));
+    var unused = stream.whenComplete((ignored, failure) -> ended(failure, events));
+  }
+
+  private void ended(@Nullable Throwable failure, Consumer<Event> events) {
+    if (failure instanceof WhenceException known) {
+      PartitionError error = CallErrors.partitionError(known);
+      targets.forEach(
+          (key, same) ->
+              same.forEach(
+                  target ->
+                      events.accept(
+                          new Event(
+                              this, target, TimestampAnswers.failed(key.partition(), error)))));
+    }
   }
 
   private void received(WatchTimestampResponse response, Consumer<Event> events) {

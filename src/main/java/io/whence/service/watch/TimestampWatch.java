@@ -6,16 +6,20 @@ import io.whence.model.Outcome;
 import io.whence.model.Resolution;
 import io.whence.model.WhenceException;
 import io.whence.resolve.PositionAnswer;
+import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.Connection;
 import io.whence.service.lookup.TimestampAnswers;
 import io.whence.service.request.PartitionGuard;
+import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.WatchTimestampRequest;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,8 @@ final class TimestampWatch implements WatchRouter.Owner {
   /** Partitions checked before yielding the worker to other calls. */
   private static final int CHECKS_PER_RUN = 256;
 
+  private static final long HEALTH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final WatchTimestampRequest request;
   private final WatchEvents events;
   private final Watches watches;
@@ -38,6 +44,7 @@ final class TimestampWatch implements WatchRouter.Owner {
   private final Queue<WatchTarget> marked = new ConcurrentLinkedQueue<>();
   private final AtomicInteger heldPartitions = new AtomicInteger();
   private final AtomicBoolean ended = new AtomicBoolean();
+  private final AtomicBoolean healthCheckDue = new AtomicBoolean();
   private final AtomicBoolean released = new AtomicBoolean();
   private final PositionAnswer memory = new PositionAnswer();
   private volatile @Nullable WatchPlan plan;
@@ -47,6 +54,7 @@ final class TimestampWatch implements WatchRouter.Owner {
 
   // Confined to the timer thread.
   private boolean ticked;
+  private OptionalLong lastHealthCheckNanos = OptionalLong.empty();
   private long nextProgressNanos;
   private long blockedAtSent = WatchEvents.NOT_BLOCKED;
   private long blockedSinceNanos;
@@ -131,6 +139,9 @@ final class TimestampWatch implements WatchRouter.Owner {
       WatchPlan current = Objects.requireNonNullElseGet(plan, this::plan);
       router().ifPresent(WatchRouter::run);
       checkMarked(current);
+      if (marked.isEmpty() && healthCheckDue.getAndSet(false)) {
+        returnStalledTargets(current);
+      }
       if (events.send()) {
         end();
       }
@@ -204,6 +215,19 @@ final class TimestampWatch implements WatchRouter.Owner {
         .ifPresent(result -> complete(target, result));
   }
 
+  /** Lets the entry node of a forwarded watch try another replica. */
+  private void returnStalledTargets(WatchPlan current) {
+    PartitionError stalled =
+        CallErrors.partitionError(
+            WhenceException.of(
+                ErrorReason.NOT_READY, "the replica is not in sync with its leader"));
+    for (WatchTarget target : current.targets()) {
+      if (!target.isClosed() && !target.hasHealthyReplica(current.source())) {
+        complete(target, TimestampAnswers.failed(target.partition().partition(), stalled));
+      }
+    }
+  }
+
   private boolean isRetried(WatchTarget target, TimestampAnswer answer) {
     WatchRouter routes = router;
     return routes != null && answer.hasError() && routes.retry(target, answer.getError());
@@ -243,6 +267,9 @@ final class TimestampWatch implements WatchRouter.Owner {
   /** Retries a rejected run, schedules progress events and detects a stalled client. */
   void tick(long nowNanos) {
     task.retry();
+    if (scope.caller().isPeer()) {
+      tickHealth(nowNanos);
+    }
     router().ifPresent(routes -> routes.tick(nowNanos));
     WatchPlan current = plan;
     if (current != null && current.progressNanos() > 0) {
@@ -259,6 +286,16 @@ final class TimestampWatch implements WatchRouter.Owner {
               "events were not read for "
                   + watches.limits().stall().toSeconds()
                   + " s; restart the watch and keep reading its events"));
+    }
+  }
+
+  private void tickHealth(long nowNanos) {
+    if (lastHealthCheckNanos.isEmpty()) {
+      lastHealthCheckNanos = OptionalLong.of(nowNanos);
+    } else if (nowNanos - lastHealthCheckNanos.getAsLong() >= HEALTH_INTERVAL_NANOS) {
+      lastHealthCheckNanos = OptionalLong.of(nowNanos);
+      healthCheckDue.set(true);
+      task.schedule();
     }
   }
 

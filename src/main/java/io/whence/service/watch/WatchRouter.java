@@ -140,6 +140,8 @@ final class WatchRouter {
       // The nodes' topic metadata will converge.
       case ERROR_REASON_UNKNOWN_TOPIC, ERROR_REASON_UNKNOWN_PARTITION, ERROR_REASON_STALE_TOPIC ->
           true;
+      // As on a single node, a watch outlasts an outage.
+      case ERROR_REASON_LEADER_UNAVAILABLE, ERROR_REASON_NOT_READY, ERROR_REASON_DRAINING -> true;
       default -> ++route.failures < MAX_FAILURES;
     };
   }
@@ -169,10 +171,10 @@ final class WatchRouter {
 
   private void update(
       WatchTarget target, Route route, List<Member> replicas, Map<Peer, List<WatchTarget>> moves) {
-    boolean isLocal = isLocal(target);
+    boolean healthy = target.hasHealthyReplica(source);
     PeerWatch remote = route.remote;
     if (remote == null
-        ? route.local && isLocal
+        ? route.local && healthy
         : !remote.hasEnded() && replicas.contains(remote.member())) {
       if (++route.stableRounds == STABLE_ROUNDS) {
         route.failures = 0;
@@ -182,7 +184,7 @@ final class WatchRouter {
     route.attempts += remote == null ? 0 : 1;
     detach(target, route);
     List<Peer> others = peers.others(source, replicas).stream().filter(Peer::isAvailable).toList();
-    int selves = isLocal || (others.isEmpty() && replicas.contains(cluster.self())) ? 1 : 0;
+    int selves = healthy || (others.isEmpty() && replicas.contains(cluster.self())) ? 1 : 0;
     if (selves + others.size() == 0) {
       return; // Wait for a replica.
     }
@@ -227,14 +229,6 @@ final class WatchRouter {
               id -> id.equals(now.id()) && target.partition().partition() < now.partitionCount());
     } catch (WhenceException e) {
       return Optional.empty();
-    }
-  }
-
-  private boolean isLocal(WatchTarget target) {
-    try {
-      return source.logs(target.partition().topic()).isLocal(target.partition().partition());
-    } catch (WhenceException e) {
-      return false;
     }
   }
 

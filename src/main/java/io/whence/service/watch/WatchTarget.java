@@ -146,6 +146,14 @@ final class WatchTarget {
     }
   }
 
+  boolean hasHealthyReplica(LogSource source) {
+    try {
+      return source.logs(partition.topic()).isHealthy(partition.partition());
+    } catch (WhenceException e) {
+      return false;
+    }
+  }
+
   boolean isClosed() {
     return watch.get() == CLOSED;
   }

@@ -81,6 +81,11 @@ public final class FollowedTopic implements PartitionLogs {
   }
 
   @Override
+  public boolean isFailing(int partition) {
+    return hosts(partition) && byNumber[partition].fault().isPresent();
+  }
+
+  @Override
   public LogSnapshot snapshot(int partition) {
     return partition(partition).snapshot();
   }
@@ -104,6 +109,11 @@ public final class FollowedTopic implements PartitionLogs {
     @Override
     public boolean isLocal(int partition) {
       return topic.isLocal(partition);
+    }
+
+    @Override
+    public boolean isFailing(int partition) {
+      return topic.isFailing(partition);
     }
 
     @Override
