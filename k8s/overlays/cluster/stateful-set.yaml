@@ -4,6 +4,8 @@ metadata:
   name: whence
 spec:
   serviceName: whence-peers
+  # Peers must resolve a restarted pod's new address before the next pod stops. The JVM and DNS both cache the old one.
+  minReadySeconds: 60
   template:
     spec:
       containers:

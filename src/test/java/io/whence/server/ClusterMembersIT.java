@@ -78,7 +78,7 @@ class ClusterMembersIT {
             "whence.cluster.zone=zone-" + id,
             "whence.cluster.replication-factor=1",
             "whence.cluster.session-timeout=45s", // The restart must find the killed member still
-                                                  // there.
+            // there.
             "whence.cluster.reassign-delay=10m");
     servers.add(server);
     return server;

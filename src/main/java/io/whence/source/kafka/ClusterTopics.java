@@ -364,6 +364,7 @@ final class ClusterTopics implements Indexer.Topics {
 
   private void delete(FollowedTopic topic) throws IOException {
     if (!topic.isIndexed()) {
+      released.closeTopic(topic.id());
       return;
     }
     FirstFailure failures = new FirstFailure();

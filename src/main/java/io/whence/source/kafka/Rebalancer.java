@@ -57,7 +57,8 @@ final class Rebalancer {
   Rebalancer(String source, KafkaOptions options, ClusterOptions membership, Parts parts) {
     this.source = source;
     this.options = options;
-    this.drainTime = membership.sessionTimeout();
+    // With the default settings, this covers a request deadline and a pinned snapshot.
+    this.drainTime = membership.sessionTimeout().multipliedBy(3);
     this.parts = parts;
     KafkaOptions.Resources resources = options.resources();
     this.cluster =
@@ -122,6 +123,10 @@ final class Rebalancer {
         served || cluster.isWarm() || !options.start().isEager()
             ? health.withOptionalIndex(refresh.isReachable(), problem, replicas)
             : health.look(true, true, problem, replicas);
+    SourceHealth.Partitions counts = result.partitions();
+    if (options.start().isEager() && counts.caughtUp() > 0 && counts.answering() == 0) {
+      return new SourceHealth(SourceHealth.State.NOT_SERVING, counts, result.reason());
+    }
     if (result.isServing()) {
       served = true;
     }

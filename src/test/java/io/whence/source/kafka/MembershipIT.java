@@ -335,6 +335,7 @@ class MembershipIT {
 
   @ParameterizedTest
   @MethodSource("partialStarts")
+  @Tag(Tags.ENDURANCE)
   void partialIndex_hostsOnlyAssignedPartitions(StartPoint point) throws Exception {
     KafkaTopics.create(admin, topic, 8);
     replicationFactor = 1;
@@ -392,6 +393,23 @@ class MembershipIT {
     assertThat(errors).filteredOn(error -> error.contains("READ ACL")).hasSize(1);
   }
 
+  @Test
+  @Tag(Tags.ENDURANCE)
+  void allReplicasStale_makesTheNodeUnready() throws Exception {
+    KafkaTopics.create(admin, topic, 2);
+    join("a");
+    awaitPlaced(2);
+    KafkaAcls.create(
+        admin,
+        List.of(
+            new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry(
+                    "User:ANONYMOUS", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))));
+    eventually(
+        () -> assertThat(source("a").health().state()).isEqualTo(SourceHealth.State.NOT_SERVING));
+  }
+
   private static void allow(String group, String principal) throws Exception {
     KafkaAcls.create(
         admin,
@@ -403,6 +421,7 @@ class MembershipIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void coordinatorOutage_keepsTheViewAndTheReplicas() throws Exception {
     KafkaTopics.create(admin, topic, 2);
     join("a");

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.apache.kafka.common.errors.InvalidSessionTimeoutException;
@@ -29,6 +30,10 @@ final class GroupSession implements Runnable {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
   private static final long RETRY_MS = 2_000;
+
+  /** Frequent logins with a wrong password could lock the account. */
+  private static final long LOGIN_RETRY_MS = 30_000;
+
   private static final int MAX_HEARTBEAT_MS = 1_000;
 
   private final String group;
@@ -75,13 +80,15 @@ final class GroupSession implements Runnable {
   @Override
   public void run() {
     try {
+      long delayMs = RETRY_MS;
       do {
         try {
           participate();
         } catch (RuntimeException e) {
           listener.failed(explain(e));
+          delayMs = e instanceof AuthenticationException ? LOGIN_RETRY_MS : RETRY_MS;
         }
-      } while (!stopped.await(RETRY_MS, TimeUnit.MILLISECONDS));
+      } while (!stopped.await(delayMs, TimeUnit.MILLISECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
