@@ -101,7 +101,7 @@ function coverageTable(topics) {
       ({ source, topic }) => link({ view: 'status', source, topic }),
     ),
     { title: 'Source', cell: (row) => row.source },
-    { title: 'Fully indexed partitions', style: 'number', cell: complete },
+    { title: 'Fully indexed', style: 'number', cell: complete },
     { title: 'Index', cell: states },
   ]);
 }

@@ -122,7 +122,9 @@ function coverageWarnings({ partitions }) {
   const partial = partitions.filter((row) => row.unindexedBuckets).length;
   return warnings(
     failed.length > 0 && `${plural(failed.length, 'partition')} failed: ${failed[0].error?.message}`,
-    partial > 0 && `The hatched period is not indexed in ${plural(partial, 'partition')}, so counts are lower bounds.`,
+    partial > 0 &&
+      `The hatched period is not indexed in ${plural(partial, 'partition')}, so counts are lower bounds. ` +
+        'If the source is still indexing it, refresh in a moment.',
   );
 }
 
@@ -151,8 +153,9 @@ function markedGroup() {
       return ms === undefined ? [] : { partition, ms: Number(ms) };
     }),
     controls: html`
-      <span class="marker">Position of</span>
-      ${select('Marked group', group, names, (name) => navigate({ group: name }))}
+      <span class="marker">
+        Position of ${select('Marked group', group, names, (name) => navigate({ group: name }))}
+      </span>
       <a class="button" href=${reset}>${icon('rewind')}${param('from') ? 'Reset to window' : 'Reset offsets'}</a>`,
   };
 }
