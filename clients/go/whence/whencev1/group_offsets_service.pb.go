@@ -3438,7 +3438,8 @@ type PlanResetResponse struct {
 	Group string `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
 	// The ID to pass to ApplyReset.
 	PlanId string `protobuf:"bytes,3,opt,name=plan_id,json=planId,proto3" json:"plan_id,omitempty"`
-	// The time the plan expires, in epoch milliseconds. A server restart also discards the plan.
+	// The time the plan expires, in epoch milliseconds. Outside cluster mode, a server restart also
+	// discards the plan.
 	ExpiresAtMs int64 `protobuf:"varint,4,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
 	// The target timestamp in epoch milliseconds. Unset if the target is not a time.
 	TargetTimestampMs *int64 `protobuf:"varint,5,opt,name=target_timestamp_ms,json=targetTimestampMs,proto3,oneof" json:"target_timestamp_ms,omitempty"`

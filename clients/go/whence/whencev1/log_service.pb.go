@@ -925,7 +925,9 @@ type PartitionDescription struct {
 	// The report of unusual timestamps, if requested.
 	TimestampReport *TimestampReport `protobuf:"bytes,13,opt,name=timestamp_report,json=timestampReport,proto3" json:"timestamp_report,omitempty"`
 	// For a Kafka source, the coverage and progress of the index. Also set together with `error`.
-	Index         *IndexStatus `protobuf:"bytes,14,opt,name=index,proto3" json:"index,omitempty"`
+	Index *IndexStatus `protobuf:"bytes,14,opt,name=index,proto3" json:"index,omitempty"`
+	// In a cluster, the live nodes that host the partition. The other fields describe one of them.
+	Replicas      []*ReplicaDescription `protobuf:"bytes,15,rep,name=replicas,proto3" json:"replicas,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1058,6 +1060,95 @@ func (x *PartitionDescription) GetIndex() *IndexStatus {
 	return nil
 }
 
+func (x *PartitionDescription) GetReplicas() []*ReplicaDescription {
+	if x != nil {
+		return x.Replicas
+	}
+	return nil
+}
+
+// One cluster node's replica of a partition.
+type ReplicaDescription struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The node ID.
+	NodeId string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// The replica's state and warm-up progress. Unset if the node did not report it.
+	Index *IndexStatus `protobuf:"bytes,2,opt,name=index,proto3" json:"index,omitempty"`
+	// The distance to the leader's last known high watermark. Unset until the leader has responded.
+	LagOffsetCount *int64 `protobuf:"varint,3,opt,name=lag_offset_count,json=lagOffsetCount,proto3,oneof" json:"lag_offset_count,omitempty"`
+	// The time since the replica was in sync with its leader. Unset until it has caught up.
+	StalenessMs *int64 `protobuf:"varint,4,opt,name=staleness_ms,json=stalenessMs,proto3,oneof" json:"staleness_ms,omitempty"`
+	// Why the node or its replica is unavailable, for people. Empty if it is available.
+	Problem       string `protobuf:"bytes,5,opt,name=problem,proto3" json:"problem,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReplicaDescription) Reset() {
+	*x = ReplicaDescription{}
+	mi := &file_whence_v1_log_service_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReplicaDescription) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReplicaDescription) ProtoMessage() {}
+
+func (x *ReplicaDescription) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_log_service_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReplicaDescription.ProtoReflect.Descriptor instead.
+func (*ReplicaDescription) Descriptor() ([]byte, []int) {
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *ReplicaDescription) GetNodeId() string {
+	if x != nil {
+		return x.NodeId
+	}
+	return ""
+}
+
+func (x *ReplicaDescription) GetIndex() *IndexStatus {
+	if x != nil {
+		return x.Index
+	}
+	return nil
+}
+
+func (x *ReplicaDescription) GetLagOffsetCount() int64 {
+	if x != nil && x.LagOffsetCount != nil {
+		return *x.LagOffsetCount
+	}
+	return 0
+}
+
+func (x *ReplicaDescription) GetStalenessMs() int64 {
+	if x != nil && x.StalenessMs != nil {
+		return *x.StalenessMs
+	}
+	return 0
+}
+
+func (x *ReplicaDescription) GetProblem() string {
+	if x != nil {
+		return x.Problem
+	}
+	return ""
+}
+
 // The coverage of a Kafka partition's index, and the progress of its running download.
 type IndexStatus struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1077,7 +1168,7 @@ type IndexStatus struct {
 
 func (x *IndexStatus) Reset() {
 	*x = IndexStatus{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[11]
+	mi := &file_whence_v1_log_service_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1089,7 +1180,7 @@ func (x *IndexStatus) String() string {
 func (*IndexStatus) ProtoMessage() {}
 
 func (x *IndexStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[11]
+	mi := &file_whence_v1_log_service_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1102,7 +1193,7 @@ func (x *IndexStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IndexStatus.ProtoReflect.Descriptor instead.
 func (*IndexStatus) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{11}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *IndexStatus) GetState() IndexState {
@@ -1156,7 +1247,7 @@ type PreloadState struct {
 
 func (x *PreloadState) Reset() {
 	*x = PreloadState{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[12]
+	mi := &file_whence_v1_log_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1168,7 +1259,7 @@ func (x *PreloadState) String() string {
 func (*PreloadState) ProtoMessage() {}
 
 func (x *PreloadState) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[12]
+	mi := &file_whence_v1_log_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1181,7 +1272,7 @@ func (x *PreloadState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadState.ProtoReflect.Descriptor instead.
 func (*PreloadState) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{12}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PreloadState) GetLoadedSegmentCount() int32 {
@@ -1228,7 +1319,7 @@ type TimestampHealth struct {
 
 func (x *TimestampHealth) Reset() {
 	*x = TimestampHealth{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[13]
+	mi := &file_whence_v1_log_service_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1240,7 +1331,7 @@ func (x *TimestampHealth) String() string {
 func (*TimestampHealth) ProtoMessage() {}
 
 func (x *TimestampHealth) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[13]
+	mi := &file_whence_v1_log_service_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1253,7 +1344,7 @@ func (x *TimestampHealth) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TimestampHealth.ProtoReflect.Descriptor instead.
 func (*TimestampHealth) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{13}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *TimestampHealth) GetRecordCount() int64 {
@@ -1326,7 +1417,7 @@ type TimestampReport struct {
 
 func (x *TimestampReport) Reset() {
 	*x = TimestampReport{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[14]
+	mi := &file_whence_v1_log_service_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1338,7 +1429,7 @@ func (x *TimestampReport) String() string {
 func (*TimestampReport) ProtoMessage() {}
 
 func (x *TimestampReport) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[14]
+	mi := &file_whence_v1_log_service_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1351,7 +1442,7 @@ func (x *TimestampReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TimestampReport.ProtoReflect.Descriptor instead.
 func (*TimestampReport) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{14}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *TimestampReport) GetRecordCount() int64 {
@@ -1425,7 +1516,7 @@ type UnusualRecords struct {
 
 func (x *UnusualRecords) Reset() {
 	*x = UnusualRecords{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[15]
+	mi := &file_whence_v1_log_service_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1437,7 +1528,7 @@ func (x *UnusualRecords) String() string {
 func (*UnusualRecords) ProtoMessage() {}
 
 func (x *UnusualRecords) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[15]
+	mi := &file_whence_v1_log_service_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1450,7 +1541,7 @@ func (x *UnusualRecords) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusualRecords.ProtoReflect.Descriptor instead.
 func (*UnusualRecords) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{15}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *UnusualRecords) GetCount() int64 {
@@ -1493,7 +1584,7 @@ type DamagedRange struct {
 
 func (x *DamagedRange) Reset() {
 	*x = DamagedRange{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[16]
+	mi := &file_whence_v1_log_service_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1505,7 +1596,7 @@ func (x *DamagedRange) String() string {
 func (*DamagedRange) ProtoMessage() {}
 
 func (x *DamagedRange) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[16]
+	mi := &file_whence_v1_log_service_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1518,7 +1609,7 @@ func (x *DamagedRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DamagedRange.ProtoReflect.Descriptor instead.
 func (*DamagedRange) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{16}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *DamagedRange) GetRange() *OffsetRange {
@@ -1583,7 +1674,7 @@ type SegmentDescription struct {
 
 func (x *SegmentDescription) Reset() {
 	*x = SegmentDescription{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[17]
+	mi := &file_whence_v1_log_service_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1595,7 +1686,7 @@ func (x *SegmentDescription) String() string {
 func (*SegmentDescription) ProtoMessage() {}
 
 func (x *SegmentDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[17]
+	mi := &file_whence_v1_log_service_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1608,7 +1699,7 @@ func (x *SegmentDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SegmentDescription.ProtoReflect.Descriptor instead.
 func (*SegmentDescription) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{17}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *SegmentDescription) GetBaseOffset() int64 {
@@ -1687,7 +1778,7 @@ type AppendRequest struct {
 
 func (x *AppendRequest) Reset() {
 	*x = AppendRequest{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[18]
+	mi := &file_whence_v1_log_service_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1699,7 +1790,7 @@ func (x *AppendRequest) String() string {
 func (*AppendRequest) ProtoMessage() {}
 
 func (x *AppendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[18]
+	mi := &file_whence_v1_log_service_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1712,7 +1803,7 @@ func (x *AppendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendRequest.ProtoReflect.Descriptor instead.
 func (*AppendRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{18}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AppendRequest) GetSource() string {
@@ -1746,7 +1837,7 @@ type AppendEntry struct {
 
 func (x *AppendEntry) Reset() {
 	*x = AppendEntry{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[19]
+	mi := &file_whence_v1_log_service_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1758,7 +1849,7 @@ func (x *AppendEntry) String() string {
 func (*AppendEntry) ProtoMessage() {}
 
 func (x *AppendEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[19]
+	mi := &file_whence_v1_log_service_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1771,7 +1862,7 @@ func (x *AppendEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendEntry.ProtoReflect.Descriptor instead.
 func (*AppendEntry) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{19}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *AppendEntry) GetTopic() string {
@@ -1819,7 +1910,7 @@ type RecordData struct {
 
 func (x *RecordData) Reset() {
 	*x = RecordData{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[20]
+	mi := &file_whence_v1_log_service_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1831,7 +1922,7 @@ func (x *RecordData) String() string {
 func (*RecordData) ProtoMessage() {}
 
 func (x *RecordData) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[20]
+	mi := &file_whence_v1_log_service_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1844,7 +1935,7 @@ func (x *RecordData) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordData.ProtoReflect.Descriptor instead.
 func (*RecordData) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{20}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *RecordData) GetKey() []byte {
@@ -1888,7 +1979,7 @@ type RecordHeader struct {
 
 func (x *RecordHeader) Reset() {
 	*x = RecordHeader{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[21]
+	mi := &file_whence_v1_log_service_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1900,7 +1991,7 @@ func (x *RecordHeader) String() string {
 func (*RecordHeader) ProtoMessage() {}
 
 func (x *RecordHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[21]
+	mi := &file_whence_v1_log_service_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1913,7 +2004,7 @@ func (x *RecordHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordHeader.ProtoReflect.Descriptor instead.
 func (*RecordHeader) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{21}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *RecordHeader) GetKey() string {
@@ -1941,7 +2032,7 @@ type AppendResponse struct {
 
 func (x *AppendResponse) Reset() {
 	*x = AppendResponse{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[22]
+	mi := &file_whence_v1_log_service_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1953,7 +2044,7 @@ func (x *AppendResponse) String() string {
 func (*AppendResponse) ProtoMessage() {}
 
 func (x *AppendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[22]
+	mi := &file_whence_v1_log_service_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1966,7 +2057,7 @@ func (x *AppendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendResponse.ProtoReflect.Descriptor instead.
 func (*AppendResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{22}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *AppendResponse) GetResults() []*AppendResult {
@@ -1985,7 +2076,7 @@ type AppendResult struct {
 	Partition int32 `protobuf:"varint,2,opt,name=partition,proto3" json:"partition,omitempty"`
 	// The offsets of the records, which are on disk. Set on success.
 	Range *OffsetRange `protobuf:"bytes,3,opt,name=range,proto3" json:"range,omitempty"`
-	// Set if the batch was not appended.
+	// Set if the batch was not acknowledged. With outcome=unknown, it may still be in the log.
 	Error         *PartitionError `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1993,7 +2084,7 @@ type AppendResult struct {
 
 func (x *AppendResult) Reset() {
 	*x = AppendResult{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[23]
+	mi := &file_whence_v1_log_service_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2005,7 +2096,7 @@ func (x *AppendResult) String() string {
 func (*AppendResult) ProtoMessage() {}
 
 func (x *AppendResult) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[23]
+	mi := &file_whence_v1_log_service_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2018,7 +2109,7 @@ func (x *AppendResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendResult.ProtoReflect.Descriptor instead.
 func (*AppendResult) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{23}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *AppendResult) GetTopic() string {
@@ -2074,7 +2165,7 @@ type ReadRequest struct {
 
 func (x *ReadRequest) Reset() {
 	*x = ReadRequest{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[24]
+	mi := &file_whence_v1_log_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2086,7 +2177,7 @@ func (x *ReadRequest) String() string {
 func (*ReadRequest) ProtoMessage() {}
 
 func (x *ReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[24]
+	mi := &file_whence_v1_log_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2099,7 +2190,7 @@ func (x *ReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRequest.ProtoReflect.Descriptor instead.
 func (*ReadRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{24}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ReadRequest) GetSource() string {
@@ -2166,7 +2257,7 @@ type ReadResponse struct {
 
 func (x *ReadResponse) Reset() {
 	*x = ReadResponse{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[25]
+	mi := &file_whence_v1_log_service_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2178,7 +2269,7 @@ func (x *ReadResponse) String() string {
 func (*ReadResponse) ProtoMessage() {}
 
 func (x *ReadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[25]
+	mi := &file_whence_v1_log_service_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2191,7 +2282,7 @@ func (x *ReadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResponse.ProtoReflect.Descriptor instead.
 func (*ReadResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{25}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ReadResponse) GetRecords() []*ReadRecord {
@@ -2232,7 +2323,7 @@ type ReadRecord struct {
 
 func (x *ReadRecord) Reset() {
 	*x = ReadRecord{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[26]
+	mi := &file_whence_v1_log_service_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2244,7 +2335,7 @@ func (x *ReadRecord) String() string {
 func (*ReadRecord) ProtoMessage() {}
 
 func (x *ReadRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[26]
+	mi := &file_whence_v1_log_service_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2257,7 +2348,7 @@ func (x *ReadRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRecord.ProtoReflect.Descriptor instead.
 func (*ReadRecord) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{26}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ReadRecord) GetInfo() *RecordInfo {
@@ -2301,7 +2392,7 @@ type TrimLogRequest struct {
 
 func (x *TrimLogRequest) Reset() {
 	*x = TrimLogRequest{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[27]
+	mi := &file_whence_v1_log_service_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2313,7 +2404,7 @@ func (x *TrimLogRequest) String() string {
 func (*TrimLogRequest) ProtoMessage() {}
 
 func (x *TrimLogRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[27]
+	mi := &file_whence_v1_log_service_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2326,7 +2417,7 @@ func (x *TrimLogRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimLogRequest.ProtoReflect.Descriptor instead.
 func (*TrimLogRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{27}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *TrimLogRequest) GetSource() string {
@@ -2359,7 +2450,7 @@ type TrimEntry struct {
 
 func (x *TrimEntry) Reset() {
 	*x = TrimEntry{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[28]
+	mi := &file_whence_v1_log_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2371,7 +2462,7 @@ func (x *TrimEntry) String() string {
 func (*TrimEntry) ProtoMessage() {}
 
 func (x *TrimEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[28]
+	mi := &file_whence_v1_log_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2384,7 +2475,7 @@ func (x *TrimEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimEntry.ProtoReflect.Descriptor instead.
 func (*TrimEntry) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{28}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *TrimEntry) GetTopic() string {
@@ -2419,7 +2510,7 @@ type TrimLogResponse struct {
 
 func (x *TrimLogResponse) Reset() {
 	*x = TrimLogResponse{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[29]
+	mi := &file_whence_v1_log_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2431,7 +2522,7 @@ func (x *TrimLogResponse) String() string {
 func (*TrimLogResponse) ProtoMessage() {}
 
 func (x *TrimLogResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[29]
+	mi := &file_whence_v1_log_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2444,7 +2535,7 @@ func (x *TrimLogResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimLogResponse.ProtoReflect.Descriptor instead.
 func (*TrimLogResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{29}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *TrimLogResponse) GetResults() []*TrimResult {
@@ -2471,7 +2562,7 @@ type TrimResult struct {
 
 func (x *TrimResult) Reset() {
 	*x = TrimResult{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[30]
+	mi := &file_whence_v1_log_service_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2483,7 +2574,7 @@ func (x *TrimResult) String() string {
 func (*TrimResult) ProtoMessage() {}
 
 func (x *TrimResult) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[30]
+	mi := &file_whence_v1_log_service_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2496,7 +2587,7 @@ func (x *TrimResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResult.ProtoReflect.Descriptor instead.
 func (*TrimResult) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{30}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *TrimResult) GetTopic() string {
@@ -2581,7 +2672,7 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"partitions\x1a9\n" +
 	"\vConfigEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xb6\x05\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xf1\x05\n" +
 	"\x14PartitionDescription\x12\x1c\n" +
 	"\tpartition\x18\x01 \x01(\x05R\tpartition\x12(\n" +
 	"\x10log_start_offset\x18\x02 \x01(\x03R\x0elogStartOffset\x12%\n" +
@@ -2600,8 +2691,17 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\apreload\x18\v \x01(\v2\x17.whence.v1.PreloadStateR\apreload\x12(\n" +
 	"\rfollowed_from\x18\f \x01(\x03H\x00R\ffollowedFrom\x88\x01\x01\x12E\n" +
 	"\x10timestamp_report\x18\r \x01(\v2\x1a.whence.v1.TimestampReportR\x0ftimestampReport\x12,\n" +
-	"\x05index\x18\x0e \x01(\v2\x16.whence.v1.IndexStatusR\x05indexB\x10\n" +
-	"\x0e_followed_from\"\x9f\x02\n" +
+	"\x05index\x18\x0e \x01(\v2\x16.whence.v1.IndexStatusR\x05index\x129\n" +
+	"\breplicas\x18\x0f \x03(\v2\x1d.whence.v1.ReplicaDescriptionR\breplicasB\x10\n" +
+	"\x0e_followed_from\"\xf2\x01\n" +
+	"\x12ReplicaDescription\x12\x17\n" +
+	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12,\n" +
+	"\x05index\x18\x02 \x01(\v2\x16.whence.v1.IndexStatusR\x05index\x12-\n" +
+	"\x10lag_offset_count\x18\x03 \x01(\x03H\x00R\x0elagOffsetCount\x88\x01\x01\x12&\n" +
+	"\fstaleness_ms\x18\x04 \x01(\x03H\x01R\vstalenessMs\x88\x01\x01\x12\x18\n" +
+	"\aproblem\x18\x05 \x01(\tR\aproblemB\x13\n" +
+	"\x11_lag_offset_countB\x0f\n" +
+	"\r_staleness_ms\"\x9f\x02\n" +
 	"\vIndexStatus\x12+\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x15.whence.v1.IndexStateR\x05state\x12-\n" +
 	"\x10complete_from_ms\x18\x02 \x01(\x03H\x00R\x0ecompleteFromMs\x88\x01\x01\x120\n" +
@@ -2782,7 +2882,7 @@ func file_whence_v1_log_service_proto_rawDescGZIP() []byte {
 }
 
 var file_whence_v1_log_service_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_whence_v1_log_service_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
+var file_whence_v1_log_service_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
 var file_whence_v1_log_service_proto_goTypes = []any{
 	(Compression)(0),              // 0: whence.v1.Compression
 	(SourceKind)(0),               // 1: whence.v1.SourceKind
@@ -2799,94 +2899,97 @@ var file_whence_v1_log_service_proto_goTypes = []any{
 	(*DescribeTopicRequest)(nil),  // 12: whence.v1.DescribeTopicRequest
 	(*DescribeTopicResponse)(nil), // 13: whence.v1.DescribeTopicResponse
 	(*PartitionDescription)(nil),  // 14: whence.v1.PartitionDescription
-	(*IndexStatus)(nil),           // 15: whence.v1.IndexStatus
-	(*PreloadState)(nil),          // 16: whence.v1.PreloadState
-	(*TimestampHealth)(nil),       // 17: whence.v1.TimestampHealth
-	(*TimestampReport)(nil),       // 18: whence.v1.TimestampReport
-	(*UnusualRecords)(nil),        // 19: whence.v1.UnusualRecords
-	(*DamagedRange)(nil),          // 20: whence.v1.DamagedRange
-	(*SegmentDescription)(nil),    // 21: whence.v1.SegmentDescription
-	(*AppendRequest)(nil),         // 22: whence.v1.AppendRequest
-	(*AppendEntry)(nil),           // 23: whence.v1.AppendEntry
-	(*RecordData)(nil),            // 24: whence.v1.RecordData
-	(*RecordHeader)(nil),          // 25: whence.v1.RecordHeader
-	(*AppendResponse)(nil),        // 26: whence.v1.AppendResponse
-	(*AppendResult)(nil),          // 27: whence.v1.AppendResult
-	(*ReadRequest)(nil),           // 28: whence.v1.ReadRequest
-	(*ReadResponse)(nil),          // 29: whence.v1.ReadResponse
-	(*ReadRecord)(nil),            // 30: whence.v1.ReadRecord
-	(*TrimLogRequest)(nil),        // 31: whence.v1.TrimLogRequest
-	(*TrimEntry)(nil),             // 32: whence.v1.TrimEntry
-	(*TrimLogResponse)(nil),       // 33: whence.v1.TrimLogResponse
-	(*TrimResult)(nil),            // 34: whence.v1.TrimResult
-	nil,                           // 35: whence.v1.CreateTopicRequest.ConfigEntry
-	nil,                           // 36: whence.v1.DescribeTopicResponse.ConfigEntry
-	(*PartitionError)(nil),        // 37: whence.v1.PartitionError
-	(*RecordInfo)(nil),            // 38: whence.v1.RecordInfo
-	(*OffsetRange)(nil),           // 39: whence.v1.OffsetRange
-	(IsolationLevel)(0),           // 40: whence.v1.IsolationLevel
-	(*LogBounds)(nil),             // 41: whence.v1.LogBounds
+	(*ReplicaDescription)(nil),    // 15: whence.v1.ReplicaDescription
+	(*IndexStatus)(nil),           // 16: whence.v1.IndexStatus
+	(*PreloadState)(nil),          // 17: whence.v1.PreloadState
+	(*TimestampHealth)(nil),       // 18: whence.v1.TimestampHealth
+	(*TimestampReport)(nil),       // 19: whence.v1.TimestampReport
+	(*UnusualRecords)(nil),        // 20: whence.v1.UnusualRecords
+	(*DamagedRange)(nil),          // 21: whence.v1.DamagedRange
+	(*SegmentDescription)(nil),    // 22: whence.v1.SegmentDescription
+	(*AppendRequest)(nil),         // 23: whence.v1.AppendRequest
+	(*AppendEntry)(nil),           // 24: whence.v1.AppendEntry
+	(*RecordData)(nil),            // 25: whence.v1.RecordData
+	(*RecordHeader)(nil),          // 26: whence.v1.RecordHeader
+	(*AppendResponse)(nil),        // 27: whence.v1.AppendResponse
+	(*AppendResult)(nil),          // 28: whence.v1.AppendResult
+	(*ReadRequest)(nil),           // 29: whence.v1.ReadRequest
+	(*ReadResponse)(nil),          // 30: whence.v1.ReadResponse
+	(*ReadRecord)(nil),            // 31: whence.v1.ReadRecord
+	(*TrimLogRequest)(nil),        // 32: whence.v1.TrimLogRequest
+	(*TrimEntry)(nil),             // 33: whence.v1.TrimEntry
+	(*TrimLogResponse)(nil),       // 34: whence.v1.TrimLogResponse
+	(*TrimResult)(nil),            // 35: whence.v1.TrimResult
+	nil,                           // 36: whence.v1.CreateTopicRequest.ConfigEntry
+	nil,                           // 37: whence.v1.DescribeTopicResponse.ConfigEntry
+	(*PartitionError)(nil),        // 38: whence.v1.PartitionError
+	(*RecordInfo)(nil),            // 39: whence.v1.RecordInfo
+	(*OffsetRange)(nil),           // 40: whence.v1.OffsetRange
+	(IsolationLevel)(0),           // 41: whence.v1.IsolationLevel
+	(*LogBounds)(nil),             // 42: whence.v1.LogBounds
 }
 var file_whence_v1_log_service_proto_depIdxs = []int32{
-	35, // 0: whence.v1.CreateTopicRequest.config:type_name -> whence.v1.CreateTopicRequest.ConfigEntry
+	36, // 0: whence.v1.CreateTopicRequest.config:type_name -> whence.v1.CreateTopicRequest.ConfigEntry
 	11, // 1: whence.v1.CreateTopicResponse.topic:type_name -> whence.v1.TopicSummary
 	11, // 2: whence.v1.DeleteTopicResponse.topic:type_name -> whence.v1.TopicSummary
 	10, // 3: whence.v1.ListTopicsResponse.sources:type_name -> whence.v1.SourceInfo
 	11, // 4: whence.v1.ListTopicsResponse.topics:type_name -> whence.v1.TopicSummary
 	1,  // 5: whence.v1.SourceInfo.kind:type_name -> whence.v1.SourceKind
 	11, // 6: whence.v1.DescribeTopicResponse.topic:type_name -> whence.v1.TopicSummary
-	36, // 7: whence.v1.DescribeTopicResponse.config:type_name -> whence.v1.DescribeTopicResponse.ConfigEntry
+	37, // 7: whence.v1.DescribeTopicResponse.config:type_name -> whence.v1.DescribeTopicResponse.ConfigEntry
 	14, // 8: whence.v1.DescribeTopicResponse.partitions:type_name -> whence.v1.PartitionDescription
-	17, // 9: whence.v1.PartitionDescription.timestamps:type_name -> whence.v1.TimestampHealth
-	20, // 10: whence.v1.PartitionDescription.damages:type_name -> whence.v1.DamagedRange
-	21, // 11: whence.v1.PartitionDescription.segments:type_name -> whence.v1.SegmentDescription
-	37, // 12: whence.v1.PartitionDescription.error:type_name -> whence.v1.PartitionError
-	16, // 13: whence.v1.PartitionDescription.preload:type_name -> whence.v1.PreloadState
-	18, // 14: whence.v1.PartitionDescription.timestamp_report:type_name -> whence.v1.TimestampReport
-	15, // 15: whence.v1.PartitionDescription.index:type_name -> whence.v1.IndexStatus
-	2,  // 16: whence.v1.IndexStatus.state:type_name -> whence.v1.IndexState
-	19, // 17: whence.v1.TimestampReport.future:type_name -> whence.v1.UnusualRecords
-	19, // 18: whence.v1.TimestampReport.missing:type_name -> whence.v1.UnusualRecords
-	19, // 19: whence.v1.TimestampReport.disordered:type_name -> whence.v1.UnusualRecords
-	3,  // 20: whence.v1.TimestampReport.effects:type_name -> whence.v1.TimestampEffect
-	37, // 21: whence.v1.TimestampReport.error:type_name -> whence.v1.PartitionError
-	38, // 22: whence.v1.UnusualRecords.first:type_name -> whence.v1.RecordInfo
-	38, // 23: whence.v1.UnusualRecords.last:type_name -> whence.v1.RecordInfo
-	39, // 24: whence.v1.DamagedRange.range:type_name -> whence.v1.OffsetRange
-	23, // 25: whence.v1.AppendRequest.entries:type_name -> whence.v1.AppendEntry
-	24, // 26: whence.v1.AppendEntry.records:type_name -> whence.v1.RecordData
-	0,  // 27: whence.v1.AppendEntry.compression:type_name -> whence.v1.Compression
-	25, // 28: whence.v1.RecordData.headers:type_name -> whence.v1.RecordHeader
-	27, // 29: whence.v1.AppendResponse.results:type_name -> whence.v1.AppendResult
-	39, // 30: whence.v1.AppendResult.range:type_name -> whence.v1.OffsetRange
-	37, // 31: whence.v1.AppendResult.error:type_name -> whence.v1.PartitionError
-	40, // 32: whence.v1.ReadRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	30, // 33: whence.v1.ReadResponse.records:type_name -> whence.v1.ReadRecord
-	41, // 34: whence.v1.ReadResponse.bounds:type_name -> whence.v1.LogBounds
-	38, // 35: whence.v1.ReadRecord.info:type_name -> whence.v1.RecordInfo
-	25, // 36: whence.v1.ReadRecord.headers:type_name -> whence.v1.RecordHeader
-	32, // 37: whence.v1.TrimLogRequest.entries:type_name -> whence.v1.TrimEntry
-	34, // 38: whence.v1.TrimLogResponse.results:type_name -> whence.v1.TrimResult
-	37, // 39: whence.v1.TrimResult.error:type_name -> whence.v1.PartitionError
-	4,  // 40: whence.v1.LogService.CreateTopic:input_type -> whence.v1.CreateTopicRequest
-	6,  // 41: whence.v1.LogService.DeleteTopic:input_type -> whence.v1.DeleteTopicRequest
-	8,  // 42: whence.v1.LogService.ListTopics:input_type -> whence.v1.ListTopicsRequest
-	12, // 43: whence.v1.LogService.DescribeTopic:input_type -> whence.v1.DescribeTopicRequest
-	22, // 44: whence.v1.LogService.Append:input_type -> whence.v1.AppendRequest
-	28, // 45: whence.v1.LogService.Read:input_type -> whence.v1.ReadRequest
-	31, // 46: whence.v1.LogService.TrimLog:input_type -> whence.v1.TrimLogRequest
-	5,  // 47: whence.v1.LogService.CreateTopic:output_type -> whence.v1.CreateTopicResponse
-	7,  // 48: whence.v1.LogService.DeleteTopic:output_type -> whence.v1.DeleteTopicResponse
-	9,  // 49: whence.v1.LogService.ListTopics:output_type -> whence.v1.ListTopicsResponse
-	13, // 50: whence.v1.LogService.DescribeTopic:output_type -> whence.v1.DescribeTopicResponse
-	26, // 51: whence.v1.LogService.Append:output_type -> whence.v1.AppendResponse
-	29, // 52: whence.v1.LogService.Read:output_type -> whence.v1.ReadResponse
-	33, // 53: whence.v1.LogService.TrimLog:output_type -> whence.v1.TrimLogResponse
-	47, // [47:54] is the sub-list for method output_type
-	40, // [40:47] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	18, // 9: whence.v1.PartitionDescription.timestamps:type_name -> whence.v1.TimestampHealth
+	21, // 10: whence.v1.PartitionDescription.damages:type_name -> whence.v1.DamagedRange
+	22, // 11: whence.v1.PartitionDescription.segments:type_name -> whence.v1.SegmentDescription
+	38, // 12: whence.v1.PartitionDescription.error:type_name -> whence.v1.PartitionError
+	17, // 13: whence.v1.PartitionDescription.preload:type_name -> whence.v1.PreloadState
+	19, // 14: whence.v1.PartitionDescription.timestamp_report:type_name -> whence.v1.TimestampReport
+	16, // 15: whence.v1.PartitionDescription.index:type_name -> whence.v1.IndexStatus
+	15, // 16: whence.v1.PartitionDescription.replicas:type_name -> whence.v1.ReplicaDescription
+	16, // 17: whence.v1.ReplicaDescription.index:type_name -> whence.v1.IndexStatus
+	2,  // 18: whence.v1.IndexStatus.state:type_name -> whence.v1.IndexState
+	20, // 19: whence.v1.TimestampReport.future:type_name -> whence.v1.UnusualRecords
+	20, // 20: whence.v1.TimestampReport.missing:type_name -> whence.v1.UnusualRecords
+	20, // 21: whence.v1.TimestampReport.disordered:type_name -> whence.v1.UnusualRecords
+	3,  // 22: whence.v1.TimestampReport.effects:type_name -> whence.v1.TimestampEffect
+	38, // 23: whence.v1.TimestampReport.error:type_name -> whence.v1.PartitionError
+	39, // 24: whence.v1.UnusualRecords.first:type_name -> whence.v1.RecordInfo
+	39, // 25: whence.v1.UnusualRecords.last:type_name -> whence.v1.RecordInfo
+	40, // 26: whence.v1.DamagedRange.range:type_name -> whence.v1.OffsetRange
+	24, // 27: whence.v1.AppendRequest.entries:type_name -> whence.v1.AppendEntry
+	25, // 28: whence.v1.AppendEntry.records:type_name -> whence.v1.RecordData
+	0,  // 29: whence.v1.AppendEntry.compression:type_name -> whence.v1.Compression
+	26, // 30: whence.v1.RecordData.headers:type_name -> whence.v1.RecordHeader
+	28, // 31: whence.v1.AppendResponse.results:type_name -> whence.v1.AppendResult
+	40, // 32: whence.v1.AppendResult.range:type_name -> whence.v1.OffsetRange
+	38, // 33: whence.v1.AppendResult.error:type_name -> whence.v1.PartitionError
+	41, // 34: whence.v1.ReadRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	31, // 35: whence.v1.ReadResponse.records:type_name -> whence.v1.ReadRecord
+	42, // 36: whence.v1.ReadResponse.bounds:type_name -> whence.v1.LogBounds
+	39, // 37: whence.v1.ReadRecord.info:type_name -> whence.v1.RecordInfo
+	26, // 38: whence.v1.ReadRecord.headers:type_name -> whence.v1.RecordHeader
+	33, // 39: whence.v1.TrimLogRequest.entries:type_name -> whence.v1.TrimEntry
+	35, // 40: whence.v1.TrimLogResponse.results:type_name -> whence.v1.TrimResult
+	38, // 41: whence.v1.TrimResult.error:type_name -> whence.v1.PartitionError
+	4,  // 42: whence.v1.LogService.CreateTopic:input_type -> whence.v1.CreateTopicRequest
+	6,  // 43: whence.v1.LogService.DeleteTopic:input_type -> whence.v1.DeleteTopicRequest
+	8,  // 44: whence.v1.LogService.ListTopics:input_type -> whence.v1.ListTopicsRequest
+	12, // 45: whence.v1.LogService.DescribeTopic:input_type -> whence.v1.DescribeTopicRequest
+	23, // 46: whence.v1.LogService.Append:input_type -> whence.v1.AppendRequest
+	29, // 47: whence.v1.LogService.Read:input_type -> whence.v1.ReadRequest
+	32, // 48: whence.v1.LogService.TrimLog:input_type -> whence.v1.TrimLogRequest
+	5,  // 49: whence.v1.LogService.CreateTopic:output_type -> whence.v1.CreateTopicResponse
+	7,  // 50: whence.v1.LogService.DeleteTopic:output_type -> whence.v1.DeleteTopicResponse
+	9,  // 51: whence.v1.LogService.ListTopics:output_type -> whence.v1.ListTopicsResponse
+	13, // 52: whence.v1.LogService.DescribeTopic:output_type -> whence.v1.DescribeTopicResponse
+	27, // 53: whence.v1.LogService.Append:output_type -> whence.v1.AppendResponse
+	30, // 54: whence.v1.LogService.Read:output_type -> whence.v1.ReadResponse
+	34, // 55: whence.v1.LogService.TrimLog:output_type -> whence.v1.TrimLogResponse
+	49, // [49:56] is the sub-list for method output_type
+	42, // [42:49] is the sub-list for method input_type
+	42, // [42:42] is the sub-list for extension type_name
+	42, // [42:42] is the sub-list for extension extendee
+	0,  // [0:42] is the sub-list for field type_name
 }
 
 func init() { file_whence_v1_log_service_proto_init() }
@@ -2898,22 +3001,23 @@ func file_whence_v1_log_service_proto_init() {
 	file_whence_v1_log_service_proto_msgTypes[0].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[10].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[11].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[13].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[12].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[14].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[17].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[20].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[15].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[18].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[21].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[24].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[26].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[28].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[30].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[22].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[25].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[27].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[29].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[31].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_whence_v1_log_service_proto_rawDesc), len(file_whence_v1_log_service_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   33,
+			NumMessages:   34,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

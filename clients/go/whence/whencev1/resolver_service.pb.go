@@ -459,7 +459,10 @@ type ResolveTimestampRequest struct {
 	// partition leader first, or fails. 0 confirms every result. Unset: the server's limit.
 	MaxStalenessMs *int64 `protobuf:"varint,6,opt,name=max_staleness_ms,json=maxStalenessMs,proto3,oneof" json:"max_staleness_ms,omitempty"`
 	// Limits scans outside the indexed range of a Kafka source.
-	Scan          *ScanOptions `protobuf:"bytes,7,opt,name=scan,proto3" json:"scan,omitempty"`
+	Scan *ScanOptions `protobuf:"bytes,7,opt,name=scan,proto3" json:"scan,omitempty"`
+	// Returns each query's results in columns instead of answers. Columns decode much faster for many
+	// partitions. A server that predates this field returns answers.
+	Columnar      bool `protobuf:"varint,8,opt,name=columnar,proto3" json:"columnar,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -541,6 +544,13 @@ func (x *ResolveTimestampRequest) GetScan() *ScanOptions {
 		return x.Scan
 	}
 	return nil
+}
+
+func (x *ResolveTimestampRequest) GetColumnar() bool {
+	if x != nil {
+		return x.Columnar
+	}
+	return false
 }
 
 // A query for one position in partitions of one topic.
@@ -697,7 +707,9 @@ type TimestampQueryResult struct {
 	// ascending order.
 	Answers []*TimestampAnswer `protobuf:"bytes,6,rep,name=answers,proto3" json:"answers,omitempty"`
 	// Set if the whole query failed. In that case answers is empty.
-	Error         *PartitionError `protobuf:"bytes,7,opt,name=error,proto3" json:"error,omitempty"`
+	Error *PartitionError `protobuf:"bytes,7,opt,name=error,proto3" json:"error,omitempty"`
+	// Replaces answers if the request set columnar. Unset if the whole query failed.
+	Columns       *TimestampColumns `protobuf:"bytes,8,opt,name=columns,proto3" json:"columns,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -781,6 +793,297 @@ func (x *TimestampQueryResult) GetError() *PartitionError {
 	return nil
 }
 
+func (x *TimestampQueryResult) GetColumns() *TimestampColumns {
+	if x != nil {
+		return x.Columns
+	}
+	return nil
+}
+
+// The results of one query as parallel arrays, in the order of answers. Each element has the meaning
+// of the TimestampAnswer or RecordInfo field of the same name. A number that would be unset is -1.
+type TimestampColumns struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The partitions.
+	Partition []int32 `protobuf:"varint,1,rep,packed,name=partition,proto3" json:"partition,omitempty"`
+	// The outcomes. Check the outcome before using an offset.
+	Outcome []Outcome `protobuf:"varint,2,rep,packed,name=outcome,proto3,enum=whence.v1.Outcome" json:"outcome,omitempty"`
+	// The resolved offsets.
+	Offset []int64 `protobuf:"zigzag64,3,rep,packed,name=offset,proto3" json:"offset,omitempty"`
+	// The offsets of the first visible records at or after the resolved offsets.
+	RecordOffset []int64 `protobuf:"zigzag64,4,rep,packed,name=record_offset,json=recordOffset,proto3" json:"record_offset,omitempty"`
+	// The timestamps of those records, in epoch milliseconds.
+	TimestampMs []int64 `protobuf:"zigzag64,5,rep,packed,name=timestamp_ms,json=timestampMs,proto3" json:"timestamp_ms,omitempty"`
+	// The timestamp types of those records.
+	TimestampType []TimestampType `protobuf:"varint,6,rep,packed,name=timestamp_type,json=timestampType,proto3,enum=whence.v1.TimestampType" json:"timestamp_type,omitempty"`
+	// The leader epochs of those records.
+	LeaderEpoch []int32 `protobuf:"zigzag32,7,rep,packed,name=leader_epoch,json=leaderEpoch,proto3" json:"leader_epoch,omitempty"`
+	// The log start offsets.
+	LogStartOffset []int64 `protobuf:"zigzag64,8,rep,packed,name=log_start_offset,json=logStartOffset,proto3" json:"log_start_offset,omitempty"`
+	// The end offsets for the isolation level.
+	EndOffset []int64 `protobuf:"zigzag64,9,rep,packed,name=end_offset,json=endOffset,proto3" json:"end_offset,omitempty"`
+	// Whether deleted records could have changed each result.
+	StartCut []bool `protobuf:"varint,10,rep,packed,name=start_cut,json=startCut,proto3" json:"start_cut,omitempty"`
+	// The boundaries for all_after. Empty for other positions.
+	BoundaryOffset []int64 `protobuf:"zigzag64,11,rep,packed,name=boundary_offset,json=boundaryOffset,proto3" json:"boundary_offset,omitempty"`
+	// The data that each result was computed from.
+	Origin []Origin `protobuf:"varint,12,rep,packed,name=origin,proto3,enum=whence.v1.Origin" json:"origin,omitempty"`
+	// Milliseconds since each log was last known to be complete.
+	StalenessMs []int64 `protobuf:"zigzag64,13,rep,packed,name=staleness_ms,json=stalenessMs,proto3" json:"staleness_ms,omitempty"`
+	// One entry per FAILED outcome, by ascending index.
+	Errors []*IndexedError `protobuf:"bytes,14,rep,name=errors,proto3" json:"errors,omitempty"`
+	// One entry per result that is not proven to be exact, by ascending index. Empty unless the
+	// request set scan.allow_bounded.
+	Bounded       []*IndexedBound `protobuf:"bytes,15,rep,name=bounded,proto3" json:"bounded,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TimestampColumns) Reset() {
+	*x = TimestampColumns{}
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TimestampColumns) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TimestampColumns) ProtoMessage() {}
+
+func (x *TimestampColumns) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TimestampColumns.ProtoReflect.Descriptor instead.
+func (*TimestampColumns) Descriptor() ([]byte, []int) {
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *TimestampColumns) GetPartition() []int32 {
+	if x != nil {
+		return x.Partition
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetOutcome() []Outcome {
+	if x != nil {
+		return x.Outcome
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetOffset() []int64 {
+	if x != nil {
+		return x.Offset
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetRecordOffset() []int64 {
+	if x != nil {
+		return x.RecordOffset
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetTimestampMs() []int64 {
+	if x != nil {
+		return x.TimestampMs
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetTimestampType() []TimestampType {
+	if x != nil {
+		return x.TimestampType
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetLeaderEpoch() []int32 {
+	if x != nil {
+		return x.LeaderEpoch
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetLogStartOffset() []int64 {
+	if x != nil {
+		return x.LogStartOffset
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetEndOffset() []int64 {
+	if x != nil {
+		return x.EndOffset
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetStartCut() []bool {
+	if x != nil {
+		return x.StartCut
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetBoundaryOffset() []int64 {
+	if x != nil {
+		return x.BoundaryOffset
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetOrigin() []Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetStalenessMs() []int64 {
+	if x != nil {
+		return x.StalenessMs
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetErrors() []*IndexedError {
+	if x != nil {
+		return x.Errors
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetBounded() []*IndexedBound {
+	if x != nil {
+		return x.Bounded
+	}
+	return nil
+}
+
+// The error of one element of TimestampColumns.
+type IndexedError struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The zero-based index in the arrays.
+	Index int32 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	// The error.
+	Error         *PartitionError `protobuf:"bytes,2,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IndexedError) Reset() {
+	*x = IndexedError{}
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IndexedError) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IndexedError) ProtoMessage() {}
+
+func (x *IndexedError) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IndexedError.ProtoReflect.Descriptor instead.
+func (*IndexedError) Descriptor() ([]byte, []int) {
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *IndexedError) GetIndex() int32 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *IndexedError) GetError() *PartitionError {
+	if x != nil {
+		return x.Error
+	}
+	return nil
+}
+
+// Marks one element of TimestampColumns as not proven to be exact.
+type IndexedBound struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The zero-based index in the arrays.
+	Index int32 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	// What remains to be searched.
+	Bounded       *BoundedResult `protobuf:"bytes,2,opt,name=bounded,proto3" json:"bounded,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IndexedBound) Reset() {
+	*x = IndexedBound{}
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IndexedBound) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IndexedBound) ProtoMessage() {}
+
+func (x *IndexedBound) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IndexedBound.ProtoReflect.Descriptor instead.
+func (*IndexedBound) Descriptor() ([]byte, []int) {
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *IndexedBound) GetIndex() int32 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *IndexedBound) GetBounded() *BoundedResult {
+	if x != nil {
+		return x.Bounded
+	}
+	return nil
+}
+
 // The result for one partition.
 type TimestampAnswer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -822,7 +1125,7 @@ type TimestampAnswer struct {
 
 func (x *TimestampAnswer) Reset() {
 	*x = TimestampAnswer{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[8]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -834,7 +1137,7 @@ func (x *TimestampAnswer) String() string {
 func (*TimestampAnswer) ProtoMessage() {}
 
 func (x *TimestampAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[8]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -847,7 +1150,7 @@ func (x *TimestampAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TimestampAnswer.ProtoReflect.Descriptor instead.
 func (*TimestampAnswer) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{8}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *TimestampAnswer) GetPartition() int32 {
@@ -954,7 +1257,7 @@ type StreamResolveTimestampRequest struct {
 
 func (x *StreamResolveTimestampRequest) Reset() {
 	*x = StreamResolveTimestampRequest{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[9]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -966,7 +1269,7 @@ func (x *StreamResolveTimestampRequest) String() string {
 func (*StreamResolveTimestampRequest) ProtoMessage() {}
 
 func (x *StreamResolveTimestampRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[9]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -979,7 +1282,7 @@ func (x *StreamResolveTimestampRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamResolveTimestampRequest.ProtoReflect.Descriptor instead.
 func (*StreamResolveTimestampRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{9}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *StreamResolveTimestampRequest) GetTag() uint64 {
@@ -1014,7 +1317,7 @@ type StreamResolveTimestampResponse struct {
 
 func (x *StreamResolveTimestampResponse) Reset() {
 	*x = StreamResolveTimestampResponse{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[10]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1026,7 +1329,7 @@ func (x *StreamResolveTimestampResponse) String() string {
 func (*StreamResolveTimestampResponse) ProtoMessage() {}
 
 func (x *StreamResolveTimestampResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[10]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1039,7 +1342,7 @@ func (x *StreamResolveTimestampResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamResolveTimestampResponse.ProtoReflect.Descriptor instead.
 func (*StreamResolveTimestampResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{10}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *StreamResolveTimestampResponse) GetTag() uint64 {
@@ -1111,7 +1414,7 @@ type WatchTimestampRequest struct {
 
 func (x *WatchTimestampRequest) Reset() {
 	*x = WatchTimestampRequest{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[11]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1123,7 +1426,7 @@ func (x *WatchTimestampRequest) String() string {
 func (*WatchTimestampRequest) ProtoMessage() {}
 
 func (x *WatchTimestampRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[11]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1136,7 +1439,7 @@ func (x *WatchTimestampRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchTimestampRequest.ProtoReflect.Descriptor instead.
 func (*WatchTimestampRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{11}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *WatchTimestampRequest) GetSource() string {
@@ -1191,7 +1494,7 @@ type WatchQuery struct {
 
 func (x *WatchQuery) Reset() {
 	*x = WatchQuery{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[12]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1203,7 +1506,7 @@ func (x *WatchQuery) String() string {
 func (*WatchQuery) ProtoMessage() {}
 
 func (x *WatchQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[12]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1216,7 +1519,7 @@ func (x *WatchQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchQuery.ProtoReflect.Descriptor instead.
 func (*WatchQuery) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{12}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *WatchQuery) GetTopic() string {
@@ -1267,7 +1570,7 @@ type WatchTimestampResponse struct {
 
 func (x *WatchTimestampResponse) Reset() {
 	*x = WatchTimestampResponse{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[13]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1279,7 +1582,7 @@ func (x *WatchTimestampResponse) String() string {
 func (*WatchTimestampResponse) ProtoMessage() {}
 
 func (x *WatchTimestampResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[13]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1292,7 +1595,7 @@ func (x *WatchTimestampResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchTimestampResponse.ProtoReflect.Descriptor instead.
 func (*WatchTimestampResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{13}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *WatchTimestampResponse) GetServerTimeMs() int64 {
@@ -1392,7 +1695,7 @@ type WatchStarted struct {
 
 func (x *WatchStarted) Reset() {
 	*x = WatchStarted{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[14]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1404,7 +1707,7 @@ func (x *WatchStarted) String() string {
 func (*WatchStarted) ProtoMessage() {}
 
 func (x *WatchStarted) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[14]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1417,7 +1720,7 @@ func (x *WatchStarted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchStarted.ProtoReflect.Descriptor instead.
 func (*WatchStarted) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{14}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *WatchStarted) GetSource() string {
@@ -1456,7 +1759,7 @@ type WatchedPartition struct {
 
 func (x *WatchedPartition) Reset() {
 	*x = WatchedPartition{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[15]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1468,7 +1771,7 @@ func (x *WatchedPartition) String() string {
 func (*WatchedPartition) ProtoMessage() {}
 
 func (x *WatchedPartition) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[15]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1481,7 +1784,7 @@ func (x *WatchedPartition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchedPartition.ProtoReflect.Descriptor instead.
 func (*WatchedPartition) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{15}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *WatchedPartition) GetQueryIndex() int32 {
@@ -1520,7 +1823,7 @@ type WatchProgress struct {
 
 func (x *WatchProgress) Reset() {
 	*x = WatchProgress{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[16]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1532,7 +1835,7 @@ func (x *WatchProgress) String() string {
 func (*WatchProgress) ProtoMessage() {}
 
 func (x *WatchProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[16]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1545,7 +1848,7 @@ func (x *WatchProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchProgress.ProtoReflect.Descriptor instead.
 func (*WatchProgress) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{16}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *WatchProgress) GetReachedCount() int32 {
@@ -1582,7 +1885,7 @@ type WatchDone struct {
 
 func (x *WatchDone) Reset() {
 	*x = WatchDone{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[17]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1594,7 +1897,7 @@ func (x *WatchDone) String() string {
 func (*WatchDone) ProtoMessage() {}
 
 func (x *WatchDone) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[17]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1607,7 +1910,7 @@ func (x *WatchDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchDone.ProtoReflect.Descriptor instead.
 func (*WatchDone) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{17}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *WatchDone) GetReachedCount() int32 {
@@ -1645,7 +1948,7 @@ type ResolveWindowRequest struct {
 
 func (x *ResolveWindowRequest) Reset() {
 	*x = ResolveWindowRequest{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[18]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1657,7 +1960,7 @@ func (x *ResolveWindowRequest) String() string {
 func (*ResolveWindowRequest) ProtoMessage() {}
 
 func (x *ResolveWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[18]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1670,7 +1973,7 @@ func (x *ResolveWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResolveWindowRequest.ProtoReflect.Descriptor instead.
 func (*ResolveWindowRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{18}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ResolveWindowRequest) GetSource() string {
@@ -1734,7 +2037,7 @@ type WindowQuery struct {
 
 func (x *WindowQuery) Reset() {
 	*x = WindowQuery{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[19]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1746,7 +2049,7 @@ func (x *WindowQuery) String() string {
 func (*WindowQuery) ProtoMessage() {}
 
 func (x *WindowQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[19]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1759,7 +2062,7 @@ func (x *WindowQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowQuery.ProtoReflect.Descriptor instead.
 func (*WindowQuery) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{19}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *WindowQuery) GetTopic() string {
@@ -1812,7 +2115,7 @@ type ResolveWindowResponse struct {
 
 func (x *ResolveWindowResponse) Reset() {
 	*x = ResolveWindowResponse{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[20]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1824,7 +2127,7 @@ func (x *ResolveWindowResponse) String() string {
 func (*ResolveWindowResponse) ProtoMessage() {}
 
 func (x *ResolveWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[20]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1837,7 +2140,7 @@ func (x *ResolveWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResolveWindowResponse.ProtoReflect.Descriptor instead.
 func (*ResolveWindowResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{20}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ResolveWindowResponse) GetSource() string {
@@ -1885,7 +2188,7 @@ type WindowQueryResult struct {
 
 func (x *WindowQueryResult) Reset() {
 	*x = WindowQueryResult{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[21]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1897,7 +2200,7 @@ func (x *WindowQueryResult) String() string {
 func (*WindowQueryResult) ProtoMessage() {}
 
 func (x *WindowQueryResult) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[21]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1910,7 +2213,7 @@ func (x *WindowQueryResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowQueryResult.ProtoReflect.Descriptor instead.
 func (*WindowQueryResult) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{21}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *WindowQueryResult) GetQueryIndex() int32 {
@@ -1998,7 +2301,7 @@ type WindowAnswer struct {
 
 func (x *WindowAnswer) Reset() {
 	*x = WindowAnswer{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[22]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2010,7 +2313,7 @@ func (x *WindowAnswer) String() string {
 func (*WindowAnswer) ProtoMessage() {}
 
 func (x *WindowAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[22]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2023,7 +2326,7 @@ func (x *WindowAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowAnswer.ProtoReflect.Descriptor instead.
 func (*WindowAnswer) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{22}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *WindowAnswer) GetPartition() int32 {
@@ -2137,7 +2440,7 @@ type ResolveOffsetRequest struct {
 
 func (x *ResolveOffsetRequest) Reset() {
 	*x = ResolveOffsetRequest{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[23]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2149,7 +2452,7 @@ func (x *ResolveOffsetRequest) String() string {
 func (*ResolveOffsetRequest) ProtoMessage() {}
 
 func (x *ResolveOffsetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[23]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2162,7 +2465,7 @@ func (x *ResolveOffsetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResolveOffsetRequest.ProtoReflect.Descriptor instead.
 func (*ResolveOffsetRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{23}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ResolveOffsetRequest) GetSource() string {
@@ -2215,7 +2518,7 @@ type OffsetQuery struct {
 
 func (x *OffsetQuery) Reset() {
 	*x = OffsetQuery{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[24]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2227,7 +2530,7 @@ func (x *OffsetQuery) String() string {
 func (*OffsetQuery) ProtoMessage() {}
 
 func (x *OffsetQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[24]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2240,7 +2543,7 @@ func (x *OffsetQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OffsetQuery.ProtoReflect.Descriptor instead.
 func (*OffsetQuery) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{24}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *OffsetQuery) GetTopic() string {
@@ -2279,7 +2582,7 @@ type ResolveOffsetResponse struct {
 
 func (x *ResolveOffsetResponse) Reset() {
 	*x = ResolveOffsetResponse{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[25]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2291,7 +2594,7 @@ func (x *ResolveOffsetResponse) String() string {
 func (*ResolveOffsetResponse) ProtoMessage() {}
 
 func (x *ResolveOffsetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[25]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2304,7 +2607,7 @@ func (x *ResolveOffsetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResolveOffsetResponse.ProtoReflect.Descriptor instead.
 func (*ResolveOffsetResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{25}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ResolveOffsetResponse) GetSource() string {
@@ -2349,7 +2652,7 @@ type OffsetQueryResult struct {
 
 func (x *OffsetQueryResult) Reset() {
 	*x = OffsetQueryResult{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[26]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2361,7 +2664,7 @@ func (x *OffsetQueryResult) String() string {
 func (*OffsetQueryResult) ProtoMessage() {}
 
 func (x *OffsetQueryResult) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[26]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2374,7 +2677,7 @@ func (x *OffsetQueryResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OffsetQueryResult.ProtoReflect.Descriptor instead.
 func (*OffsetQueryResult) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{26}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *OffsetQueryResult) GetQueryIndex() int32 {
@@ -2446,7 +2749,7 @@ type OffsetAnswer struct {
 
 func (x *OffsetAnswer) Reset() {
 	*x = OffsetAnswer{}
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[27]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2458,7 +2761,7 @@ func (x *OffsetAnswer) String() string {
 func (*OffsetAnswer) ProtoMessage() {}
 
 func (x *OffsetAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_resolver_service_proto_msgTypes[27]
+	mi := &file_whence_v1_resolver_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2471,7 +2774,7 @@ func (x *OffsetAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OffsetAnswer.ProtoReflect.Descriptor instead.
 func (*OffsetAnswer) Descriptor() ([]byte, []int) {
-	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{27}
+	return file_whence_v1_resolver_service_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *OffsetAnswer) GetOffset() int64 {
@@ -2554,7 +2857,7 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x04kind\"\x12\n" +
 	"\x10EarliestPosition\"\x10\n" +
 	"\x0eLatestPosition\"\x16\n" +
-	"\x14MaxTimestampPosition\"\xe7\x02\n" +
+	"\x14MaxTimestampPosition\"\x83\x03\n" +
 	"\x17ResolveTimestampRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12B\n" +
 	"\x0fisolation_level\x18\x02 \x01(\x0e2\x19.whence.v1.IsolationLevelR\x0eisolationLevel\x12,\n" +
@@ -2563,7 +2866,8 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\n" +
 	"local_only\x18\x05 \x01(\bR\tlocalOnly\x12-\n" +
 	"\x10max_staleness_ms\x18\x06 \x01(\x03H\x00R\x0emaxStalenessMs\x88\x01\x01\x12*\n" +
-	"\x04scan\x18\a \x01(\v2\x16.whence.v1.ScanOptionsR\x04scanB\x13\n" +
+	"\x04scan\x18\a \x01(\v2\x16.whence.v1.ScanOptionsR\x04scan\x12\x1a\n" +
+	"\bcolumnar\x18\b \x01(\bR\bcolumnarB\x13\n" +
 	"\x11_max_staleness_ms\"\xcd\x01\n" +
 	"\x0eTimestampQuery\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1e\n" +
@@ -2576,7 +2880,7 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x18ResolveTimestampResponse\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12$\n" +
 	"\x0eserver_time_ms\x18\x02 \x01(\x03R\fserverTimeMs\x129\n" +
-	"\aresults\x18\x03 \x03(\v2\x1f.whence.v1.TimestampQueryResultR\aresults\"\x81\x03\n" +
+	"\aresults\x18\x03 \x03(\v2\x1f.whence.v1.TimestampQueryResultR\aresults\"\xb8\x03\n" +
 	"\x14TimestampQueryResult\x12\x1f\n" +
 	"\vquery_index\x18\x01 \x01(\x05R\n" +
 	"queryIndex\x12\x14\n" +
@@ -2585,9 +2889,34 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x13target_timestamp_ms\x18\x04 \x01(\x03H\x00R\x11targetTimestampMs\x88\x01\x01\x12,\n" +
 	"\x0fpartition_count\x18\x05 \x01(\x05H\x01R\x0epartitionCount\x88\x01\x01\x124\n" +
 	"\aanswers\x18\x06 \x03(\v2\x1a.whence.v1.TimestampAnswerR\aanswers\x12/\n" +
-	"\x05error\x18\a \x01(\v2\x19.whence.v1.PartitionErrorR\x05errorB\x16\n" +
+	"\x05error\x18\a \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x125\n" +
+	"\acolumns\x18\b \x01(\v2\x1b.whence.v1.TimestampColumnsR\acolumnsB\x16\n" +
 	"\x14_target_timestamp_msB\x12\n" +
-	"\x10_partition_count\"\xeb\x04\n" +
+	"\x10_partition_count\"\xe3\x04\n" +
+	"\x10TimestampColumns\x12\x1c\n" +
+	"\tpartition\x18\x01 \x03(\x05R\tpartition\x12,\n" +
+	"\aoutcome\x18\x02 \x03(\x0e2\x12.whence.v1.OutcomeR\aoutcome\x12\x16\n" +
+	"\x06offset\x18\x03 \x03(\x12R\x06offset\x12#\n" +
+	"\rrecord_offset\x18\x04 \x03(\x12R\frecordOffset\x12!\n" +
+	"\ftimestamp_ms\x18\x05 \x03(\x12R\vtimestampMs\x12?\n" +
+	"\x0etimestamp_type\x18\x06 \x03(\x0e2\x18.whence.v1.TimestampTypeR\rtimestampType\x12!\n" +
+	"\fleader_epoch\x18\a \x03(\x11R\vleaderEpoch\x12(\n" +
+	"\x10log_start_offset\x18\b \x03(\x12R\x0elogStartOffset\x12\x1d\n" +
+	"\n" +
+	"end_offset\x18\t \x03(\x12R\tendOffset\x12\x1b\n" +
+	"\tstart_cut\x18\n" +
+	" \x03(\bR\bstartCut\x12'\n" +
+	"\x0fboundary_offset\x18\v \x03(\x12R\x0eboundaryOffset\x12)\n" +
+	"\x06origin\x18\f \x03(\x0e2\x11.whence.v1.OriginR\x06origin\x12!\n" +
+	"\fstaleness_ms\x18\r \x03(\x12R\vstalenessMs\x12/\n" +
+	"\x06errors\x18\x0e \x03(\v2\x17.whence.v1.IndexedErrorR\x06errors\x121\n" +
+	"\abounded\x18\x0f \x03(\v2\x17.whence.v1.IndexedBoundR\abounded\"U\n" +
+	"\fIndexedError\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\x05R\x05index\x12/\n" +
+	"\x05error\x18\x02 \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\"X\n" +
+	"\fIndexedBound\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\x05R\x05index\x122\n" +
+	"\abounded\x18\x02 \x01(\v2\x18.whence.v1.BoundedResultR\abounded\"\xeb\x04\n" +
 	"\x0fTimestampAnswer\x12\x1c\n" +
 	"\tpartition\x18\x01 \x01(\x05R\tpartition\x12,\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x12.whence.v1.OutcomeR\aoutcome\x12\x1b\n" +
@@ -2771,7 +3100,7 @@ func file_whence_v1_resolver_service_proto_rawDescGZIP() []byte {
 }
 
 var file_whence_v1_resolver_service_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_whence_v1_resolver_service_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_whence_v1_resolver_service_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
 var file_whence_v1_resolver_service_proto_goTypes = []any{
 	(TieredBoundary)(0),                    // 0: whence.v1.TieredBoundary
 	(PositionKind)(0),                      // 1: whence.v1.PositionKind
@@ -2783,114 +3112,126 @@ var file_whence_v1_resolver_service_proto_goTypes = []any{
 	(*TimestampQuery)(nil),                 // 7: whence.v1.TimestampQuery
 	(*ResolveTimestampResponse)(nil),       // 8: whence.v1.ResolveTimestampResponse
 	(*TimestampQueryResult)(nil),           // 9: whence.v1.TimestampQueryResult
-	(*TimestampAnswer)(nil),                // 10: whence.v1.TimestampAnswer
-	(*StreamResolveTimestampRequest)(nil),  // 11: whence.v1.StreamResolveTimestampRequest
-	(*StreamResolveTimestampResponse)(nil), // 12: whence.v1.StreamResolveTimestampResponse
-	(*WatchTimestampRequest)(nil),          // 13: whence.v1.WatchTimestampRequest
-	(*WatchQuery)(nil),                     // 14: whence.v1.WatchQuery
-	(*WatchTimestampResponse)(nil),         // 15: whence.v1.WatchTimestampResponse
-	(*WatchStarted)(nil),                   // 16: whence.v1.WatchStarted
-	(*WatchedPartition)(nil),               // 17: whence.v1.WatchedPartition
-	(*WatchProgress)(nil),                  // 18: whence.v1.WatchProgress
-	(*WatchDone)(nil),                      // 19: whence.v1.WatchDone
-	(*ResolveWindowRequest)(nil),           // 20: whence.v1.ResolveWindowRequest
-	(*WindowQuery)(nil),                    // 21: whence.v1.WindowQuery
-	(*ResolveWindowResponse)(nil),          // 22: whence.v1.ResolveWindowResponse
-	(*WindowQueryResult)(nil),              // 23: whence.v1.WindowQueryResult
-	(*WindowAnswer)(nil),                   // 24: whence.v1.WindowAnswer
-	(*ResolveOffsetRequest)(nil),           // 25: whence.v1.ResolveOffsetRequest
-	(*OffsetQuery)(nil),                    // 26: whence.v1.OffsetQuery
-	(*ResolveOffsetResponse)(nil),          // 27: whence.v1.ResolveOffsetResponse
-	(*OffsetQueryResult)(nil),              // 28: whence.v1.OffsetQueryResult
-	(*OffsetAnswer)(nil),                   // 29: whence.v1.OffsetAnswer
-	(*TimePoint)(nil),                      // 30: whence.v1.TimePoint
-	(IsolationLevel)(0),                    // 31: whence.v1.IsolationLevel
-	(*ScanOptions)(nil),                    // 32: whence.v1.ScanOptions
-	(*PartitionError)(nil),                 // 33: whence.v1.PartitionError
-	(Outcome)(0),                           // 34: whence.v1.Outcome
-	(*RecordInfo)(nil),                     // 35: whence.v1.RecordInfo
-	(*LogBounds)(nil),                      // 36: whence.v1.LogBounds
-	(Origin)(0),                            // 37: whence.v1.Origin
-	(*BoundedResult)(nil),                  // 38: whence.v1.BoundedResult
-	(*durationpb.Duration)(nil),            // 39: google.protobuf.Duration
-	(*OffsetRange)(nil),                    // 40: whence.v1.OffsetRange
+	(*TimestampColumns)(nil),               // 10: whence.v1.TimestampColumns
+	(*IndexedError)(nil),                   // 11: whence.v1.IndexedError
+	(*IndexedBound)(nil),                   // 12: whence.v1.IndexedBound
+	(*TimestampAnswer)(nil),                // 13: whence.v1.TimestampAnswer
+	(*StreamResolveTimestampRequest)(nil),  // 14: whence.v1.StreamResolveTimestampRequest
+	(*StreamResolveTimestampResponse)(nil), // 15: whence.v1.StreamResolveTimestampResponse
+	(*WatchTimestampRequest)(nil),          // 16: whence.v1.WatchTimestampRequest
+	(*WatchQuery)(nil),                     // 17: whence.v1.WatchQuery
+	(*WatchTimestampResponse)(nil),         // 18: whence.v1.WatchTimestampResponse
+	(*WatchStarted)(nil),                   // 19: whence.v1.WatchStarted
+	(*WatchedPartition)(nil),               // 20: whence.v1.WatchedPartition
+	(*WatchProgress)(nil),                  // 21: whence.v1.WatchProgress
+	(*WatchDone)(nil),                      // 22: whence.v1.WatchDone
+	(*ResolveWindowRequest)(nil),           // 23: whence.v1.ResolveWindowRequest
+	(*WindowQuery)(nil),                    // 24: whence.v1.WindowQuery
+	(*ResolveWindowResponse)(nil),          // 25: whence.v1.ResolveWindowResponse
+	(*WindowQueryResult)(nil),              // 26: whence.v1.WindowQueryResult
+	(*WindowAnswer)(nil),                   // 27: whence.v1.WindowAnswer
+	(*ResolveOffsetRequest)(nil),           // 28: whence.v1.ResolveOffsetRequest
+	(*OffsetQuery)(nil),                    // 29: whence.v1.OffsetQuery
+	(*ResolveOffsetResponse)(nil),          // 30: whence.v1.ResolveOffsetResponse
+	(*OffsetQueryResult)(nil),              // 31: whence.v1.OffsetQueryResult
+	(*OffsetAnswer)(nil),                   // 32: whence.v1.OffsetAnswer
+	(*TimePoint)(nil),                      // 33: whence.v1.TimePoint
+	(IsolationLevel)(0),                    // 34: whence.v1.IsolationLevel
+	(*ScanOptions)(nil),                    // 35: whence.v1.ScanOptions
+	(*PartitionError)(nil),                 // 36: whence.v1.PartitionError
+	(Outcome)(0),                           // 37: whence.v1.Outcome
+	(TimestampType)(0),                     // 38: whence.v1.TimestampType
+	(Origin)(0),                            // 39: whence.v1.Origin
+	(*BoundedResult)(nil),                  // 40: whence.v1.BoundedResult
+	(*RecordInfo)(nil),                     // 41: whence.v1.RecordInfo
+	(*LogBounds)(nil),                      // 42: whence.v1.LogBounds
+	(*durationpb.Duration)(nil),            // 43: google.protobuf.Duration
+	(*OffsetRange)(nil),                    // 44: whence.v1.OffsetRange
 }
 var file_whence_v1_resolver_service_proto_depIdxs = []int32{
-	30, // 0: whence.v1.Position.at_or_after:type_name -> whence.v1.TimePoint
-	30, // 1: whence.v1.Position.at_or_before:type_name -> whence.v1.TimePoint
-	30, // 2: whence.v1.Position.all_after:type_name -> whence.v1.TimePoint
+	33, // 0: whence.v1.Position.at_or_after:type_name -> whence.v1.TimePoint
+	33, // 1: whence.v1.Position.at_or_before:type_name -> whence.v1.TimePoint
+	33, // 2: whence.v1.Position.all_after:type_name -> whence.v1.TimePoint
 	3,  // 3: whence.v1.Position.earliest:type_name -> whence.v1.EarliestPosition
 	4,  // 4: whence.v1.Position.latest:type_name -> whence.v1.LatestPosition
 	5,  // 5: whence.v1.Position.max_timestamp:type_name -> whence.v1.MaxTimestampPosition
 	0,  // 6: whence.v1.Position.tiered_boundary:type_name -> whence.v1.TieredBoundary
-	31, // 7: whence.v1.ResolveTimestampRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	34, // 7: whence.v1.ResolveTimestampRequest.isolation_level:type_name -> whence.v1.IsolationLevel
 	7,  // 8: whence.v1.ResolveTimestampRequest.queries:type_name -> whence.v1.TimestampQuery
-	32, // 9: whence.v1.ResolveTimestampRequest.scan:type_name -> whence.v1.ScanOptions
+	35, // 9: whence.v1.ResolveTimestampRequest.scan:type_name -> whence.v1.ScanOptions
 	2,  // 10: whence.v1.TimestampQuery.position:type_name -> whence.v1.Position
 	9,  // 11: whence.v1.ResolveTimestampResponse.results:type_name -> whence.v1.TimestampQueryResult
 	1,  // 12: whence.v1.TimestampQueryResult.position_kind:type_name -> whence.v1.PositionKind
-	10, // 13: whence.v1.TimestampQueryResult.answers:type_name -> whence.v1.TimestampAnswer
-	33, // 14: whence.v1.TimestampQueryResult.error:type_name -> whence.v1.PartitionError
-	34, // 15: whence.v1.TimestampAnswer.outcome:type_name -> whence.v1.Outcome
-	35, // 16: whence.v1.TimestampAnswer.record:type_name -> whence.v1.RecordInfo
-	36, // 17: whence.v1.TimestampAnswer.bounds:type_name -> whence.v1.LogBounds
-	37, // 18: whence.v1.TimestampAnswer.origin:type_name -> whence.v1.Origin
-	33, // 19: whence.v1.TimestampAnswer.error:type_name -> whence.v1.PartitionError
-	38, // 20: whence.v1.TimestampAnswer.bounded:type_name -> whence.v1.BoundedResult
-	6,  // 21: whence.v1.StreamResolveTimestampRequest.request:type_name -> whence.v1.ResolveTimestampRequest
-	8,  // 22: whence.v1.StreamResolveTimestampResponse.response:type_name -> whence.v1.ResolveTimestampResponse
-	33, // 23: whence.v1.StreamResolveTimestampResponse.error:type_name -> whence.v1.PartitionError
-	31, // 24: whence.v1.WatchTimestampRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	14, // 25: whence.v1.WatchTimestampRequest.queries:type_name -> whence.v1.WatchQuery
-	39, // 26: whence.v1.WatchTimestampRequest.progress_interval:type_name -> google.protobuf.Duration
-	30, // 27: whence.v1.WatchQuery.time:type_name -> whence.v1.TimePoint
-	16, // 28: whence.v1.WatchTimestampResponse.started:type_name -> whence.v1.WatchStarted
-	17, // 29: whence.v1.WatchTimestampResponse.partition:type_name -> whence.v1.WatchedPartition
-	18, // 30: whence.v1.WatchTimestampResponse.progress:type_name -> whence.v1.WatchProgress
-	19, // 31: whence.v1.WatchTimestampResponse.done:type_name -> whence.v1.WatchDone
-	10, // 32: whence.v1.WatchedPartition.answer:type_name -> whence.v1.TimestampAnswer
-	31, // 33: whence.v1.ResolveWindowRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	21, // 34: whence.v1.ResolveWindowRequest.queries:type_name -> whence.v1.WindowQuery
-	32, // 35: whence.v1.ResolveWindowRequest.scan:type_name -> whence.v1.ScanOptions
-	30, // 36: whence.v1.WindowQuery.from:type_name -> whence.v1.TimePoint
-	30, // 37: whence.v1.WindowQuery.to:type_name -> whence.v1.TimePoint
-	23, // 38: whence.v1.ResolveWindowResponse.results:type_name -> whence.v1.WindowQueryResult
-	24, // 39: whence.v1.WindowQueryResult.answers:type_name -> whence.v1.WindowAnswer
-	33, // 40: whence.v1.WindowQueryResult.error:type_name -> whence.v1.PartitionError
-	34, // 41: whence.v1.WindowAnswer.outcome:type_name -> whence.v1.Outcome
-	40, // 42: whence.v1.WindowAnswer.range:type_name -> whence.v1.OffsetRange
-	35, // 43: whence.v1.WindowAnswer.first_record:type_name -> whence.v1.RecordInfo
-	35, // 44: whence.v1.WindowAnswer.last_record:type_name -> whence.v1.RecordInfo
-	36, // 45: whence.v1.WindowAnswer.bounds:type_name -> whence.v1.LogBounds
-	37, // 46: whence.v1.WindowAnswer.origin:type_name -> whence.v1.Origin
-	33, // 47: whence.v1.WindowAnswer.error:type_name -> whence.v1.PartitionError
-	38, // 48: whence.v1.WindowAnswer.bounded:type_name -> whence.v1.BoundedResult
-	31, // 49: whence.v1.ResolveOffsetRequest.isolation_level:type_name -> whence.v1.IsolationLevel
-	26, // 50: whence.v1.ResolveOffsetRequest.queries:type_name -> whence.v1.OffsetQuery
-	32, // 51: whence.v1.ResolveOffsetRequest.scan:type_name -> whence.v1.ScanOptions
-	28, // 52: whence.v1.ResolveOffsetResponse.results:type_name -> whence.v1.OffsetQueryResult
-	36, // 53: whence.v1.OffsetQueryResult.bounds:type_name -> whence.v1.LogBounds
-	29, // 54: whence.v1.OffsetQueryResult.answers:type_name -> whence.v1.OffsetAnswer
-	33, // 55: whence.v1.OffsetQueryResult.error:type_name -> whence.v1.PartitionError
-	34, // 56: whence.v1.OffsetAnswer.outcome:type_name -> whence.v1.Outcome
-	35, // 57: whence.v1.OffsetAnswer.record:type_name -> whence.v1.RecordInfo
-	37, // 58: whence.v1.OffsetAnswer.origin:type_name -> whence.v1.Origin
-	33, // 59: whence.v1.OffsetAnswer.error:type_name -> whence.v1.PartitionError
-	6,  // 60: whence.v1.ResolverService.ResolveTimestamp:input_type -> whence.v1.ResolveTimestampRequest
-	11, // 61: whence.v1.ResolverService.StreamResolveTimestamp:input_type -> whence.v1.StreamResolveTimestampRequest
-	13, // 62: whence.v1.ResolverService.WatchTimestamp:input_type -> whence.v1.WatchTimestampRequest
-	20, // 63: whence.v1.ResolverService.ResolveWindow:input_type -> whence.v1.ResolveWindowRequest
-	25, // 64: whence.v1.ResolverService.ResolveOffset:input_type -> whence.v1.ResolveOffsetRequest
-	8,  // 65: whence.v1.ResolverService.ResolveTimestamp:output_type -> whence.v1.ResolveTimestampResponse
-	12, // 66: whence.v1.ResolverService.StreamResolveTimestamp:output_type -> whence.v1.StreamResolveTimestampResponse
-	15, // 67: whence.v1.ResolverService.WatchTimestamp:output_type -> whence.v1.WatchTimestampResponse
-	22, // 68: whence.v1.ResolverService.ResolveWindow:output_type -> whence.v1.ResolveWindowResponse
-	27, // 69: whence.v1.ResolverService.ResolveOffset:output_type -> whence.v1.ResolveOffsetResponse
-	65, // [65:70] is the sub-list for method output_type
-	60, // [60:65] is the sub-list for method input_type
-	60, // [60:60] is the sub-list for extension type_name
-	60, // [60:60] is the sub-list for extension extendee
-	0,  // [0:60] is the sub-list for field type_name
+	13, // 13: whence.v1.TimestampQueryResult.answers:type_name -> whence.v1.TimestampAnswer
+	36, // 14: whence.v1.TimestampQueryResult.error:type_name -> whence.v1.PartitionError
+	10, // 15: whence.v1.TimestampQueryResult.columns:type_name -> whence.v1.TimestampColumns
+	37, // 16: whence.v1.TimestampColumns.outcome:type_name -> whence.v1.Outcome
+	38, // 17: whence.v1.TimestampColumns.timestamp_type:type_name -> whence.v1.TimestampType
+	39, // 18: whence.v1.TimestampColumns.origin:type_name -> whence.v1.Origin
+	11, // 19: whence.v1.TimestampColumns.errors:type_name -> whence.v1.IndexedError
+	12, // 20: whence.v1.TimestampColumns.bounded:type_name -> whence.v1.IndexedBound
+	36, // 21: whence.v1.IndexedError.error:type_name -> whence.v1.PartitionError
+	40, // 22: whence.v1.IndexedBound.bounded:type_name -> whence.v1.BoundedResult
+	37, // 23: whence.v1.TimestampAnswer.outcome:type_name -> whence.v1.Outcome
+	41, // 24: whence.v1.TimestampAnswer.record:type_name -> whence.v1.RecordInfo
+	42, // 25: whence.v1.TimestampAnswer.bounds:type_name -> whence.v1.LogBounds
+	39, // 26: whence.v1.TimestampAnswer.origin:type_name -> whence.v1.Origin
+	36, // 27: whence.v1.TimestampAnswer.error:type_name -> whence.v1.PartitionError
+	40, // 28: whence.v1.TimestampAnswer.bounded:type_name -> whence.v1.BoundedResult
+	6,  // 29: whence.v1.StreamResolveTimestampRequest.request:type_name -> whence.v1.ResolveTimestampRequest
+	8,  // 30: whence.v1.StreamResolveTimestampResponse.response:type_name -> whence.v1.ResolveTimestampResponse
+	36, // 31: whence.v1.StreamResolveTimestampResponse.error:type_name -> whence.v1.PartitionError
+	34, // 32: whence.v1.WatchTimestampRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	17, // 33: whence.v1.WatchTimestampRequest.queries:type_name -> whence.v1.WatchQuery
+	43, // 34: whence.v1.WatchTimestampRequest.progress_interval:type_name -> google.protobuf.Duration
+	33, // 35: whence.v1.WatchQuery.time:type_name -> whence.v1.TimePoint
+	19, // 36: whence.v1.WatchTimestampResponse.started:type_name -> whence.v1.WatchStarted
+	20, // 37: whence.v1.WatchTimestampResponse.partition:type_name -> whence.v1.WatchedPartition
+	21, // 38: whence.v1.WatchTimestampResponse.progress:type_name -> whence.v1.WatchProgress
+	22, // 39: whence.v1.WatchTimestampResponse.done:type_name -> whence.v1.WatchDone
+	13, // 40: whence.v1.WatchedPartition.answer:type_name -> whence.v1.TimestampAnswer
+	34, // 41: whence.v1.ResolveWindowRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	24, // 42: whence.v1.ResolveWindowRequest.queries:type_name -> whence.v1.WindowQuery
+	35, // 43: whence.v1.ResolveWindowRequest.scan:type_name -> whence.v1.ScanOptions
+	33, // 44: whence.v1.WindowQuery.from:type_name -> whence.v1.TimePoint
+	33, // 45: whence.v1.WindowQuery.to:type_name -> whence.v1.TimePoint
+	26, // 46: whence.v1.ResolveWindowResponse.results:type_name -> whence.v1.WindowQueryResult
+	27, // 47: whence.v1.WindowQueryResult.answers:type_name -> whence.v1.WindowAnswer
+	36, // 48: whence.v1.WindowQueryResult.error:type_name -> whence.v1.PartitionError
+	37, // 49: whence.v1.WindowAnswer.outcome:type_name -> whence.v1.Outcome
+	44, // 50: whence.v1.WindowAnswer.range:type_name -> whence.v1.OffsetRange
+	41, // 51: whence.v1.WindowAnswer.first_record:type_name -> whence.v1.RecordInfo
+	41, // 52: whence.v1.WindowAnswer.last_record:type_name -> whence.v1.RecordInfo
+	42, // 53: whence.v1.WindowAnswer.bounds:type_name -> whence.v1.LogBounds
+	39, // 54: whence.v1.WindowAnswer.origin:type_name -> whence.v1.Origin
+	36, // 55: whence.v1.WindowAnswer.error:type_name -> whence.v1.PartitionError
+	40, // 56: whence.v1.WindowAnswer.bounded:type_name -> whence.v1.BoundedResult
+	34, // 57: whence.v1.ResolveOffsetRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	29, // 58: whence.v1.ResolveOffsetRequest.queries:type_name -> whence.v1.OffsetQuery
+	35, // 59: whence.v1.ResolveOffsetRequest.scan:type_name -> whence.v1.ScanOptions
+	31, // 60: whence.v1.ResolveOffsetResponse.results:type_name -> whence.v1.OffsetQueryResult
+	42, // 61: whence.v1.OffsetQueryResult.bounds:type_name -> whence.v1.LogBounds
+	32, // 62: whence.v1.OffsetQueryResult.answers:type_name -> whence.v1.OffsetAnswer
+	36, // 63: whence.v1.OffsetQueryResult.error:type_name -> whence.v1.PartitionError
+	37, // 64: whence.v1.OffsetAnswer.outcome:type_name -> whence.v1.Outcome
+	41, // 65: whence.v1.OffsetAnswer.record:type_name -> whence.v1.RecordInfo
+	39, // 66: whence.v1.OffsetAnswer.origin:type_name -> whence.v1.Origin
+	36, // 67: whence.v1.OffsetAnswer.error:type_name -> whence.v1.PartitionError
+	6,  // 68: whence.v1.ResolverService.ResolveTimestamp:input_type -> whence.v1.ResolveTimestampRequest
+	14, // 69: whence.v1.ResolverService.StreamResolveTimestamp:input_type -> whence.v1.StreamResolveTimestampRequest
+	16, // 70: whence.v1.ResolverService.WatchTimestamp:input_type -> whence.v1.WatchTimestampRequest
+	23, // 71: whence.v1.ResolverService.ResolveWindow:input_type -> whence.v1.ResolveWindowRequest
+	28, // 72: whence.v1.ResolverService.ResolveOffset:input_type -> whence.v1.ResolveOffsetRequest
+	8,  // 73: whence.v1.ResolverService.ResolveTimestamp:output_type -> whence.v1.ResolveTimestampResponse
+	15, // 74: whence.v1.ResolverService.StreamResolveTimestamp:output_type -> whence.v1.StreamResolveTimestampResponse
+	18, // 75: whence.v1.ResolverService.WatchTimestamp:output_type -> whence.v1.WatchTimestampResponse
+	25, // 76: whence.v1.ResolverService.ResolveWindow:output_type -> whence.v1.ResolveWindowResponse
+	30, // 77: whence.v1.ResolverService.ResolveOffset:output_type -> whence.v1.ResolveOffsetResponse
+	73, // [73:78] is the sub-list for method output_type
+	68, // [68:73] is the sub-list for method input_type
+	68, // [68:68] is the sub-list for extension type_name
+	68, // [68:68] is the sub-list for extension extendee
+	0,  // [0:68] is the sub-list for field type_name
 }
 
 func init() { file_whence_v1_resolver_service_proto_init() }
@@ -2911,29 +3252,29 @@ func file_whence_v1_resolver_service_proto_init() {
 	file_whence_v1_resolver_service_proto_msgTypes[4].OneofWrappers = []any{}
 	file_whence_v1_resolver_service_proto_msgTypes[5].OneofWrappers = []any{}
 	file_whence_v1_resolver_service_proto_msgTypes[7].OneofWrappers = []any{}
-	file_whence_v1_resolver_service_proto_msgTypes[8].OneofWrappers = []any{}
-	file_whence_v1_resolver_service_proto_msgTypes[10].OneofWrappers = []any{
+	file_whence_v1_resolver_service_proto_msgTypes[11].OneofWrappers = []any{}
+	file_whence_v1_resolver_service_proto_msgTypes[13].OneofWrappers = []any{
 		(*StreamResolveTimestampResponse_Response)(nil),
 		(*StreamResolveTimestampResponse_Error)(nil),
 	}
-	file_whence_v1_resolver_service_proto_msgTypes[12].OneofWrappers = []any{}
-	file_whence_v1_resolver_service_proto_msgTypes[13].OneofWrappers = []any{
+	file_whence_v1_resolver_service_proto_msgTypes[15].OneofWrappers = []any{}
+	file_whence_v1_resolver_service_proto_msgTypes[16].OneofWrappers = []any{
 		(*WatchTimestampResponse_Started)(nil),
 		(*WatchTimestampResponse_Partition)(nil),
 		(*WatchTimestampResponse_Progress)(nil),
 		(*WatchTimestampResponse_Done)(nil),
 	}
-	file_whence_v1_resolver_service_proto_msgTypes[19].OneofWrappers = []any{}
-	file_whence_v1_resolver_service_proto_msgTypes[21].OneofWrappers = []any{}
 	file_whence_v1_resolver_service_proto_msgTypes[22].OneofWrappers = []any{}
-	file_whence_v1_resolver_service_proto_msgTypes[27].OneofWrappers = []any{}
+	file_whence_v1_resolver_service_proto_msgTypes[24].OneofWrappers = []any{}
+	file_whence_v1_resolver_service_proto_msgTypes[25].OneofWrappers = []any{}
+	file_whence_v1_resolver_service_proto_msgTypes[30].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_whence_v1_resolver_service_proto_rawDesc), len(file_whence_v1_resolver_service_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   28,
+			NumMessages:   31,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -171,7 +171,7 @@ class DescribeTopicResponse(_message.Message):
     def __init__(self, topic: _Optional[_Union[TopicSummary, _Mapping]] = ..., config: _Optional[_Mapping[str, str]] = ..., partitions: _Optional[_Iterable[_Union[PartitionDescription, _Mapping]]] = ...) -> None: ...
 
 class PartitionDescription(_message.Message):
-    __slots__ = ("partition", "log_start_offset", "high_watermark", "last_stable_offset", "size_bytes", "segment_count", "timestamps", "damages", "segments", "error", "preload", "followed_from", "timestamp_report", "index")
+    __slots__ = ("partition", "log_start_offset", "high_watermark", "last_stable_offset", "size_bytes", "segment_count", "timestamps", "damages", "segments", "error", "preload", "followed_from", "timestamp_report", "index", "replicas")
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     LOG_START_OFFSET_FIELD_NUMBER: _ClassVar[int]
     HIGH_WATERMARK_FIELD_NUMBER: _ClassVar[int]
@@ -186,6 +186,7 @@ class PartitionDescription(_message.Message):
     FOLLOWED_FROM_FIELD_NUMBER: _ClassVar[int]
     TIMESTAMP_REPORT_FIELD_NUMBER: _ClassVar[int]
     INDEX_FIELD_NUMBER: _ClassVar[int]
+    REPLICAS_FIELD_NUMBER: _ClassVar[int]
     partition: int
     log_start_offset: int
     high_watermark: int
@@ -200,7 +201,22 @@ class PartitionDescription(_message.Message):
     followed_from: int
     timestamp_report: TimestampReport
     index: IndexStatus
-    def __init__(self, partition: _Optional[int] = ..., log_start_offset: _Optional[int] = ..., high_watermark: _Optional[int] = ..., last_stable_offset: _Optional[int] = ..., size_bytes: _Optional[int] = ..., segment_count: _Optional[int] = ..., timestamps: _Optional[_Union[TimestampHealth, _Mapping]] = ..., damages: _Optional[_Iterable[_Union[DamagedRange, _Mapping]]] = ..., segments: _Optional[_Iterable[_Union[SegmentDescription, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., preload: _Optional[_Union[PreloadState, _Mapping]] = ..., followed_from: _Optional[int] = ..., timestamp_report: _Optional[_Union[TimestampReport, _Mapping]] = ..., index: _Optional[_Union[IndexStatus, _Mapping]] = ...) -> None: ...
+    replicas: _containers.RepeatedCompositeFieldContainer[ReplicaDescription]
+    def __init__(self, partition: _Optional[int] = ..., log_start_offset: _Optional[int] = ..., high_watermark: _Optional[int] = ..., last_stable_offset: _Optional[int] = ..., size_bytes: _Optional[int] = ..., segment_count: _Optional[int] = ..., timestamps: _Optional[_Union[TimestampHealth, _Mapping]] = ..., damages: _Optional[_Iterable[_Union[DamagedRange, _Mapping]]] = ..., segments: _Optional[_Iterable[_Union[SegmentDescription, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., preload: _Optional[_Union[PreloadState, _Mapping]] = ..., followed_from: _Optional[int] = ..., timestamp_report: _Optional[_Union[TimestampReport, _Mapping]] = ..., index: _Optional[_Union[IndexStatus, _Mapping]] = ..., replicas: _Optional[_Iterable[_Union[ReplicaDescription, _Mapping]]] = ...) -> None: ...
+
+class ReplicaDescription(_message.Message):
+    __slots__ = ("node_id", "index", "lag_offset_count", "staleness_ms", "problem")
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    INDEX_FIELD_NUMBER: _ClassVar[int]
+    LAG_OFFSET_COUNT_FIELD_NUMBER: _ClassVar[int]
+    STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
+    PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    node_id: str
+    index: IndexStatus
+    lag_offset_count: int
+    staleness_ms: int
+    problem: str
+    def __init__(self, node_id: _Optional[str] = ..., index: _Optional[_Union[IndexStatus, _Mapping]] = ..., lag_offset_count: _Optional[int] = ..., staleness_ms: _Optional[int] = ..., problem: _Optional[str] = ...) -> None: ...
 
 class IndexStatus(_message.Message):
     __slots__ = ("state", "complete_from_ms", "fetched_offset_count", "remaining_offset_count", "remaining_ms")

@@ -72,7 +72,7 @@ class MaxTimestampPosition(_message.Message):
     def __init__(self) -> None: ...
 
 class ResolveTimestampRequest(_message.Message):
-    __slots__ = ("source", "isolation_level", "allow_unusual_time", "queries", "local_only", "max_staleness_ms", "scan")
+    __slots__ = ("source", "isolation_level", "allow_unusual_time", "queries", "local_only", "max_staleness_ms", "scan", "columnar")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     ALLOW_UNUSUAL_TIME_FIELD_NUMBER: _ClassVar[int]
@@ -80,6 +80,7 @@ class ResolveTimestampRequest(_message.Message):
     LOCAL_ONLY_FIELD_NUMBER: _ClassVar[int]
     MAX_STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
     SCAN_FIELD_NUMBER: _ClassVar[int]
+    COLUMNAR_FIELD_NUMBER: _ClassVar[int]
     source: str
     isolation_level: _common_pb2.IsolationLevel
     allow_unusual_time: bool
@@ -87,7 +88,8 @@ class ResolveTimestampRequest(_message.Message):
     local_only: bool
     max_staleness_ms: int
     scan: _common_pb2.ScanOptions
-    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., queries: _Optional[_Iterable[_Union[TimestampQuery, _Mapping]]] = ..., local_only: _Optional[bool] = ..., max_staleness_ms: _Optional[int] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ...) -> None: ...
+    columnar: bool
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., queries: _Optional[_Iterable[_Union[TimestampQuery, _Mapping]]] = ..., local_only: _Optional[bool] = ..., max_staleness_ms: _Optional[int] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ..., columnar: _Optional[bool] = ...) -> None: ...
 
 class TimestampQuery(_message.Message):
     __slots__ = ("topic", "partitions", "position", "expect_partition_count")
@@ -112,7 +114,7 @@ class ResolveTimestampResponse(_message.Message):
     def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., results: _Optional[_Iterable[_Union[TimestampQueryResult, _Mapping]]] = ...) -> None: ...
 
 class TimestampQueryResult(_message.Message):
-    __slots__ = ("query_index", "topic", "position_kind", "target_timestamp_ms", "partition_count", "answers", "error")
+    __slots__ = ("query_index", "topic", "position_kind", "target_timestamp_ms", "partition_count", "answers", "error", "columns")
     QUERY_INDEX_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     POSITION_KIND_FIELD_NUMBER: _ClassVar[int]
@@ -120,6 +122,7 @@ class TimestampQueryResult(_message.Message):
     PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
     ANSWERS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
+    COLUMNS_FIELD_NUMBER: _ClassVar[int]
     query_index: int
     topic: str
     position_kind: PositionKind
@@ -127,7 +130,58 @@ class TimestampQueryResult(_message.Message):
     partition_count: int
     answers: _containers.RepeatedCompositeFieldContainer[TimestampAnswer]
     error: _common_pb2.PartitionError
-    def __init__(self, query_index: _Optional[int] = ..., topic: _Optional[str] = ..., position_kind: _Optional[_Union[PositionKind, str]] = ..., target_timestamp_ms: _Optional[int] = ..., partition_count: _Optional[int] = ..., answers: _Optional[_Iterable[_Union[TimestampAnswer, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
+    columns: TimestampColumns
+    def __init__(self, query_index: _Optional[int] = ..., topic: _Optional[str] = ..., position_kind: _Optional[_Union[PositionKind, str]] = ..., target_timestamp_ms: _Optional[int] = ..., partition_count: _Optional[int] = ..., answers: _Optional[_Iterable[_Union[TimestampAnswer, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., columns: _Optional[_Union[TimestampColumns, _Mapping]] = ...) -> None: ...
+
+class TimestampColumns(_message.Message):
+    __slots__ = ("partition", "outcome", "offset", "record_offset", "timestamp_ms", "timestamp_type", "leader_epoch", "log_start_offset", "end_offset", "start_cut", "boundary_offset", "origin", "staleness_ms", "errors", "bounded")
+    PARTITION_FIELD_NUMBER: _ClassVar[int]
+    OUTCOME_FIELD_NUMBER: _ClassVar[int]
+    OFFSET_FIELD_NUMBER: _ClassVar[int]
+    RECORD_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
+    TIMESTAMP_TYPE_FIELD_NUMBER: _ClassVar[int]
+    LEADER_EPOCH_FIELD_NUMBER: _ClassVar[int]
+    LOG_START_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    END_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    START_CUT_FIELD_NUMBER: _ClassVar[int]
+    BOUNDARY_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    ORIGIN_FIELD_NUMBER: _ClassVar[int]
+    STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
+    ERRORS_FIELD_NUMBER: _ClassVar[int]
+    BOUNDED_FIELD_NUMBER: _ClassVar[int]
+    partition: _containers.RepeatedScalarFieldContainer[int]
+    outcome: _containers.RepeatedScalarFieldContainer[_common_pb2.Outcome]
+    offset: _containers.RepeatedScalarFieldContainer[int]
+    record_offset: _containers.RepeatedScalarFieldContainer[int]
+    timestamp_ms: _containers.RepeatedScalarFieldContainer[int]
+    timestamp_type: _containers.RepeatedScalarFieldContainer[_common_pb2.TimestampType]
+    leader_epoch: _containers.RepeatedScalarFieldContainer[int]
+    log_start_offset: _containers.RepeatedScalarFieldContainer[int]
+    end_offset: _containers.RepeatedScalarFieldContainer[int]
+    start_cut: _containers.RepeatedScalarFieldContainer[bool]
+    boundary_offset: _containers.RepeatedScalarFieldContainer[int]
+    origin: _containers.RepeatedScalarFieldContainer[_common_pb2.Origin]
+    staleness_ms: _containers.RepeatedScalarFieldContainer[int]
+    errors: _containers.RepeatedCompositeFieldContainer[IndexedError]
+    bounded: _containers.RepeatedCompositeFieldContainer[IndexedBound]
+    def __init__(self, partition: _Optional[_Iterable[int]] = ..., outcome: _Optional[_Iterable[_Union[_common_pb2.Outcome, str]]] = ..., offset: _Optional[_Iterable[int]] = ..., record_offset: _Optional[_Iterable[int]] = ..., timestamp_ms: _Optional[_Iterable[int]] = ..., timestamp_type: _Optional[_Iterable[_Union[_common_pb2.TimestampType, str]]] = ..., leader_epoch: _Optional[_Iterable[int]] = ..., log_start_offset: _Optional[_Iterable[int]] = ..., end_offset: _Optional[_Iterable[int]] = ..., start_cut: _Optional[_Iterable[bool]] = ..., boundary_offset: _Optional[_Iterable[int]] = ..., origin: _Optional[_Iterable[_Union[_common_pb2.Origin, str]]] = ..., staleness_ms: _Optional[_Iterable[int]] = ..., errors: _Optional[_Iterable[_Union[IndexedError, _Mapping]]] = ..., bounded: _Optional[_Iterable[_Union[IndexedBound, _Mapping]]] = ...) -> None: ...
+
+class IndexedError(_message.Message):
+    __slots__ = ("index", "error")
+    INDEX_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    index: int
+    error: _common_pb2.PartitionError
+    def __init__(self, index: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
+
+class IndexedBound(_message.Message):
+    __slots__ = ("index", "bounded")
+    INDEX_FIELD_NUMBER: _ClassVar[int]
+    BOUNDED_FIELD_NUMBER: _ClassVar[int]
+    index: int
+    bounded: _common_pb2.BoundedResult
+    def __init__(self, index: _Optional[int] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ...) -> None: ...
 
 class TimestampAnswer(_message.Message):
     __slots__ = ("partition", "outcome", "offset", "record", "bounds", "distance_ms", "start_cut", "future_timestamp", "boundary_offset", "origin", "staleness_ms", "error", "bounded")

@@ -1,0 +1,75 @@
+from whence.v1 import common_pb2 as _common_pb2
+from google.protobuf.internal import containers as _containers
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from collections.abc import Iterable as _Iterable, Mapping as _Mapping
+from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
+
+DESCRIPTOR: _descriptor.FileDescriptor
+
+class GetHistogramRequest(_message.Message):
+    __slots__ = ("source", "isolation_level", "allow_unusual_time", "topic", "partitions", "to", "bucket_ms", "max_buckets", "local_only")
+    SOURCE_FIELD_NUMBER: _ClassVar[int]
+    ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
+    ALLOW_UNUSUAL_TIME_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    FROM_FIELD_NUMBER: _ClassVar[int]
+    TO_FIELD_NUMBER: _ClassVar[int]
+    BUCKET_MS_FIELD_NUMBER: _ClassVar[int]
+    MAX_BUCKETS_FIELD_NUMBER: _ClassVar[int]
+    LOCAL_ONLY_FIELD_NUMBER: _ClassVar[int]
+    source: str
+    isolation_level: _common_pb2.IsolationLevel
+    allow_unusual_time: bool
+    topic: str
+    partitions: _containers.RepeatedScalarFieldContainer[int]
+    to: _common_pb2.TimePoint
+    bucket_ms: int
+    max_buckets: int
+    local_only: bool
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., to: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., bucket_ms: _Optional[int] = ..., max_buckets: _Optional[int] = ..., local_only: _Optional[bool] = ..., **kwargs) -> None: ...
+
+class GetHistogramResponse(_message.Message):
+    __slots__ = ("source", "server_time_ms", "topic", "partition_count", "from_ms", "to_ms", "bucket_ms", "totals", "incomplete_buckets", "partitions")
+    SOURCE_FIELD_NUMBER: _ClassVar[int]
+    SERVER_TIME_MS_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
+    FROM_MS_FIELD_NUMBER: _ClassVar[int]
+    TO_MS_FIELD_NUMBER: _ClassVar[int]
+    BUCKET_MS_FIELD_NUMBER: _ClassVar[int]
+    TOTALS_FIELD_NUMBER: _ClassVar[int]
+    INCOMPLETE_BUCKETS_FIELD_NUMBER: _ClassVar[int]
+    PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    source: str
+    server_time_ms: int
+    topic: str
+    partition_count: int
+    from_ms: int
+    to_ms: int
+    bucket_ms: int
+    totals: _containers.RepeatedScalarFieldContainer[int]
+    incomplete_buckets: int
+    partitions: _containers.RepeatedCompositeFieldContainer[PartitionHistogram]
+    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., bucket_ms: _Optional[int] = ..., totals: _Optional[_Iterable[int]] = ..., incomplete_buckets: _Optional[int] = ..., partitions: _Optional[_Iterable[_Union[PartitionHistogram, _Mapping]]] = ...) -> None: ...
+
+class PartitionHistogram(_message.Message):
+    __slots__ = ("partition", "counts", "unindexed_buckets", "unindexed", "bounds", "origin", "staleness_ms", "error")
+    PARTITION_FIELD_NUMBER: _ClassVar[int]
+    COUNTS_FIELD_NUMBER: _ClassVar[int]
+    UNINDEXED_BUCKETS_FIELD_NUMBER: _ClassVar[int]
+    UNINDEXED_FIELD_NUMBER: _ClassVar[int]
+    BOUNDS_FIELD_NUMBER: _ClassVar[int]
+    ORIGIN_FIELD_NUMBER: _ClassVar[int]
+    STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    partition: int
+    counts: _containers.RepeatedScalarFieldContainer[int]
+    unindexed_buckets: int
+    unindexed: _common_pb2.OffsetRange
+    bounds: _common_pb2.LogBounds
+    origin: _common_pb2.Origin
+    staleness_ms: int
+    error: _common_pb2.PartitionError
+    def __init__(self, partition: _Optional[int] = ..., counts: _Optional[_Iterable[int]] = ..., unindexed_buckets: _Optional[int] = ..., unindexed: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
