@@ -61,7 +61,8 @@ class ConfiguredSources implements SourcePlan {
 
   private SourceLifecycle followed(String name, KafkaConfig kafka) {
     Path directory = kafka.dir().orElseGet(() -> besideData("-kafka").resolve(name));
-    Following shared = new Following(clock, events, memory, kafkaMetrics, peers);
+    Following shared =
+        new Following(clock, events, memory, kafkaMetrics, peers, config.access().readOnly());
     return new KafkaLifecycle(
         name,
         kafka,

@@ -16,4 +16,9 @@ import java.time.InstantSource;
  * @param peers the other nodes of the cluster
  */
 record Following(
-    InstantSource clock, LogEvents events, LogMemory memory, KafkaMetrics metrics, Peers peers) {}
+    InstantSource clock,
+    LogEvents events,
+    LogMemory memory,
+    KafkaMetrics metrics,
+    Peers peers,
+    boolean readOnly) {}

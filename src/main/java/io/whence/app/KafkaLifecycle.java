@@ -52,6 +52,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private final GroupsConfig groupsConfig;
   private final KafkaMetrics metrics;
   private final Peers peers;
+  private final boolean readOnly;
   private final Path directory;
   private final Optional<ClusterOptions> membership;
   private final KafkaOptions.Resources resources;
@@ -83,6 +84,7 @@ final class KafkaLifecycle implements SourceLifecycle {
     this.groupsConfig = groupsConfig;
     this.metrics = shared.metrics();
     this.peers = shared.peers();
+    this.readOnly = shared.readOnly();
     NamedThreads threads = new NamedThreads("whence-kafka-" + name);
     this.scheduler = new PeriodicThread(threads);
     this.committer = Executors.newFixedThreadPool(COMMIT_THREADS, threads);
@@ -162,6 +164,9 @@ final class KafkaLifecycle implements SourceLifecycle {
   }
 
   private Optional<SharingOptions> sharing(KafkaSource opened) {
+    if (readOnly) {
+      return Optional.empty();
+    }
     return opened
         .cluster()
         .map(

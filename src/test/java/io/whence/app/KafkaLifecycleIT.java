@@ -86,7 +86,8 @@ class KafkaLifecycleIT {
                 LogEvents.NOOP,
                 LogMemory.usual(),
                 new KafkaMetrics(registry),
-                Peers.NONE),
+                Peers.NONE,
+                false),
             Optional.empty());
     source = lifecycle.open();
   }

@@ -52,7 +52,7 @@ class KafkaStopIT {
         directory.resolve(name),
         config.groups(),
         new Following(
-            InstantSource.system(), LogEvents.NOOP, LogMemory.usual(), metrics, Peers.NONE),
+            InstantSource.system(), LogEvents.NOOP, LogMemory.usual(), metrics, Peers.NONE, false),
         Optional.empty());
   }
 

@@ -211,8 +211,8 @@ final class GuardedCommit {
    */
   private void inferOutcome(Judgement unknown, Group now) {
     boolean exclusive =
-        commits.stream()
-            .flatMap(commit -> commit.request().entries().stream())
+        judgements.stream()
+            .flatMap(judgement -> judgement.writes().values().stream())
             .anyMatch(entry -> !(entry.expected() instanceof Expected.Anything));
     if (exclusive || !unknown.isMadeIn(now)) {
       throw new TimeoutException("the response was lost");

@@ -133,7 +133,12 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
       KafkaGroupOffsets offsets =
           new KafkaGroupOffsets(options, admins.get(0), admins.get(1), cluster);
       offsets.state.ifPresent(
-          topic -> cluster.orElseThrow().threads().newThread(topic::follow).start());
+          topic ->
+              cluster
+                  .orElseThrow()
+                  .threads()
+                  .newThread(() -> topic.follow(cluster.get().cluster()))
+                  .start());
       return offsets;
     } catch (RuntimeException e) {
       admins.forEach(RenewedAdmin::close);

@@ -52,6 +52,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
@@ -250,6 +251,26 @@ class ClusterCommitsIT {
     assertThatThrownBy(() -> commit(entry, request("silent", write(0, 1))))
         .isInstanceOfSatisfying(
             WhenceException.class, e -> assertThat(e.isOutcomeUnknown()).isTrue());
+  }
+
+  @Test
+  void ownersTemporaryRejection_keepsItTheOwnerAndTheOutcomeKnown() {
+    AtomicInteger sent = new AtomicInteger();
+    Cancellation expired =
+        () -> {
+          throw WhenceException.of(ErrorReason.DEADLINE_EXCEEDED, "expired");
+        };
+    KafkaGroupOffsets entry =
+        kafka.node(
+            "test",
+            "",
+            InstantSource.system(),
+            (member, message, timeout) ->
+                owner.serveForwarded(
+                    message, sent.getAndIncrement() == 0 ? expired : Cancellation.NONE));
+
+    assertFails(ErrorReason.UNSUPPORTED, () -> commit(entry, request("busy", write(0, 1))));
+    assertThat(commit(entry, request("busy", write(0, 1))).get(0).isApplied()).isTrue();
   }
 
   private static CompletionStage<byte[]> lost() {

@@ -136,6 +136,8 @@ final class GroupCluster implements AutoCloseable {
             name,
             "self",
             self,
+            "members",
+            List.of(self),
             "owners",
             owner == null
                 ? List.of(self)

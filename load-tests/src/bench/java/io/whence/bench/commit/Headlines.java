@@ -54,6 +54,7 @@ final class Headlines {
             WhenceServer.start(
                 directory,
                 "whence.embedded.enabled=false",
+                "whence.kafka.prod.request-timeout=25s",
                 "whence.kafka.prod.bootstrap=" + kafka.broker().bootstrapServers())) {
       int port = server.port();
       int many = quick ? 20 : 1000;

@@ -77,7 +77,8 @@ public final class PartitionClient {
     return listOffset(leader, ListOffsetsRequest.LATEST_TIMESTAMP, deadline);
   }
 
-  private long listOffset(Endpoint leader, long timestamp, Deadline deadline) {
+  /** Returns the first offset at or after a timestamp, or -1. */
+  public long listOffset(Endpoint leader, long timestamp, Deadline deadline) {
     var response =
         client.send(
             leader,

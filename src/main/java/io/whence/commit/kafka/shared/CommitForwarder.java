@@ -80,17 +80,21 @@ public final class CommitForwarder {
     }
     cancellation.check();
     long timeoutNanos = Math.min(OWNER_TIMEOUT.toNanos(), cancellation.remainingNanos() / 2);
+    Deadline expiry = Deadline.in(Duration.ofNanos(timeoutNanos));
     BytesWriter message =
         new BytesWriter(256).writeShort(VERSION).writeLong(clock.millis()).writeUuid(call.id());
     CommitCodec.writeRequest(call.request(), message);
     return CompletableFuture.completedFuture(message.toBytes())
         .thenCompose(bytes -> transport.send(owner, bytes, Duration.ofNanos(timeoutNanos)))
         .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS)
-        .thenApply(CommitForwarder::decode)
+        .thenApply(response -> decode(response, call, cancellation))
         .exceptionally(
             failure -> {
               LOG.debugf(failure, "committing locally: owner=%s", owner.id());
-              unreachable.put(owner, Deadline.in(SKIP_AFTER_FAILURE));
+              // One client's short deadline is no evidence against the owner.
+              if (!expiry.isOver() || timeoutNanos == OWNER_TIMEOUT.toNanos()) {
+                unreachable.put(owner, Deadline.in(SKIP_AFTER_FAILURE));
+              }
               return () -> takeOver(new CommitCall(call.request(), call.id(), true), cancellation);
             })
         .thenComposeAsync(Supplier::get, executor);
@@ -102,8 +106,9 @@ public final class CommitForwarder {
         .exceptionallyCompose(e -> CompletableFuture.failedFuture(call.qualify(unwrap(e))));
   }
 
-  /** Returns the owner's result or rejection. Throws if this node should run the call instead. */
-  private static Supplier<CompletableFuture<CommitCall.Result>> decode(byte[] response) {
+  /** Returns the owner's result or rejection, or a local run after its temporary failure. */
+  private Supplier<CompletableFuture<CommitCall.Result>> decode(
+      byte[] response, CommitCall call, Cancellation cancellation) {
     BytesReader in = new BytesReader(response, "forwarded commit response");
     if (in.readBoolean()) {
       var result = new CommitCall.Result(in.readList(CommitCodec::readResult), in.readBoolean());
@@ -111,7 +116,9 @@ public final class CommitForwarder {
     }
     WhenceException failure = CommitCodec.readFailure(in);
     if (failure.reason().isRetriable() && failure.reason() != ErrorReason.OVERLOADED) {
-      throw failure;
+      return () ->
+          takeOver(
+              new CommitCall(call.request(), call.id(), failure.isOutcomeUnknown()), cancellation);
     }
     return () -> CompletableFuture.failedFuture(failure);
   }

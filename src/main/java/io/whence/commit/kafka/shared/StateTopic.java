@@ -1,6 +1,7 @@
 package io.whence.commit.kafka.shared;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.cluster.Cluster;
 import io.whence.commit.SharedState;
 import io.whence.commit.kafka.protocol.Endpoint;
 import io.whence.commit.kafka.protocol.GroupProducer;
@@ -8,6 +9,7 @@ import io.whence.commit.kafka.protocol.KeyValue;
 import io.whence.commit.kafka.protocol.PartitionClient;
 import io.whence.commit.kafka.protocol.ProtocolClient;
 import io.whence.kafka.Deadline;
+import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -29,6 +31,7 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The compacted topic through which nodes share request results and plans. Only keys and offsets
@@ -37,7 +40,8 @@ import org.jboss.logging.Logger;
  */
 public final class StateTopic implements SharedState, AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
-  private static final long REFRESH_SECONDS = 5;
+  private static final long REFRESH_MS = 5_000;
+  private static final long SHORT_WAIT_MS = 100;
   private static final int FETCH_BYTES = 1 << 20;
 
   private final StateTopicSetup setup;
@@ -54,6 +58,8 @@ public final class StateTopic implements SharedState, AutoCloseable {
   private Uuid topicId = Uuid.ZERO_UUID;
   private volatile long position;
 
+  private final ReentrantLock probing = new ReentrantLock();
+  private volatile @Nullable WhenceException outage;
   private volatile boolean verified;
   private volatile List<String> warnings = List.of();
 
@@ -76,12 +82,19 @@ public final class StateTopic implements SharedState, AutoCloseable {
     index = new StateIndex(clock);
   }
 
-  /** Follows the topic on the calling thread until closed. */
-  public void follow() {
+  /**
+   * Follows the topic on the calling thread until closed. It waits for this node to join, which
+   * proves that enough brokers have started to create a replicated topic.
+   */
+  public void follow(Cluster cluster) {
     try {
+      boolean joined = false;
       do {
-        refresh();
-      } while (!closed.await(REFRESH_SECONDS, TimeUnit.SECONDS));
+        joined = joined || !cluster.members().isEmpty();
+        if (joined) {
+          refresh();
+        }
+      } while (!closed.await(joined ? REFRESH_MS : SHORT_WAIT_MS, TimeUnit.MILLISECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -147,13 +160,18 @@ public final class StateTopic implements SharedState, AutoCloseable {
   private View catchUp(Endpoint leader, Deadline deadline) {
     long known = position;
     long end = partition.endOffset(leader, deadline);
-    lock(deadline);
+    if (!tryLock(reading, deadline.remainingMs())) {
+      throw new TimeoutException("still loading");
+    }
     try {
       if (end < known || !leader.topicId().equals(topicId)) {
         // The topic is new, or an unclean election truncated it.
+        long oldestLiveMs =
+            clock.millis() - setup.lifetime().plus(CommitForwarder.MAX_AGE).toMillis();
+        long first = partition.listOffset(leader, Math.max(0, oldestLiveMs), deadline);
         index = new StateIndex(clock);
         topicId = leader.topicId();
-        position = 0;
+        position = first < 0 ? end : first;
       }
       if (position == known) {
         // Only Fetch checks the topic ID, so it is needed even at the end.
@@ -178,11 +196,9 @@ public final class StateTopic implements SharedState, AutoCloseable {
     }
   }
 
-  private void lock(Deadline deadline) {
+  private static boolean tryLock(ReentrantLock lock, long timeoutMs) {
     try {
-      if (!reading.tryLock(deadline.remainingMs(), TimeUnit.MILLISECONDS)) {
-        throw new TimeoutException("still loading");
-      }
+      return lock.tryLock(timeoutMs, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       throw new InterruptException(e);
     }
@@ -227,16 +243,36 @@ public final class StateTopic implements SharedState, AutoCloseable {
     }
   }
 
+  /**
+   * During an outage only one thread waits for the topic, which leaves the others free for plain
+   * commits.
+   */
   private <T> T access(Deadline deadline, Supplier<T> work) {
+    boolean probes = outage != null && tryLock(probing, SHORT_WAIT_MS);
+    WhenceException known = outage;
+    if (known != null && !probes) {
+      throw known;
+    }
+    boolean hadTime = deadline.remainingMs() > timeout.toMillis() / 2;
     try {
       if (!verified) {
         setup.run(deadline);
         verified = true;
       }
-      return work.get();
+      T result = work.get();
+      outage = null;
+      return result;
     } catch (KafkaException e) {
-      verified = false;
-      throw setup.explain(e);
+      WhenceException failure = setup.explain(e);
+      if (hadTime) {
+        verified = false;
+        outage = failure;
+      }
+      throw failure;
+    } finally {
+      if (probes) {
+        probing.unlock();
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.whence.commit.kafka.shared;
 
 import io.whence.cluster.Cluster;
+import io.whence.commit.format.OffsetsTopic;
 import io.whence.commit.kafka.protocol.PartitionClient;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
@@ -13,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -26,12 +29,14 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jboss.logging.Logger;
 
 /**
  * Creates the state topic if it is missing, and checks its ACLs and retention. Blocking and
  * thread-safe.
  */
 public final class StateTopicSetup {
+  private static final Logger LOG = Logger.getLogger("io.whence.kafka");
   private static final int REPLICATION_FACTOR = 3;
   private static final Duration MIN_RETENTION = Duration.ofHours(1);
   private static final Duration SEGMENT_AGE = Duration.ofMinutes(10);
@@ -40,6 +45,7 @@ public final class StateTopicSetup {
   private final String source;
   private final String topic;
   private final Duration lifetime;
+  private final AtomicBoolean replicasChecked = new AtomicBoolean();
 
   /** {@code lifetime} is the longest time that a value must remain readable. */
   public StateTopicSetup(RenewedAdmin admin, String source, String cluster, Duration lifetime) {
@@ -53,14 +59,19 @@ public final class StateTopicSetup {
     return topic;
   }
 
+  Duration lifetime() {
+    return lifetime;
+  }
+
   void run(Deadline deadline) {
     try {
-      var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
-      var described =
-          AdminFutures.await(
-              admin.client().describeTopics(List.of(topic), options).allTopicNames(), deadline);
-      Set<AclOperation> allowed =
-          Objects.requireNonNull(described.get(topic)).authorizedOperations();
+      TopicDescription described = describe(topic, deadline);
+      if (!replicasChecked.getAndSet(true) && replicas(described) < wantedReplicas(deadline)) {
+        LOG.warnf(
+            "the state topic has too few replicas, so a broker outage can block commits; add some with kafka-reassign-partitions.sh: source=%s topic=%s",
+            source, topic);
+      }
+      Set<AclOperation> allowed = described.authorizedOperations();
       if (allowed == null || allowed.isEmpty()) {
         return;
       }
@@ -76,11 +87,11 @@ public final class StateTopicSetup {
   }
 
   private void create(Deadline deadline) {
-    int brokers = AdminFutures.await(admin.client().describeCluster().nodes(), deadline).size();
+    int replicas = wantedReplicas(deadline);
     String retentionMs = Long.toString(Math.max(MIN_RETENTION.toMillis(), 2 * lifetime.toMillis()));
     String segmentMs = Long.toString(SEGMENT_AGE.toMillis());
     NewTopic created =
-        new NewTopic(topic, 1, (short) Math.min(REPLICATION_FACTOR, brokers))
+        new NewTopic(topic, 1, (short) replicas)
             .configs(
                 Map.of(
                     TopicConfig.CLEANUP_POLICY_CONFIG,
@@ -96,12 +107,35 @@ public final class StateTopicSetup {
                     TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
                     Integer.toString(2 * PartitionClient.BATCH_BYTES),
                     TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
-                    brokers < REPLICATION_FACTOR ? "1" : "2"));
+                    replicas < REPLICATION_FACTOR ? "1" : "2"));
     try {
       AdminFutures.await(admin.client().createTopics(List.of(created)).all(), deadline);
     } catch (TopicExistsException e) {
       // Another node created it first.
     }
+  }
+
+  /** Brokers that are down are not listed, but the offsets topic still has its replicas on them. */
+  private int wantedReplicas(Deadline deadline) {
+    int brokers = AdminFutures.await(admin.client().describeCluster().nodes(), deadline).size();
+    try {
+      brokers = Math.max(brokers, replicas(describe(OffsetsTopic.NAME, deadline)));
+    } catch (TopicAuthorizationException | UnknownTopicOrPartitionException e) {
+      LOG.debug("cannot read the replication factor of the offsets topic", e);
+    }
+    return Math.min(REPLICATION_FACTOR, brokers);
+  }
+
+  private static int replicas(TopicDescription described) {
+    return described.partitions().get(0).replicas().size();
+  }
+
+  private TopicDescription describe(String name, Deadline deadline) {
+    var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+    return Objects.requireNonNull(
+        AdminFutures.await(
+                admin.client().describeTopics(List.of(name), options).allTopicNames(), deadline)
+            .get(name));
   }
 
   private void checkRetention(Deadline deadline) {

@@ -1,0 +1,80 @@
+package io.whence.multinode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaTopics;
+import io.whence.testkit.Tags;
+import io.whence.testkit.TextCalls;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plans, request IDs and commit forwarding between two packaged nodes with an access policy. */
+@Tag(Tags.CAMPAIGN)
+class SharedStateIT {
+  private static final String POLICY =
+      TextCalls.tokens("sre", "other")
+          + """
+      grants:
+      - {principals: ["token:sre"], permissions: [commit, reset], sources: ["*"], topics: ["*"], groups: ["*"]}
+      - {principals: ["token:other"], permissions: [reset], sources: ["*"], topics: ["*"], groups: [other]}
+      """;
+  private static final String COMMIT =
+      "group: 'g' request_id: 'r%d' entries {topic: 'orders' next_offset: %<d allow_out_of_range: true}";
+
+  @Test
+  void planAndRequestId_outliveTheirNode(@TempDir Path home) throws Exception {
+    Path policy = Files.writeString(home.resolve("policy.yaml"), POLICY);
+    try (KafkaBroker broker = KafkaBroker.start(Map.of());
+        Admin admin = broker.admin();
+        Nodes nodes = new Nodes(List.of(), "whence.access.policy=" + policy)) {
+      KafkaCoordinators.await(admin);
+      KafkaTopics.create(admin, "orders", 1);
+      TextCalls first = as("sre", nodes.add(broker.bootstrapServers()));
+      TextCalls second = as("sre", nodes.add(broker.bootstrapServers()));
+      Nodes.await("both are ready")
+          .until(() -> nodes.all().stream().allMatch(node -> node.output().contains(" ready: ")));
+      for (TextCalls node : List.of(first, second)) {
+        Nodes.await("both serve")
+            .until(
+                () -> node.call("ListNodes", "source: 'kafka'").matches("(.*STATE_SERVING){2}.*"));
+      }
+      for (int i = 1; i <= 3; i++) {
+        (i == 2 ? second : first).ok("CommitOffset", COMMIT.formatted(i));
+      }
+      // With transaction version 1, only fencing increments the epoch.
+      assertThat(
+              admin
+                  .describeTransactions(List.of("whence-kafka-g"))
+                  .description("whence-kafka-g")
+                  .get()
+                  .producerEpoch())
+          .isZero();
+      String apply = first.plan("group: 'g' target {earliest {}}");
+
+      nodes.get(0).process().kill();
+
+      assertThat(second.ok("CommitOffset", COMMIT.formatted(1))).contains("replayed: true");
+      assertThat(as("other", nodes.get(1)).call("ApplyReset", apply))
+          .startsWith("PERMISSION_DENIED");
+      String applied = second.ok("ApplyReset", apply);
+      assertThat(applied).contains("offset_before: 3");
+      second.ok("CommitOffset", COMMIT.formatted(4));
+      assertThat(second.ok("ApplyReset", apply)).isEqualTo(applied);
+      assertThat(as("other", nodes.get(1)).call("ApplyReset", apply))
+          .startsWith("PERMISSION_DENIED");
+      assertThat(second.ok("ListTopics", "")).doesNotContain("__whence");
+    }
+  }
+
+  private static TextCalls as(String principal, Node node) {
+    return new TextCalls(node.calls().channel(), "secret-" + principal);
+  }
+}
