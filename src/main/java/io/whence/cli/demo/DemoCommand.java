@@ -6,12 +6,7 @@ import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.v1.AppendEntry;
-import io.whence.v1.AppendRequest;
-import io.whence.v1.AppendResponse;
-import io.whence.v1.CreateTopicRequest;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.TopicSummary;
 import java.io.IOException;
@@ -46,6 +41,12 @@ public final class DemoCommand implements Callable<Integer> {
   private boolean keep;
 
   @Option(
+      names = "--cluster",
+      description =
+          "Start a Kafka broker and three nodes, then kill one. Needs a source checkout and Maven.")
+  private boolean cluster;
+
+  @Option(
       names = "--port",
       paramLabel = "N",
       defaultValue = "0",
@@ -68,13 +69,15 @@ public final class DemoCommand implements Callable<Integer> {
     if (output.json()) {
       throw new BadInputException("--format", "the demo prints only tables; omit --format json");
     }
-    try (DemoServer server = DemoServer.prepare()) {
+    if (cluster && keep) {
+      throw new BadInputException("--keep", "the cluster demo always cleans up; omit --keep");
+    }
+    try (DemoProcess process = DemoProcess.prepare()) {
       try {
-        start(server);
-        return show(server);
+        return cluster ? new ClusterDemo(output, home()).run(process, port) : show(start(process));
       } catch (IOException e) {
         // Whoever interrupts the demo ends the server too, and needs no telling.
-        if (!server.isFinished()) {
+        if (!process.isFinished()) {
           output.err().println("whence: the demo failed: " + e.getMessage());
         }
         return ExitCode.SERVER_FAILED;
@@ -87,19 +90,27 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private void start(DemoServer server) throws IOException, InterruptedException {
+  private static Path home() {
+    return Path.of(System.getProperty("whence.home", "src/main/dist")).toAbsolutePath();
+  }
+
+  private DemoServer start(DemoProcess process) throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
-    Path home = Path.of(System.getProperty("whence.home", "src/main/dist")).toAbsolutePath();
-    Path file = sample.isEmpty() ? home.resolve(SAMPLE) : Path.of(sample);
-    Optional<Path> archive = Optional.empty();
+
+    Path file = sample.isEmpty() ? home().resolve(SAMPLE) : Path.of(sample);
+    List<String> options = List.of();
     if (Files.exists(file)) {
-      archive = Optional.of(SampleArchive.unpack(file, server.directory().resolve("sample")));
+      options =
+          List.of(
+              "--archive",
+              "sample=" + SampleArchive.unpack(file, process.directory().resolve("sample")));
     } else {
       output.err().println("whence: " + file + " is missing; skipping the archive example");
     }
-    server.start(port, archive);
+    DemoServer server = DemoServer.start(process, port, options);
     server.awaitReady();
     step(startNanos, "started a server at " + server.address());
+    return server;
   }
 
   private int show(DemoServer server) throws IOException {
@@ -126,7 +137,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
     DemoNextSteps next = new DemoNextSteps(output, TOPIC, DemoQuestions.start(yesterday));
     if (keep) {
-      server.keep();
+      server.process().keep();
       next.printRunning(server);
     } else {
       next.printStopped();
@@ -136,28 +147,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   private void fill(Client client, Instant now) throws IOException {
     long startNanos = System.nanoTime();
-    CreateTopicRequest topic =
-        CreateTopicRequest.newBuilder()
-            .setSource("embedded")
-            .setTopic(TOPIC)
-            .setPartitionCount(DemoTraffic.PARTITIONS)
-            .putConfig("segment.ms", "86400000")
-            .putConfig("retention.ms", "-1")
-            .build();
-    client.log(log -> log.createTopic(topic));
-    long records = 0;
-    for (AppendRequest request : new DemoTraffic(now).requests("embedded", TOPIC)) {
-      AppendResponse response = client.log(log -> log.append(request));
-      Tally failures = new Tally();
-      response.getResultsList().stream()
-          .filter(result -> result.hasError())
-          .forEach(result -> failures.failed("", result.getPartition(), result.getError()));
-      failures.printFailures(output);
-      if (failures.exitCode() == ExitCode.SOME_FAILED) {
-        throw new IOException("the server rejected the sample records");
-      }
-      records += request.getEntriesList().stream().mapToInt(AppendEntry::getRecordsCount).sum();
-    }
+    long records = DemoTopic.fill(client, "embedded", TOPIC, now, output);
     step(
         startNanos,
         "appended "

@@ -27,14 +27,14 @@ record DemoNextSteps(OutputOptions output, String topic, LocalDateTime from) {
     suggest("lag --source embedded " + DemoGroups.GROUP);
     suggest("reset --source embedded " + DemoGroups.GROUP + " --by-duration 3h --dry-run");
     output.line("Console: " + server.consoleUrl(), Ink.BOLD);
-    output.line("Log: " + server.directory().resolve("server.log"));
+    output.line("Log: " + server.process().directory().resolve("server.log"));
     output.line(
         "To stop it: kill "
-            + server.pid()
+            + server.process().pid()
             + "; while kill -0 "
-            + server.pid()
+            + server.process().pid()
             + " 2>/dev/null; do sleep 0.2; done; rm -r "
-            + ShellText.quote(server.directory().toString())
+            + ShellText.quote(server.process().directory().toString())
             + "; unset WHENCE_SERVER");
   }
 

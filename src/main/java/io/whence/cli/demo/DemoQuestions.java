@@ -80,7 +80,7 @@ record DemoQuestions(Client client, OutputOptions output) {
     return end.plusHours(1).toLocalDate().minusDays(1);
   }
 
-  private ResolveWindowResponse ask(String source, String topic, LocalDateTime from) {
+  ResolveWindowResponse ask(String source, String topic, LocalDateTime from) {
     WindowQuery.Builder query =
         WindowQuery.newBuilder()
             .setTopic(topic)
@@ -139,7 +139,7 @@ record DemoQuestions(Client client, OutputOptions output) {
         + ")";
   }
 
-  private void print(ResolveWindowResponse response) {
+  void print(ResolveWindowResponse response) {
     WindowTable table = new WindowTable(output, new TimeDisplay(ZoneId.of(ZONE)));
     Tally failures = new Tally();
     for (WindowQueryResult result : response.getResultsList()) {
