@@ -1,0 +1,95 @@
+package io.whence.bench.cluster;
+
+import io.whence.multinode.FaultRun;
+import io.whence.multinode.HistoryRun;
+import io.whence.multinode.LinkedCluster;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command behind {@code load-tests/cluster}. */
+@Command(
+    name = "load-tests/cluster",
+    mixinStandardHelpOptions = true,
+    showDefaultValues = true,
+    description = "Check and measure packaged nodes against real brokers.")
+public final class ClusterCampaign implements Callable<Integer> {
+  private enum Mode {
+    FAULTS,
+    HISTORY,
+    SCALE,
+    LATENCY,
+    CONFORMANCE
+  }
+
+  @Spec private CommandLine.Model.CommandSpec spec;
+
+  @Parameters(paramLabel = "MODE", description = "faults, history, scale, latency or conformance.")
+  private Mode mode;
+
+  @Option(names = "--minutes", description = "faults: duration. Every fault occurs at least once.")
+  private int minutes = 10;
+
+  @Option(names = "--commits", description = "history: guarded commits.")
+  private int commits = 10_000;
+
+  @Option(names = "--kills", description = "history: node kills.")
+  private int kills = 6;
+
+  @Option(names = "--partitions", description = "scale, latency: partitions.")
+  private int partitions = 1000;
+
+  @Option(names = "--records", description = "scale, latency: records per partition.")
+  private int records = 500;
+
+  @Option(
+      names = "--seconds",
+      description = "latency: duration, of which three quarters are warm-up.")
+  private int seconds = 60;
+
+  @Option(names = "--nodes", description = "conformance: nodes.")
+  private int nodes = 3;
+
+  @Option(
+      names = "--seed",
+      description = "Seed for the data and the fault order.",
+      showDefaultValue = CommandLine.Help.Visibility.NEVER)
+  private long seed = System.nanoTime();
+
+  public static void main(String[] args) {
+    System.exit(
+        new CommandLine(new ClusterCampaign())
+            .setCaseInsensitiveEnumValuesAllowed(true)
+            .execute(args));
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    if (IntStream.of(minutes, commits, kills, partitions, records, seconds, nodes)
+        .anyMatch(size -> size < 1)) {
+      throw new CommandLine.ParameterException(spec.commandLine(), "Sizes must be positive.");
+    }
+    System.out.println("seed " + seed);
+    Random random = new Random(seed);
+    switch (mode) {
+      case FAULTS -> {
+        try (LinkedCluster cluster = new LinkedCluster()) {
+          new FaultRun(cluster, random).run(Duration.ofMinutes(minutes));
+        }
+      }
+      case HISTORY -> HistoryRun.run(commits, kills, random);
+      case SCALE -> ScaleMeasurement.run(new WideTopic(partitions, records), random);
+      case LATENCY ->
+          FanOutMeasurement.run(
+              new WideTopic(partitions, records), Duration.ofSeconds(seconds), random);
+      case CONFORMANCE -> ConformanceRun.run(nodes);
+    }
+    return 0;
+  }
+}
