@@ -176,6 +176,17 @@ class KafkaWritesIT {
   }
 
   @Test
+  void topicRecreatedElsewhere_isNeitherTrimmedNorDeleted() throws Exception {
+    calls.ok("CreateTopic", "topic: 'replaced'");
+    admin.deleteTopics(List.of("replaced")).all().get();
+    Nodes.await("the deletion").until(() -> !admin.listTopics().names().get().contains("replaced"));
+    KafkaTopics.create(admin, "replaced", 1);
+    assertThat(calls.call("TrimLog", "entries {topic: 'replaced' before_offset: 0}"))
+        .contains("STALE_TOPIC");
+    assertThat(calls.call("DeleteTopic", "topic: 'replaced'")).contains("was recreated");
+  }
+
+  @Test
   void topicCreatedElsewhere_isUsableAfterTopicExists() {
     KafkaTopics.create(admin, "outside", 2);
     assertThat(calls.call("CreateTopic", "topic: 'outside'")).startsWith("ALREADY_EXISTS");

@@ -389,6 +389,9 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void failed(FetchFault newFault) {
+    if (bounds == null && newFault.reason() == ErrorReason.UNKNOWN_PARTITION) {
+      return; // The partition is newer than the fetcher's metadata, so it is merely not ready.
+    }
     if (fault == null) {
       failingSinceNanos = System.nanoTime();
     }

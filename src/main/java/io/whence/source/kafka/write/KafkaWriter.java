@@ -11,14 +11,18 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.SourceWriter;
 import io.whence.source.TopicInfo;
+import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.produce.BatchProducer;
 import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.LeaderFailures;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.KafkaException;
@@ -114,6 +118,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           topic.id());
     }
     try (ClusterWait unused = ClusterWait.begin()) {
+      requireCurrent(topic);
       try {
         admin.delete(name, topic.id());
       } catch (UnknownTopicIdException e) {
@@ -135,13 +140,19 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
 
   @Override
   public List<CompletableFuture<Long>> trim(List<Trim> trims, Cancellation cancellation) {
+    Set<String> verified = new HashSet<>();
     TrimBatch batch = new TrimBatch(source, admin);
     List<CompletableFuture<Long>> results = new ArrayList<>();
     try (ClusterWait unused = ClusterWait.begin()) {
       for (Trim trim : trims) {
         try {
           cancellation.check();
-          writable(trim.partition().topic()).identify(trim.partition().partition());
+          FollowedTopic topic = writable(trim.partition().topic());
+          topic.identify(trim.partition().partition());
+          if (!verified.contains(topic.name())) {
+            requireCurrent(topic);
+            verified.add(topic.name());
+          }
           results.add(batch.add(trim));
         } catch (WhenceException e) {
           results.add(CompletableFuture.failedFuture(e));
@@ -150,6 +161,36 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
       batch.flush();
     }
     return results;
+  }
+
+  /**
+   * DeleteRecords works by name, so offsets of a replaced topic would otherwise trim its successor.
+   */
+  private void requireCurrent(FollowedTopic topic) {
+    TopicId current;
+    try {
+      current = admin.currentId(topic.name()).orElse(topic.id());
+    } catch (KafkaException e) {
+      FetchFault fault = LeaderFailures.of(e);
+      throw WhenceException.of(
+          fault.reason(),
+          "cannot describe topic '" + topic.name() + "': " + fault.message(),
+          "source",
+          source,
+          "topic",
+          topic.name());
+    }
+    if (!current.equals(topic.id())) {
+      throw WhenceException.of(
+          ErrorReason.STALE_TOPIC,
+          "topic '"
+              + topic.name()
+              + "' was recreated and the new topic is not followed yet; retry after the next refresh",
+          "topic",
+          topic.name(),
+          "topic_id",
+          current);
+    }
   }
 
   private TopicId topicId(TopicPartition partition) {

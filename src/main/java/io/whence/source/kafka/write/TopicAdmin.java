@@ -82,6 +82,17 @@ final class TopicAdmin {
     return new TopicInfo(name, TopicIds.of(topic), topic.partitions().size(), Map.of());
   }
 
+  /** Returns the ID that a name has now; empty if the broker does not know the topic. */
+  Optional<TopicId> currentId(String name) {
+    try {
+      return get(admin.client().describeTopics(List.of(name)).allTopicNames()).values().stream()
+          .map(TopicIds::of)
+          .findAny();
+    } catch (UnknownTopicOrPartitionException e) {
+      return Optional.empty();
+    }
+  }
+
   /** Waits until every leader has opened its log, which happens after the controller responds. */
   void awaitLeaders(TopicInfo topic) {
     Map<TopicPartition, OffsetSpec> ends = new HashMap<>();

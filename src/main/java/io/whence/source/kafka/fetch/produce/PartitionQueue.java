@@ -120,7 +120,12 @@ final class PartitionQueue {
     FetchFault unavailable = new FetchFault(ErrorReason.LEADER_UNAVAILABLE, text);
     switch (error) {
       case NONE -> acknowledge(response.baseOffset());
-      case NOT_ENOUGH_REPLICAS -> retry(unavailable);
+      case UNSUPPORTED_COMPRESSION_TYPE,
+          UNSUPPORTED_FOR_MESSAGE_FORMAT,
+          INVALID_TOPIC_EXCEPTION,
+          POLICY_VIOLATION ->
+          fail(new FetchFault(ErrorReason.UNSUPPORTED, text));
+      case NOT_ENOUGH_REPLICAS, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION -> retry(unavailable);
       case UNKNOWN_PRODUCER_ID, OUT_OF_ORDER_SEQUENCE_NUMBER -> {
         producer = null;
         if (mayBeWritten) {

@@ -159,21 +159,13 @@ final class ProduceSession {
   }
 
   private void produce(Node node, Map<TopicPartition, PartitionQueue> due) {
-    Map<Uuid, TopicProduceData> topics = new HashMap<>();
-    due.forEach(
-        (partition, queue) ->
-            topics
-                .computeIfAbsent(
-                    queue.topicId(),
-                    id -> new TopicProduceData().setName(partition.topic()).setTopicId(id))
-                .partitionData()
-                .add(
-                    new PartitionProduceData()
-                        .setIndex(partition.partition())
-                        .setRecords(queue.send())));
+    List<TopicProduceData> topics = takeBatches(due);
+    Map<Uuid, String> names = new HashMap<>();
+    topics.forEach(topic -> names.put(topic.topicId(), topic.name()));
+
     ProduceRequestData data =
         new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(requestTimeoutMs);
-    data.topicData().addAll(topics.values());
+    data.topicData().addAll(topics);
     send(
         node,
         ProduceRequest.builder(data),
@@ -181,12 +173,33 @@ final class ProduceSession {
           if (response.responseBody() instanceof ProduceResponse body) {
             for (TopicProduceResponse topic : body.data().responses()) {
               // Responses identify a topic by ID from version 13, and by name before.
-              TopicProduceData sent = topic.name().isEmpty() ? topics.get(topic.topicId()) : null;
-              complete(sent == null ? topic.name() : sent.name(), topic, due);
+              complete(
+                  topic.name().isEmpty() ? names.getOrDefault(topic.topicId(), "") : topic.name(),
+                  topic,
+                  due);
             }
           }
           due.values().forEach(queue -> queue.responseLost(unavailable(node, "did not respond")));
         });
+  }
+
+  /** Groups the next batches by name and ID, because topics without IDs all have the zero ID. */
+  static List<TopicProduceData> takeBatches(Map<TopicPartition, PartitionQueue> due) {
+    Map<Map.Entry<String, Uuid>, TopicProduceData> topics = new HashMap<>();
+    due.forEach(
+        (partition, queue) -> {
+          TopicProduceData topic =
+              topics.computeIfAbsent(
+                  Map.entry(partition.topic(), queue.topicId()),
+                  key -> new TopicProduceData().setName(key.getKey()).setTopicId(key.getValue()));
+          topic
+              .partitionData()
+              .add(
+                  new PartitionProduceData()
+                      .setIndex(partition.partition())
+                      .setRecords(queue.send()));
+        });
+    return List.copyOf(topics.values());
   }
 
   private void complete(
