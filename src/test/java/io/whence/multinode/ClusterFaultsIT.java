@@ -6,14 +6,12 @@ import io.whence.testkit.Seeds;
 import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 
 @Tag(Tags.SLOW)
 @TestMethodOrder(MethodOrderer.MethodName.class)
@@ -69,7 +67,6 @@ class ClusterFaultsIT {
   }
 
   @Test
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void everyFault_keepsResultsExactAndWritesDurable() throws Exception {
     new FaultRun(cluster, Seeds.random(this)).run(Duration.ofMinutes(1));
   }

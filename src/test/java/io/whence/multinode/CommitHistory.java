@@ -32,6 +32,9 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
  */
 final class CommitHistory {
   static final long NO_OFFSET = 0;
+  private static final String TOPIC = "guarded";
+  private static final int LOG_END = 20_000;
+  private static final int BATCH_RECORDS = 5_000;
 
   private final Nodes nodes;
   private final AtomicLongArray observed;
@@ -46,18 +49,42 @@ final class CommitHistory {
   CommitHistory(Nodes nodes, int groups) {
     this.nodes = nodes;
     this.observed = new AtomicLongArray(groups);
+    nodes.get(0).calls().ok("CreateTopic", "topic: '" + TOPIC + "'");
+    for (int end = 0; end < LOG_END; end += BATCH_RECORDS) {
+      nodes
+          .get(0)
+          .calls()
+          .ok(
+              "Append",
+              "entries {topic: '" + TOPIC + "'" + " records {}".repeat(BATCH_RECORDS) + "}");
+    }
   }
 
   void commit(Random random) {
-    int group = random.nextInt(observed.length());
+    commit(nodes.pick(random), random);
+  }
+
+  /** Sends the first attempt to the given node. */
+  void commit(Node first, Random random) {
+    commit(random.nextInt(observed.length()), first, random);
+  }
+
+  /** Returns once a new commit has been applied to every group. */
+  void advanceAll(Random random) {
+    for (int group : IntStream.range(0, observed.length()).toArray()) {
+      Nodes.await("a commit is applied").until(() -> commit(group, nodes.pick(random), random));
+    }
+  }
+
+  private boolean commit(int group, Node first, Random random) {
     long expected = observed.get(group);
     long proposed = offsets.incrementAndGet();
     // Allowing a rewind leaves compare-and-set as the only guard.
     CommitEntry.Builder entry =
         CommitEntry.newBuilder()
-            .setTopic(WriteLoad.TOPIC)
+            .setTopic(TOPIC)
             .setNextOffset(proposed)
-            .setAllowOutOfRange(true)
+            .setAllowOutOfRange(group % 2 == 1 || proposed > LOG_END)
             .setAllowRewind(true);
     CommitOffsetRequest request =
         CommitOffsetRequest.newBuilder()
@@ -68,7 +95,8 @@ final class CommitHistory {
                     ? entry.setExpectNoOffset(true)
                     : entry.setExpectedOffset(expected))
             .build();
-    CommitResult result = send(request, random).getResults(0);
+    CommitResult result =
+        attempt(request, first).orElseGet(() -> send(request, random)).getResults(0);
     boolean applied = result.getOutcome() == CommitOutcome.COMMIT_OUTCOME_COMMITTED;
     if (!applied) {
       assertThat(result.getError().getReason())
@@ -83,6 +111,7 @@ final class CommitHistory {
       assertThat(replay.getReplayed()).as("%s", replay).isTrue();
       replays.incrementAndGet();
     }
+    return applied;
   }
 
   private CommitOffsetResponse send(CommitOffsetRequest request, Random random) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.ElectionType;
 
@@ -89,13 +90,13 @@ public final class FaultRun {
 
   private void startLoad() {
     for (int i = 0; i < 2; i++) {
-      writers.repeat(250, writes::append);
-      writers.repeat(500, commits::commit);
+      writers.repeat(600, writes::append);
+      writers.repeat(1000, commits::commit);
     }
     writers.repeat(1000, writes::commit);
     for (Node node : nodes.all()) {
-      readers.repeat(250, source -> reads.round(node, source));
-      readers.repeat(250, source -> reads.watch(node));
+      readers.repeat(400, source -> reads.round(node, source));
+      readers.repeat(1000, source -> reads.watch(node));
     }
     awaitProgress(nodes.all());
   }
@@ -127,7 +128,7 @@ public final class FaultRun {
     node.beginFault();
     node.process().signal("STOP");
     runWithout(node);
-    readers.once(source -> reads.round(node, source)); // Arrives before the node can catch up.
+
     node.process().signal("CONT");
     recover(List.of(node));
   }
@@ -161,6 +162,7 @@ public final class FaultRun {
     nodes.all().forEach(Node::beginFault);
     cluster.kafka.broker(id).kill();
     awaitInSyncReplicas(2);
+    commits.advanceAll(new Random(random.nextLong()));
     awaitProgress(nodes.all());
     cluster.kafka.broker(id).restart();
     awaitInSyncReplicas(3);
@@ -204,10 +206,14 @@ public final class FaultRun {
   private void runWithout(Node faulty) {
     Deadline end = Deadline.in(minimumFault);
     List<Node> others = nodes.all().stream().filter(node -> node != faulty).toList();
+    writers.once(source -> writes.append(faulty, source));
+    writers.once(source -> commits.commit(faulty, source));
     readers.await("the fault is noticed", () -> !others.get(0).seesServing(faulty));
     do {
       awaitProgress(others);
     } while (!end.isOver());
+    reads.probe(faulty, readers); // These reads are pending when the fault ends.
+    commits.advanceAll(new Random(random.nextLong()));
   }
 
   private void recover(List<Node> faulty) {
@@ -223,10 +229,12 @@ public final class FaultRun {
     Map<Integer, Long> ends = writes.ends();
     // The regular writers may be blocked on the faulty node.
     writers.await(
-        "an append is acknowledged",
+        "every partition acknowledges an append",
         () -> {
           writes.append(new Random(writes.clockMs()));
-          return !writes.ends().equals(ends);
+          return IntStream.range(0, writes.partitions())
+              .allMatch(
+                  number -> writes.ends().getOrDefault(number, 0L) > ends.getOrDefault(number, 0L));
         });
     rounds.forEach(
         (node, before) ->

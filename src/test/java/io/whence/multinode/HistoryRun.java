@@ -21,7 +21,7 @@ public final class HistoryRun {
         Nodes nodes = new Nodes(List.of());
         Clients clients = new Clients(random)) {
       nodes.start(3, broker.bootstrapServers());
-      nodes.get(0).calls().ok("CreateTopic", "topic: '" + WriteLoad.TOPIC + "'");
+
       CommitHistory history = new CommitHistory(nodes, GROUPS);
       for (int i = 0; i < CLIENTS; i++) {
         clients.repeat(1, history::commit);

@@ -46,7 +46,7 @@ final class LogOracle {
 
   void window(long fromMs, long toMs, WindowAnswer result) {
     int[] inside = scan(freshEnd(result.getBounds()), fromMs, toMs).toArray();
-    assertThat(result.getRecordCount()).isEqualTo(inside.length);
+    assertThat(result.getRecordCount() - result.getOutsideCount()).isEqualTo(inside.length);
     if (inside.length > 0) {
       int end = inside[inside.length - 1] + 1;
       assertThat(result.getRange().getStartOffset()).isEqualTo(inside[0]);

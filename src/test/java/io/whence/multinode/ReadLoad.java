@@ -65,14 +65,27 @@ final class ReadLoad {
     cleanRounds.merge(node, clean ? 1 : 0, Integer::sum);
   }
 
+  /** Starts concurrent reads that depend on the newest records. */
+  void probe(Node node, Clients clients) {
+    long nowMs = writes.clockMs();
+    List<Consumer<Call>> requests =
+        List.of(
+            call -> call.timestamp(nowMs, false),
+            call -> call.window(nowMs - 1000, nowMs),
+            Call::lag);
+    requests.forEach(request -> clients.once(random -> new Call(node).run(request)));
+  }
+
   /** Watches for a time that no partition has reached yet. */
   void watch(Node node) {
     new Call(node).run(call -> call.watch(writes.clockMs() + 3 * WriteLoad.TICK_MS));
   }
 
   void verify(List<long[]> logs) {
+
+    System.out.println("checking " + checks.size() + " partition results: " + counts);
+    System.out.println(outages.size() + " failed calls to healthy nodes");
     checks.forEach(check -> check.accept(logs));
-    System.out.println(checks.size() + " partition results checked: " + counts);
     assertThat(outages.stream().limit(20))
         .as("%d failed calls to healthy nodes", outages.size())
         .isEmpty();

@@ -79,6 +79,10 @@ final class WriteLoad {
   }
 
   void append(Random random) {
+    append(nodes.pick(random), random);
+  }
+
+  void append(Node node, Random random) {
     long nowMs = clockMs.addAndGet(TICK_MS);
     AppendRequest.Builder request = AppendRequest.newBuilder();
     for (int partition = 0; partition < partitions(); partition++) {
@@ -92,8 +96,7 @@ final class WriteLoad {
       }
     }
     try {
-      for (AppendResult result :
-          nodes.pick(random).logs().append(request.build()).getResultsList()) {
+      for (AppendResult result : node.logs().append(request.build()).getResultsList()) {
         assertThat(result.hasRange() || result.getError().getRetriable()).as("%s", result).isTrue();
         results.put(request.getEntries(result.getPartition()), result);
         ends.merge(result.getPartition(), result.getRange().getEndOffset(), Math::max);
