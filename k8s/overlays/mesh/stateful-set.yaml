@@ -17,3 +17,10 @@ spec:
         sidecar.istio.io/rewriteAppHTTPProbers: "true"
         # The Kafka client handles its own encryption and load balancing.
         traffic.sidecar.istio.io/excludeOutboundPorts: 9092,9093
+    spec:
+      containers:
+        - name: whence
+          env:
+            # Port 8080 does not require mutual TLS. Make it STRICT in peer-authentication.yaml before enabling the API.
+            - name: WHENCE_HTTP_API
+              value: "off"
