@@ -169,6 +169,94 @@ export async function browserTests(t, server, browser) {
     assert.deepEqual(await billingOffsets(), [300, 300, 300, 300]);
   });
 
+  /** @param {string} name */
+  const follow = (name) => page.getByRole('link', { name }).click();
+  /** @param {number} offset */
+  async function resetTo(offset) {
+    await open({ view: 'reset', source: 'prod', group: 'billing', at: START + offset * 1000 });
+    await sees('Resume from');
+    await hasColumn(4, Array(4).fill(offset));
+    await apply();
+  }
+
+  await t.test('going back after an undo does not repeat the reset', async () => {
+    await page.goBack();
+    await sees('already undone');
+    assert.equal(await page.getByRole('button', { name: 'Apply…' }).count(), 0);
+  });
+
+  await t.test('the first of two resets can be undone, with a warning that the group has moved', async () => {
+    for (const offset of [10, 20]) {
+      await resetTo(offset);
+      await sees('Reset applied');
+    }
+    await follow('Reset 3 (applied)');
+    await hasColumn(4, [10, 10, 10, 10]);
+    await follow('Plan undo');
+    await sees('has moved in 4 partitions');
+    await apply();
+    await sees('Reset applied');
+    await sees('Reset 3 (undone)');
+    assert.deepEqual(await billingOffsets(), [300, 300, 300, 300]);
+  });
+
+  await t.test('a reset whose response was lost can be undone after a reload', async () => {
+    await page.route('**/ApplyReset', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await resetTo(30);
+    await sees('unreachable');
+    assert.deepEqual(await billingOffsets(), [30, 30, 30, 30]);
+    await page.reload();
+    await follow('(unconfirmed)');
+    await sees('did not confirm');
+    await follow('Plan undo');
+    await hasColumn(4, [300, 300, 300, 300]);
+    assert.equal(await page.getByText('has moved').count(), 0);
+    await apply();
+    await sees('Reset applied');
+    assert.deepEqual(await billingOffsets(), [300, 300, 300, 300]);
+  });
+
+  await t.test('the confirmation names the isolation level and what undo cannot revert', async () => {
+    await open({ view: 'reset', source: 'prod', group: 'new', topic: 'orders', at: START });
+    const planning = page.waitForRequest((request) => /READ_COMMITTED/.test(request.postData() ?? ''));
+    await page.getByLabel('Isolation level').selectOption('Read committed');
+    await planning;
+    await click('Apply…');
+    assert.match(await page.getByRole('dialog').innerText(), /read committed.*Undo cannot remove/s);
+    await click('Cancel');
+  });
+
+  await t.test('an empty period before the log start mentions retention', async () => {
+    await open({ view: 'topic', source: 'old', topic: 'large', start: START, end: START + 1000 });
+    await sees('Retention may have deleted records of this period in 2 partitions');
+    await open({ ...ORDERS, start: START - 2000, end: START - 1000 });
+    await sees('4 partitions');
+    await sees('No records in this period');
+    assert.equal(await page.getByText('Retention').count(), 0);
+  });
+
+  await t.test('a chart of 1,000 partitions requests indexing only after a click', async () => {
+    /** @type {boolean[]} */
+    const localOnly = [];
+    await page.route('**/GetHistogram', async (route) => {
+      localOnly.push(Boolean(route.request().postDataJSON().localOnly));
+      const json = await (await route.fetch()).json();
+      const partitions = Array.from({ length: 1000 }, (_, partition) => ({
+        ...json.partitions[0],
+        partition,
+        unindexedBuckets: 1,
+      }));
+      await route.fulfill({ json: { ...json, partitions, incompleteBuckets: 1 } });
+    });
+    await open(ORDERS);
+    await sees('not indexed in 1,000 partitions');
+    await page.getByRole('application').waitFor();
+    await click('Index this period');
+    await sees('Requested.');
+    assert.deepEqual(localOnly, [true, false]);
+    await page.unroute('**/GetHistogram');
+  });
+
   await t.test('fallbacks need consent, and an outdated plan changes nothing', async () => {
     await open({ view: 'reset', source: 'prod', group: 'billing', at: START + 3_600_000 });
     await sees('0 of 4');

@@ -2,7 +2,7 @@
 import { ApiError, call } from './api.js';
 import { ABSENT, count, duration, plural, time } from './format.js';
 import { html } from './lit-html/lit-html.js';
-import { link, param } from './route.js';
+import { isolationLevel, link, param } from './route.js';
 import { query, rpc } from './store.js';
 import { linked, numeric, table } from './table.js';
 import { catalog } from './topics.js';
@@ -14,6 +14,7 @@ import {
   filtered,
   heading,
   icon,
+  isolationSelect,
   loaded,
   message,
   meter,
@@ -22,12 +23,20 @@ import {
   stats,
   warnings,
 } from './widgets.js';
+
 /** @import { GroupLag, GroupSummary } from 'whence' */
+/** @typedef {import('whence').Request<'GroupOffsetsService/GetGroupLag'>} LagRequest */
 /** @typedef {GroupSummary & Pick<GroupLag, 'sum' | 'error'> & {source: string}} Row */
 
 /** Time lag and offset lag need no download from the brokers. */
-export const NO_SCAN = { allowBounded: true, maxBytes: '0' };
+const NO_SCAN = { allowBounded: true, maxBytes: '0' };
 const GROUPS_PER_CALL = 100;
+
+/**
+ * @param {string} source @param {LagRequest['queries']} queries
+ * @returns {LagRequest}
+ */
+export const lagRequest = (source, queries) => ({ source, queries, isolationLevel: isolationLevel(), scan: NO_SCAN });
 
 /** @param {string} source @param {boolean} includeMembers */
 export const groupList = (source, includeMembers) =>
@@ -51,7 +60,7 @@ async function withLag(source, groups, signal) {
   if (groups.length <= GROUPS_PER_CALL) {
     try {
       const queries = groups.map(({ group }) => ({ group }));
-      const { results } = await call('GroupOffsetsService/GetGroupLag', { source, queries, scan: NO_SCAN }, signal);
+      const { results } = await call('GroupOffsetsService/GetGroupLag', lagRequest(source, queries), signal);
       return results.map(({ sum, error }, i) => ({ ...groups[i], source, sum, error }));
     } catch (error) {
       if (!(error instanceof ApiError) || error.reason !== 'LIMIT_EXCEEDED') throw error;
@@ -63,14 +72,14 @@ async function withLag(source, groups, signal) {
 }
 
 export const groupsView = () => html`
-  ${heading('Consumer groups', 'Time lag is the age of the next unread record in the slowest partition.')}
+  ${heading('Consumer groups', 'Time lag is the age of the next unread record in the slowest partition.', isolationSelect())}
   <section>${loaded(catalog(), ({ sources }) => ranking(sources.map(({ name }) => name)))}</section>`;
 
 /** A slow or failed source does not hide the others. @param {string[]} sources */
 function ranking(sources) {
   const results = sources.map((source) => {
     const { value: list, error } = groupList(source, true);
-    const lag = list && query(['lag', source], (signal) => withLag(source, list.groups, signal));
+    const lag = list && query(['lag', source, isolationLevel()], (signal) => withLag(source, list.groups, signal));
     return { source, notes: list?.warnings ?? [], error, ...lag };
   });
   if (results.length && results.every(({ error }) => error)) return failure(results[0].error);
@@ -109,7 +118,9 @@ function lagStatus({ sum, error, kind }) {
   if (sum.partitionsAheadOfEnd) return outcome('AHEAD_OF_END', exclusions(sum));
   if (exclusions(sum)) return outcome('PARTIAL', exclusions(sum));
   if (!sum.partitionCount) return badge('NO_OFFSETS');
-  return badge(sum.offsetLag === '0' ? 'CAUGHT_UP' : 'BEHIND');
+  // Transaction markers add to the offset lag of a group that has read every record.
+  const caughtUp = sum.offsetLag === '0' || (sum.recordLag === '0' && !sum.partitionsUncounted);
+  return badge(caughtUp ? 'CAUGHT_UP' : 'BEHIND');
 }
 
 /** @param {Row[]} rows */
@@ -137,11 +148,11 @@ function groupTable(rows) {
 
 export function groupView() {
   const [source, group] = [param('source'), param('group')];
-  const lag = rpc('GroupOffsetsService/GetGroupLag', { source, queries: [{ group }], scan: NO_SCAN });
+  const lag = rpc('GroupOffsetsService/GetGroupLag', lagRequest(source, [{ group }]));
   const reset = html`
     <a class="button primary" href=${link({ view: 'reset', source, group })}>${icon('rewind')}Reset offsets</a>`;
   return html`
-    ${heading(group, html`<a href=${link({ view: 'groups' })}>Consumer groups</a> / ${source}`, reset)}
+    ${heading(group, html`<a href=${link({ view: 'groups' })}>Consumer groups</a> / ${source}`, [isolationSelect(), reset])}
     <section>${loaded(lag, ({ results }) => groupDetail(source, results[0]))}</section>`;
 }
 

@@ -5,7 +5,7 @@ import { html } from './lit-html/lit-html.js';
 import { navigate, param } from './route.js';
 import { query } from './store.js';
 import { numeric, table } from './table.js';
-import { empty, loaded, save, select } from './widgets.js';
+import { empty, loaded, resultFailure, save, select } from './widgets.js';
 
 /** @typedef {import('whence').Request<'ExportService/ExportRecords'>} Export */
 /** @typedef {import('whence').ReadRecord & {topic?: string, partition?: number}} Row */
@@ -93,9 +93,9 @@ const recordTable = (rows) =>
     },
   ]);
 
-/** @param {Export} window */
-export function preview({ ranges = [], ...filters }) {
-  if (!ranges.length) return empty('No records found', 'Select a wider window.');
+/** @param {Export} window @param {import('whence').PartitionError} [error] of the first failed partition */
+export function preview({ ranges = [], ...filters }, error) {
+  if (!ranges.length) return error ? resultFailure(error) : empty('No records found', 'Select a wider window.');
   const partitions = ranges.map((range) => String(range.partition));
   const index = Math.max(0, partitions.indexOf(param('partition')));
   const request = { ...filters, ranges: [ranges[index]], limit: String(PREVIEW_RECORDS) };

@@ -2,6 +2,7 @@
 import { call, parseTime, timePoint } from './api.js';
 import { command, count, plural, sum, time, zonedTime } from './format.js';
 import { html } from './lit-html/lit-html.js';
+import { isUndone, resetHistory, storeReset } from './reset-history.js';
 import { here, isolationLevel, link, navigate, param, timeParam, zone } from './route.js';
 import { action, redraw, refresh, rpc, state } from './store.js';
 import { numeric, table } from './table.js';
@@ -12,6 +13,7 @@ import {
   errorNotice,
   heading,
   icon,
+  isolationSelect,
   loaded,
   onSubmit,
   outcome,
@@ -22,12 +24,8 @@ import {
 } from './widgets.js';
 
 /** @import { Applied, Plan, Request } from 'whence' */
+/** @import { Reset } from './reset-history.js' */
 /** @typedef {Plan['partitions']} Rows */
-
-const storageKey = () => JSON.stringify(['reset', param('source'), param('group')]);
-
-/** Returns the group's last reset in this tab. @returns {Applied | null} */
-const lastReset = () => JSON.parse(sessionStorage.getItem(storageKey()) ?? 'null');
 
 /** @param {Plan | Applied} reset */
 const previousOffsets = ({ partitions }) =>
@@ -45,34 +43,54 @@ export function resetView() {
   const [source, group, step] = [param('source'), param('group'), param('step')];
   const subtitle = html`Group <a href=${link({ view: 'group', source, group })}>${group}</a> in ${source}`;
   return html`
-    ${heading(step === 'undo' ? 'Undo reset' : 'Reset offsets', subtitle)}
+    ${heading(step === 'undo' ? 'Undo reset' : 'Reset offsets', subtitle, step === 'applied' ? '' : isolationSelect())}
     <section>${step ? afterReset(step) : timeReset(source, group)}</section>`;
 }
 
 /** @param {string} step */
 function afterReset(step) {
-  const applied = lastReset();
+  const history = resetHistory(param('source'), param('group'));
+  const applied = history.find(({ planId }) => planId === param('plan'));
   if (!applied) return empty('No reset to show', 'Only the browser tab that applied a reset can undo it.');
   const offsets = previousOffsets(applied);
   const created = applied.partitions.length - offsets.length;
   const note = warnings(created > 0 && `Undo skips ${plural(created, 'partition')} that had no committed offset.`);
-  if (step === 'undo') return [note, planned({ target: { offsets: { offsets } } })];
+  const undone = isUndone(applied, history);
+  if (step === 'undo') {
+    if (undone) return [empty('This reset was already undone'), historyLinks(history)];
+    return [note, planned({ target: { offsets: { offsets } } }, applied)];
+  }
   const rows = table(applied.partitions, [
     { title: 'Topic', style: 'name', cell: (row) => row.topic },
     numeric('Partition', (row) => row.partition),
     numeric('Previous offset', (row) => row.offsetBefore),
-    numeric('New offset', (row) => row.offsetAfter),
+    numeric(applied.confirmed ? 'New offset' : 'Planned offset', (row) => row.offsetAfter),
   ]);
-  return html`
+  const success = html`
     <p class="notice good" role="status">
       ${icon('check')}Reset applied to ${plural(applied.partitions.length, 'partition')}.
-    </p>
-    ${warnings(...applied.warnings)}${note}
+    </p>`;
+  return html`
+    ${applied.confirmed ? success : warnings('The server did not confirm this reset. It may have been applied.')}
+    ${warnings(undone && 'This reset was undone.', ...applied.warnings)}${note}
     <header>
       <h2>Result</h2>${backupButton('Save previous offsets', applied)}
-      <a class="button" ?hidden=${!offsets.length} href=${here({ step: 'undo' })}>${icon('rewind')}Plan undo</a>
+      <a class="button" ?hidden=${undone || !offsets.length} href=${here({ step: 'undo' })}>
+        ${icon('rewind')}Plan undo
+      </a>
     </header>
-    ${rows}`;
+    ${rows}${historyLinks(history)}`;
+}
+
+/** @param {Reset[]} history */
+function historyLinks(history) {
+  const links = history.map((reset, i) => {
+    const status = isUndone(reset, history) ? 'undone' : reset.confirmed ? 'applied' : 'unconfirmed';
+    const title = `${reset.undoes ? 'Undo' : 'Reset'} ${history.length - i} (${status})`;
+    const href = here({ step: 'applied', plan: reset.planId, page: '' });
+    return html`<p><a href=${href}>${title}</a> sent ${zonedTime(reset.sentMs)}</p>`;
+  });
+  return links.length ? html`<footer><div><h2>Resets in this tab</h2>${links}</div></footer>` : '';
 }
 
 /** @param {string} source @param {string} group */
@@ -102,20 +120,31 @@ function timeReset(source, group) {
       <label>Resume from<input name="at" required placeholder="2h ago" .value=${zonedTime(at)}></label>
       <label>Topic${picker}</label>
       <button class="primary">Plan reset</button>
-      <a class="button" ?hidden=${!lastReset()} href=${here({ step: 'applied' })}>Last reset</a>
     </form>
-    ${errorNotice(parsing.error)}${body}`;
+    ${errorNotice(parsing.error)}${body}${historyLinks(resetHistory(source, group))}`;
 }
 
-/** @param {Request<'GroupOffsetsService/PlanReset'>} request */
-function planned(request) {
+/** @param {Request<'GroupOffsetsService/PlanReset'>} request @param {Reset} [undoing] */
+function planned(request, undoing) {
   const plan = rpc('GroupOffsetsService/PlanReset', {
     source: param('source'),
     group: param('group'),
     isolationLevel: isolationLevel(),
     ...request,
   });
-  return loaded(plan, review);
+  return loaded(plan, (value) => review(value, undoing));
+}
+
+/** @param {Rows} moving @param {Reset} [undoing] */
+function undoWarnings(moving, undoing) {
+  const expected = new Map(undoing?.partitions.map((row) => [`${row.topic}/${row.partition}`, row.offsetAfter]));
+  const changed = moving.filter((row) => undoing && row.offsetBefore !== expected.get(`${row.topic}/${row.partition}`));
+  const created = moving.filter((row) => row.offsetBefore === undefined);
+  return warnings(
+    changed.length > 0 &&
+      `The group has moved in ${plural(changed.length, 'partition')} since this reset. Undo overwrites those commits.`,
+    created.length > 0 && `This creates offsets for ${plural(created.length, 'partition')}. Undo cannot remove them.`,
+  );
 }
 
 /** @param {Rows} rows @param {'recordsReplayed' | 'recordsSkipped'} field */
@@ -133,19 +162,20 @@ const resetCommand = ({ source, group, targetTimestampMs }) =>
     'dry-run': true,
   });
 
-/** @param {Plan} plan */
-function review(plan) {
+/** @param {Plan} plan @param {Reset} [undoing] */
+function review(plan, undoing) {
   const choice = state(['fallbacks', plan.planId], () => ({ accept: false }));
   const [moves, fallbacks, failed] = ['MOVE', 'FALLBACK', 'FAILED'].map((name) =>
     plan.partitions.filter((row) => row.outcome === `PLAN_OUTCOME_${name}`),
   );
   const moving = choice.accept ? moves.concat(fallbacks) : moves;
   const flagged = plan.partitions.filter((row) => row.warnings.length).length;
-  const effect = stats({
+  const totals = stats({
     'Records to replay': total(moving, 'recordsReplayed'),
     'Records to skip': total(moving, 'recordsSkipped'),
     'Partitions to move': `${count(moving.length)} of ${count(plan.partitions.length)}`,
   });
+  const effect = [totals, undoWarnings(moving, undoing)];
   function toggle() {
     choice.accept = !choice.accept;
     redraw();
@@ -163,7 +193,7 @@ function review(plan) {
       <button class="danger" ?disabled=${!moving.length || failed.length > 0 || plan.members.length > 0}
         @click=${() => dialog('confirm').showModal()}>Apply…</button>
     </header>
-    ${planTable(plan.partitions)}${confirmation(plan, choice.accept, effect)}`;
+    ${planTable(plan.partitions)}${confirmation(plan, moving, effect, undoing)}`;
 }
 
 /** @param {Rows[0]} row */
@@ -201,22 +231,29 @@ const planTable = (rows) =>
     },
   ]);
 
-/** @param {Plan} plan @param {boolean} acceptFallbacks @param {unknown} effect */
-function confirmation({ source, group, planId, targetTimestampMs }, acceptFallbacks, effect) {
+/** @param {Plan} plan @param {Rows} moving @param {unknown} effect @param {Reset} [undoing] */
+function confirmation({ source, group, planId, targetTimestampMs }, moving, effect, undoing) {
   const applying = action('apply', planId);
-  const key = storageKey();
-  // Leaving the view does not cancel this request, because its response holds the undo offsets.
+  // Leaving the view does not cancel this request, because its response confirms the stored reset.
   async function apply() {
+    const acceptFallbacks = moving.some((row) => row.outcome === 'PLAN_OUTCOME_FALLBACK');
     const fallbacks = acceptFallbacks ? 'FALLBACK_CHOICE_ACCEPT' : 'FALLBACK_CHOICE_LEAVE_OUT';
+    const sent = { source: param('source'), group, planId, sentMs: Date.now(), undoes: undoing?.planId ?? '' };
+    const partitions = moving.flatMap(({ topic, partition, offsetBefore, plannedOffset: offsetAfter }) =>
+      offsetAfter === undefined ? [] : { topic, partition, offsetBefore, offsetAfter },
+    );
+    // The commit can succeed even if its response is lost.
+    storeReset({ ...sent, partitions, warnings: [], confirmed: false });
     const applied = await call('GroupOffsetsService/ApplyReset', { source, planId, fallbacks });
-    sessionStorage.setItem(key, JSON.stringify(applied));
-    if (!applying.signal.aborted) navigate({ step: 'applied', page: '' });
+    storeReset({ ...applied, ...sent, confirmed: true });
+    if (!applying.signal.aborted) navigate({ step: 'applied', plan: planId, page: '' });
   }
   const target = targetTimestampMs ? zonedTime(Number(targetTimestampMs)) : 'its previous offsets';
   return html`
     <dialog id="confirm" aria-labelledby="confirm-title">
       <h2 id="confirm-title">Apply this reset?</h2>
       <p>Group <b>${group}</b> in <b>${source}</b> will resume from <b>${target}</b>.</p>
+      <p>Isolation level: <b>${param('committed') ? 'read committed' : 'read uncommitted'}</b>.</p>
       ${effect}${errorNotice(applying.error)}
       <p ?hidden=${!applying.error}>Retrying is safe: a plan is applied at most once.</p>
       <footer>

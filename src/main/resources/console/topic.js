@@ -1,13 +1,13 @@
 // One topic's traffic over time, with a group's positions.
-import { timePoint } from './api.js';
+import { call, timePoint } from './api.js';
 import { heatRows, roundSpan } from './buckets.js';
 import { chart } from './chart.js';
-import { DAY, duration, HOUR, plural, shortTime, sum } from './format.js';
-import { groupList, NO_SCAN } from './groups.js';
+import { DAY, duration, HOUR, MINUTE, plural, shortTime, sum } from './format.js';
+import { groupList, lagRequest } from './groups.js';
 import { html } from './lit-html/lit-html.js';
 import { isolationLevel, link, navigate, param, timeParam } from './route.js';
-import { query, rpc, state } from './store.js';
-import { empty, heading, icon, loaded, message, select, warnings } from './widgets.js';
+import { action, query, rpc, state } from './store.js';
+import { empty, errorNotice, heading, icon, isolationSelect, loaded, message, select, warnings } from './widgets.js';
 import { selectedWindow, windowSection } from './window.js';
 
 /** @import { Description, Histogram } from 'whence' */
@@ -21,17 +21,8 @@ export function topicView() {
   const [source, topic] = [param('source'), param('topic')];
   const description = rpc('LogService/DescribeTopic', { source, topic });
   const size = description.value && ` · ${plural(description.value.partitions.length, 'partition')}`;
-  const isolation = select(
-    'Isolation level',
-    param('committed'),
-    [
-      ['', 'Read uncommitted'],
-      ['1', 'Read committed'],
-    ],
-    (committed) => navigate({ committed }),
-  );
   return html`
-    ${heading(topic, html`<a href=${link({ view: 'topics' })}>Topics</a> / ${source}${size}`, isolation)}
+    ${heading(topic, html`<a href=${link({ view: 'topics' })}>Topics</a> / ${source}${size}`, isolationSelect())}
     ${loaded(description, (value) => [trafficSection(value), windowSection(value.topic?.topicId ?? '')])}`;
 }
 
@@ -80,13 +71,14 @@ function trafficSection(description) {
     to: timePoint(to),
     bucketMs: String(step),
   };
-  const histogram = rpc('HistogramService/GetHistogram', request);
+  // Without localOnly, an on-demand source would index every period that the user browses.
+  const histogram = rpc('HistogramService/GetHistogram', { ...request, localOnly: true });
   const library = query(['echarts'], () => import('./echarts/echarts.esm.min.js'));
   const marked = markedGroup();
   /** @param {Histogram} value */
   function draw(value) {
     if (!value.incompleteBuckets && !sum(value.totals, BigInt)) {
-      return empty('No records in this period', 'Zoom out, or choose All.');
+      return [coverageWarnings(value), empty('No records in this period', 'Zoom out, or choose All.')];
     }
     const data = state(['chart', request, marked.positions], () => ({
       histogram: value,
@@ -97,6 +89,7 @@ function trafficSection(description) {
     const onSelect = (span) => navigate({ ...span, start: wanted.from, end: wanted.to, page: '' });
     return [
       coverageWarnings(value),
+      value.incompleteBuckets ? indexOffer(request) : '',
       loaded(library, (echarts) => chart({ echarts, data, selection: selectedWindow(), onSelect })),
     ];
   }
@@ -111,6 +104,27 @@ function trafficSection(description) {
     </section>`;
 }
 
+/** @param {import('whence').Request<'HistogramService/GetHistogram'>} request */
+function indexOffer(request) {
+  const indexing = action('index', request);
+  const status = state(['index requested', request], () => ({ requested: false }));
+  async function start() {
+    await call('HistogramService/GetHistogram', request, indexing.signal);
+    status.requested = true;
+  }
+  const hint = status.requested
+    ? 'Requested. If the source indexes on demand, refresh to see its progress.'
+    : 'An on-demand source can download the records from this period onward and keep the topic indexed.';
+  return html`
+    <header>
+      <p role="status">${hint}</p>
+      <button ?disabled=${indexing.busy || status.requested} @click=${() => indexing.run(start)}>
+        Index this period
+      </button>
+    </header>
+    ${errorNotice(indexing.error)}`;
+}
+
 /** @param {Histogram} histogram */
 const legend = ({ totals, incompleteBuckets, bucketMs }) => html`
   <b>${incompleteBuckets ? '≥ ' : ''}${plural(sum(totals, BigInt), 'record')}</b> in ${duration(bucketMs)} buckets
@@ -120,7 +134,11 @@ const legend = ({ totals, incompleteBuckets, bucketMs }) => html`
 function coverageWarnings({ partitions }) {
   const failed = partitions.filter((row) => row.error);
   const partial = partitions.filter((row) => row.unindexedBuckets).length;
+  const truncated = partitions.filter((row) => Number(row.bounds?.logStartOffset) > 0 && row.counts[0] === '0').length;
+  const stale = partitions.filter((row) => Number(row.stalenessMs) > MINUTE).length;
   return warnings(
+    truncated > 0 && `Retention may have deleted records of this period in ${plural(truncated, 'partition')}.`,
+    stale > 0 && `The index is over a minute old in ${plural(stale, 'partition')}, so new records may be missing.`,
     failed.length > 0 && `${plural(failed.length, 'partition')} failed: ${failed[0].error?.message}`,
     partial > 0 &&
       `The hatched period is not indexed in ${plural(partial, 'partition')}, so counts are lower bounds. ` +
@@ -132,20 +150,17 @@ function coverageWarnings({ partitions }) {
 function markedGroup() {
   const [source, topic] = [param('source'), param('topic')];
   const list = groupList(source, false);
-  // A summary names only the first 100 topics of its group.
-  const names = (list.value?.groups ?? [])
-    .filter(({ topics }) => topics.includes(topic) || topics.length >= 100)
-    .map((summary) => summary.group);
-  const group = param('group') || names[0];
-  if (group === undefined) return { positions: [], problem: Boolean(list.error) && message(list.error) };
-  const { value, error } = rpc('GroupOffsetsService/GetGroupLag', {
-    source,
-    queries: [{ group, topics: [{ topic }] }],
-    isolationLevel: isolationLevel(),
-    scan: NO_SCAN,
-  });
+  const groups = list.value?.groups ?? [];
+  // A summary names only the first 100 topics of its group. A possible match is offered but is never the default.
+  const names = groups.filter(({ topics }) => topics.includes(topic) || topics.length >= 100).map((row) => row.group);
+  const group = param('group') || groups.find(({ topics }) => topics.includes(topic))?.group;
+  if (group === undefined) {
+    const picker = select('Marked group', '', [['', 'Choose a group'], ...names], (name) => navigate({ group: name }));
+    return { positions: [], problem: Boolean(list.error) && message(list.error), controls: names.length ? picker : '' };
+  }
+  const { value, error } = rpc('GroupOffsetsService/GetGroupLag', lagRequest(source, [{ group, topics: [{ topic }] }]));
   const partitions = value?.results[0].partitions ?? [];
-  const reset = link({ view: 'reset', source, group, topic, at: param('from'), committed: param('committed') });
+  const reset = link({ view: 'reset', source, group, topic, at: param('from') });
   return {
     problem: error ? message(error) : [value?.results[0], ...partitions].find((row) => row?.error)?.error?.message,
     positions: partitions.flatMap(({ partition, status, nextUnread }) => {

@@ -2,7 +2,7 @@
 import { ApiError } from './api.js';
 import { label } from './format.js';
 import { html } from './lit-html/lit-html.js';
-import { here, param, replace } from './route.js';
+import { here, navigate, param, replace } from './route.js';
 import { redraw, refresh, state } from './store.js';
 
 const ICONS = {
@@ -118,6 +118,17 @@ export function select(name, current, options, change) {
       ${pairs.map(([value, text]) => html`<option value=${value} .selected=${value === current}>${text}</option>`)}
     </select>`;
 }
+
+export const isolationSelect = () =>
+  select(
+    'Isolation level',
+    param('committed'),
+    [
+      ['', 'Read uncommitted'],
+      ['1', 'Read committed'],
+    ],
+    (committed) => navigate({ committed }),
+  );
 
 /** @param {string} name */
 export const filterBox = (name) => html`

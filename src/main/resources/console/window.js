@@ -73,6 +73,7 @@ function windowResult(result, topicId) {
   /** @type {import('./records.js').Export} */
   const request = { source: param('source'), isolationLevel: isolationLevel(), ranges, fromMs, toMs };
   const failed = answers.filter((row) => row.error).length;
+  const error = answers.find((row) => row.error)?.error;
   const bound = failed ? '≥ ' : '';
   const saving = action('download', request);
   const summary = stats({
@@ -97,7 +98,7 @@ function windowResult(result, topicId) {
         ${icon('download')}${saving.busy ? 'Downloading…' : 'Download'}
       </button>
     </header>
-    ${param('tab') === 'records' ? preview(request) : offsetTable(answers)}`;
+    ${param('tab') === 'records' ? preview(request, error) : offsetTable(answers)}`;
 }
 
 /** @param {WindowAnswer[]} rows */
