@@ -45,11 +45,7 @@ final class ConformanceRun {
         copyForKafka(file, cases);
       }
     }
-    Pattern known =
-        Pattern.compile(
-            Files.readAllLines(CASES.resolve("kafka-differences.txt")).stream()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .collect(Collectors.joining("|")));
+    Pattern known = knownDifferences();
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Nodes nodes =
             new Nodes(
@@ -71,6 +67,13 @@ final class ConformanceRun {
     } finally {
       Directories.delete(scratch);
     }
+  }
+
+  private static Pattern knownDifferences() throws IOException {
+    return Pattern.compile(
+        Files.readAllLines(CASES.resolve("kafka-differences.txt")).stream()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .collect(Collectors.joining("|")));
   }
 
   private static Path copyForKafka(Path file, Path directory) throws IOException {
