@@ -18,6 +18,12 @@ public interface PartitionLogs {
   int count();
 
   /**
+   * Touches what {@link #snapshot} will read for the first {@code count} of these partitions, so
+   * that their cache misses overlap.
+   */
+  default void prefetch(int[] partitions, int count) {}
+
+  /**
    * Returns these logs with staleness measured up to this moment, for one request. Reading the
    * clock for each partition would cost as much as the lookup.
    */

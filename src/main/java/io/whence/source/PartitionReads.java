@@ -361,6 +361,13 @@ public final class PartitionReads {
       return logs().isLocal(partition);
     }
 
+    /** See {@link PartitionLogs#prefetch}. */
+    public void prefetch(int[] partitions, int length) {
+      if (logs != null) {
+        logs.prefetch(partitions, length);
+      }
+    }
+
     public boolean isDeferred(int partition) {
       return deferred != null && deferred.get(partition);
     }

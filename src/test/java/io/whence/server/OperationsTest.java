@@ -13,6 +13,7 @@ import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
+import io.whence.cluster.Cluster;
 import io.whence.commit.lag.LagFindings;
 import io.whence.commit.lag.TopicLag;
 import io.whence.model.ErrorReason;
@@ -33,6 +34,7 @@ import io.whence.v1.HistogramServiceGrpc;
 import io.whence.v1.LogServiceGrpc;
 import io.whence.v1.ResolverServiceGrpc;
 import jakarta.inject.Inject;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,6 +44,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -224,6 +227,14 @@ class OperationsTest {
   private void follow() {
     KafkaEvents events = kafkaMetrics.events("prod");
     events.asked("prod-0", 1);
+    Cluster empty =
+        (Cluster)
+            Proxy.newProxyInstance(
+                Cluster.class.getClassLoader(),
+                new Class<?>[] {Cluster.class},
+                (proxy, method, args) ->
+                    method.getReturnType() == List.class ? List.of() : Optional.empty());
+    Runnable unusedRemoval = kafkaMetrics.watchCluster("prod", empty, 2);
     events.partitionFailed(
         "prod-0", PARTITION, new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "a test"));
     Runnable unused =

@@ -246,6 +246,11 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     if (end - nextIndex < 2) {
       return;
     }
+    int[] next = space().nextPartitions();
+    for (int i = nextIndex; i < end; i++) {
+      next[i - nextIndex] = query.partition(i);
+    }
+    query.topic().prefetch(next, end - nextIndex);
     LookAhead ahead = space().lookAhead();
     for (int i = nextIndex; i < end; i++) {
       try {

@@ -15,6 +15,7 @@ public final class Workspace {
   private final SnapshotTable snapshots = new SnapshotTable();
   private final AnswerTally tally = new AnswerTally();
   private final PositionAnswer answer = new PositionAnswer();
+  private final int[] nextPartitions = new int[LookAhead.MAX_LOGS];
   private final LookAhead lookAhead = new LookAhead();
 
   /** Returns how many results fit without allocating. */
@@ -40,6 +41,10 @@ public final class Workspace {
 
   PositionAnswer answer() {
     return answer;
+  }
+
+  int[] nextPartitions() {
+    return nextPartitions;
   }
 
   LookAhead lookAhead() {

@@ -112,6 +112,7 @@ class AppendHandlerTest {
                 switch (method.getName()) {
                   case "writer" -> Optional.of(proxy);
                   case "name" -> "only";
+                  case "isFollower" -> false;
                   case "isReady" -> true;
                   case "append" -> disk.apply((TopicPartition) args[0]);
                   default -> throw new UnsupportedOperationException(method.getName());

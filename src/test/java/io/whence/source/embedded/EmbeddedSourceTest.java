@@ -3,7 +3,9 @@ package io.whence.source.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -82,11 +84,16 @@ class EmbeddedSourceTest {
       assertFails(
           ErrorReason.STORAGE_ERROR,
           () ->
-              ExactAnswers.assertExact(
-                  before,
-                  List.of(
-                      OracleRecord.data(0, 1), OracleRecord.data(1, 2), OracleRecord.data(2, 3)),
-                  new Random(1)));
+              before.read(
+                  before.logStartOffset(),
+                  10,
+                  1 << 20,
+                  IsolationLevel.READ_UNCOMMITTED,
+                  Cancellation.NONE));
+      ExactAnswers.assertExact(
+          before,
+          List.of(OracleRecord.data(0, 1), OracleRecord.data(1, 2), OracleRecord.data(2, 3)),
+          new Random(1));
     }
     try (EmbeddedSource source = dir.open(given)) {
       assertThat(source.snapshot(T0).logStartOffset()).isZero();

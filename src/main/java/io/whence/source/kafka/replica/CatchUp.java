@@ -5,6 +5,7 @@ import io.whence.kafka.Deadline;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
+import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
@@ -58,6 +59,11 @@ public final class CatchUp {
    * Adds a partition. One that is failing or still in its initial catch-up fails without a request.
    */
   public void add(FollowedPartition partition) {
+    add(partition, partition.partition(), partition.topicId());
+  }
+
+  /** Takes the name and ID from the caller, whose copies are in the CPU cache. */
+  private void add(FollowedPartition partition, TopicPartition name, TopicId id) {
     Optional<FetchFault> fault = partition.fault();
     if (fault.isPresent()) {
       fail(partition, fault.get().reason(), NOT_NOW + fault.get().message());
@@ -67,11 +73,7 @@ public final class CatchUp {
           .ifPresent(
               bounds ->
                   partitions.add(
-                      new Pending(
-                          partition,
-                          bounds,
-                          batch.add(
-                              partition.partition(), partition.topicId(), bounds.leaderEpoch()))));
+                      new Pending(partition, bounds, batch.add(name, id, bounds.leaderEpoch()))));
     } else {
       fail(partition, ErrorReason.NOT_READY, "has not caught up with its leader yet; retry later");
     }
@@ -82,7 +84,7 @@ public final class CatchUp {
    */
   public void add(FollowedTopic topic, TopicPartition partition) {
     if (topic.hosts(partition.partition())) {
-      add(topic.partition(partition.partition()));
+      add(topic.partition(partition.partition()), partition, topic.id());
     } else {
       failures.put(partition, topic.notIndexed(partition.partition()));
     }
@@ -109,6 +111,10 @@ public final class CatchUp {
 
   private CompletableFuture<Void> listOffsets() {
     logEnds.accept(batch);
+    // Overlaps the cache misses of readEnd with each other and with the round trip.
+    for (Pending pending : partitions) {
+      pending.partition.prefetch();
+    }
     return batch.done();
   }
 

@@ -8,7 +8,7 @@ import java.time.Duration;
  * it is told that it was not. Thread safety: thread-safe.
  */
 final class Completeness {
-  private final Object lock = new Object();
+
   private final long maxStalenessMs;
 
   /** When it was last known to have all; meaningful once caught up. Written under the lock. */
@@ -60,7 +60,7 @@ final class Completeness {
    * @return whether that was not known, or for too long
    */
   boolean reached(long nanos) {
-    synchronized (lock) {
+    synchronized (this) {
       boolean isNew = !caughtUp;
       if (isNew) {
         asOfNanos = nanos;
@@ -78,7 +78,7 @@ final class Completeness {
    * @return whether it was not confirmed for too long
    */
   boolean confirmed(long nanos) {
-    synchronized (lock) {
+    synchronized (this) {
       long before = asOfNanos;
       if (!caughtUp || nanos - before <= 0) {
         return false;

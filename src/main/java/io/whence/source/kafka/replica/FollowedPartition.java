@@ -200,6 +200,13 @@ public final class FollowedPartition implements PartitionFeed {
     }
   }
 
+  /**
+   * Loads the objects behind {@link #snapshot}. The reads are volatile, so the compiler keeps them.
+   */
+  long prefetch() {
+    return cuts.get() + (completeness.isCaughtUp() ? endOffset() : 0);
+  }
+
   private void requireComplete(long nowNanos) {
     FetchFault now = fault;
     if (!completeness.isCaughtUp()) {

@@ -102,6 +102,15 @@ public final class FollowedTopic implements PartitionLogs {
 
   private record AsOf(FollowedTopic topic, long nanos) implements PartitionLogs {
     @Override
+    public void prefetch(int[] partitions, int count) {
+      for (int i = 0; i < count; i++) {
+        if (topic.hosts(partitions[i])) {
+          topic.byNumber[partitions[i]].prefetch();
+        }
+      }
+    }
+
+    @Override
     public int count() {
       return topic.count;
     }
