@@ -4,7 +4,9 @@ import io.whence.log.LogSnapshot;
 import io.whence.log.TimelineSearch;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
+import io.whence.model.TimeWindow;
 import io.whence.timeline.SegmentTimeline;
+import io.whence.timeline.TimelinePrefetch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ public final class LookAhead {
   private final @Nullable LogSnapshot[] logs = new LogSnapshot[MAX_LOGS];
   private final @Nullable TimelineSearch[] searches = new TimelineSearch[MAX_LOGS];
   private final @Nullable SegmentTimeline[] timelines = new SegmentTimeline[MAX_LOGS];
+  private final TimelinePrefetch prefetch = new TimelinePrefetch(MAX_LOGS);
   private int count;
 
   private long seen;
@@ -41,6 +44,13 @@ public final class LookAhead {
     clear();
   }
 
+  /** Loads both ends of a window, and forgets the logs. */
+  public void look(TimeWindow window, IsolationLevel isolation) {
+    look(window.fromMs(), isolation);
+    look(window.toMs(), isolation);
+    clear();
+  }
+
   /** One loop for each part of the way: the shorter a loop, the more of its rounds overlap. */
   private void look(long targetMs, IsolationLevel isolation) {
     for (int i = 0; i < count; i++) {
@@ -51,10 +61,7 @@ public final class LookAhead {
       TimelineSearch search = searches[i];
       timelines[i] = search == null ? null : search.timelineAt(targetMs);
     }
-    for (int i = 0; i < count; i++) {
-      SegmentTimeline timeline = timelines[i];
-      seen += timeline == null ? 0 : timeline.glance(targetMs);
-    }
+    seen += prefetch.load(timelines, count, targetMs);
   }
 
   /** Returns a sum of what was seen: without it, the compiler would find that nobody needs it. */

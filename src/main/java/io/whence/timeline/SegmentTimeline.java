@@ -160,17 +160,22 @@ public final class SegmentTimeline {
         tail);
   }
 
-  /** Looks at what a search at a time is likely to look at, and returns nothing of meaning. */
-  public long glance(long timestampMs) {
+  /** See {@link TimelinePrefetch}. */
+  long touchParts() {
+    return only != null || parts.length == 0 ? 0 : maxMs[maxMs.length - 1] + tail.count();
+  }
+
+  /** Returns the first part that reaches a time, or the empty timeline. */
+  Timeline partAt(long timestampMs) {
     if (only != null) {
-      return only.glance(timestampMs);
+      return only;
     }
     for (int i = 0; i < parts.length; i++) {
       if (maxMs[i] >= timestampMs) {
-        return parts[i].glance(timestampMs);
+        return parts[i];
       }
     }
-    return tail.count();
+    return Timeline.EMPTY;
   }
 
   /** Finds the first record at or after a time of 0 or above. */

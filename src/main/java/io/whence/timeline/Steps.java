@@ -162,7 +162,10 @@ final class Steps {
       return 0;
     }
     int at = frameAt(evenFrame(timestampMs));
-    return words[at] + words[Math.min(at + CACHE_LINE_WORDS, words.length - 1)];
+    int last = words.length - 1;
+    return words[at]
+        + words[Math.min(at + CACHE_LINE_WORDS, last)]
+        + words[Math.min(at + 2 * CACHE_LINE_WORDS, last)];
   }
 
   /** Returns in which frame a time would be if time went by evenly. */

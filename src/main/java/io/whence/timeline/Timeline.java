@@ -162,8 +162,12 @@ final class Timeline {
   /** Looks at what a search at a time is likely to look at, and returns nothing of meaning. */
   long glance(long timestampMs) {
     return ascending.glance(timestampMs)
-        + (descending == null ? 0 : descending.glance(timestampMs))
-        + marks.glance();
+        + (descending == null ? 0 : descending.glance(timestampMs));
+  }
+
+  /** See {@link TimelinePrefetch}. */
+  int touchSteps() {
+    return ascending.sizeInBytes() + marks.glance();
   }
 
   Figures figures() {

@@ -227,6 +227,7 @@ class OperationsTest {
   private void follow() {
     KafkaEvents events = kafkaMetrics.events("prod");
     events.asked("prod-0", 1);
+    events.membershipChanged("group", List.of());
     Cluster empty =
         (Cluster)
             Proxy.newProxyInstance(

@@ -213,6 +213,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         return Step.YIELD;
       }
       int partition = query.partition(nextIndex);
+      if (nextIndex % LookAhead.MAX_LOGS == 0 && !confirmFirst && isDue(query, partition)) {
+        prefetch(query);
+      }
       if (router != null
           && firstPass
           && router.claim(query, partition, query.firstRow() + nextIndex)) {
@@ -221,13 +224,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
       if (confirmFirst && query.topic().defer(partition)) {
         continue;
       }
-      if (isDue(query, partition)) {
-        if (nextIndex % LookAhead.MAX_LOGS == 0) {
-          prefetch(query);
-        }
-        if (!resolvePartition(query, partition, query.firstRow() + nextIndex, slice)) {
-          return Step.NEEDS_IO;
-        }
+      if (isDue(query, partition)
+          && !resolvePartition(query, partition, query.firstRow() + nextIndex, slice)) {
+        return Step.NEEDS_IO;
       }
     }
     return Step.DONE;

@@ -20,6 +20,7 @@ import io.whence.service.request.TimePoints;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
+import io.whence.source.SnapshotTable;
 import io.whence.v1.PartitionError;
 import io.whence.v1.PositionKind;
 import io.whence.v1.ResolveWindowRequest;
@@ -57,11 +58,13 @@ public final class WindowHandler {
             isolation);
     call.requireWithinLimit(request.getQueriesList());
     List<Lookup> lookups = call.lookups(request.getQueriesList(), windows);
+    reads.useTable(new SnapshotTable(), lookups.size());
+    WindowPrefetch prefetch = new WindowPrefetch(reads, lookups, isolation);
     // Every partition is confirmed, because the next record appended could fall within the window.
     return reads
         .confirm(
             () -> lookups.stream().map(Lookup::partition).distinct().toList(), scope.brokerWait())
-        .chain(() -> call.views.resolveAll(lookups, call::resolve))
+        .chain(() -> call.views.resolveAll(lookups, lookup -> call.resolve(lookup, prefetch)))
         .invoke(call.views::requestIndexes)
         .map(answers -> call.response(request.getQueriesList(), windows, answers));
   }
@@ -93,7 +96,7 @@ public final class WindowHandler {
     return new TimeWindow(fromMs, toMs);
   }
 
-  private record Lookup(TopicPartition partition, TimeWindow window) {}
+  record Lookup(TopicPartition partition, TimeWindow window) {}
 
   private final class Call {
     private final CallScope scope;
@@ -193,7 +196,8 @@ public final class WindowHandler {
           (PartitionError error) -> WindowAnswers.failed(partition.partition(), error));
     }
 
-    WindowAnswer resolve(Lookup lookup) {
+    WindowAnswer resolve(Lookup lookup, WindowPrefetch prefetch) {
+      prefetch.advance();
       TopicPartition partition = lookup.partition();
       return WindowAnswers.answer(
           partition.partition(),
