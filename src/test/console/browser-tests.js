@@ -253,8 +253,10 @@ export async function browserTests(t, server, browser) {
     await page.getByRole('application').waitFor();
     await click('Index this period');
     await sees('Requested.');
-    assert.deepEqual(localOnly, [true, false]);
+    await page.waitForResponse((response) => /"localOnly":true/.test(response.request().postData() ?? ''));
+    assert.deepEqual(localOnly.slice(0, 3), [true, false, true]);
     await page.unroute('**/GetHistogram');
+    await page.getByRole('button', { name: 'Index this period' }).waitFor({ state: 'detached' });
   });
 
   await t.test('fallbacks need consent, and an outdated plan changes nothing', async () => {

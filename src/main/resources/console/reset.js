@@ -86,7 +86,8 @@ function afterReset(step) {
 function historyLinks(history) {
   const links = history.map((reset, i) => {
     const status = isUndone(reset, history) ? 'undone' : reset.confirmed ? 'applied' : 'unconfirmed';
-    const title = `${reset.undoes ? 'Undo' : 'Reset'} ${history.length - i} (${status})`;
+    const target = history.length - history.findIndex(({ planId }) => planId === reset.undoes);
+    const title = `Reset ${history.length - i}${reset.undoes ? `: undo of reset ${target}` : ''} (${status})`;
     const href = here({ step: 'applied', plan: reset.planId, page: '' });
     return html`<p><a href=${href}>${title}</a> sent ${zonedTime(reset.sentMs)}</p>`;
   });

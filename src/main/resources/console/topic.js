@@ -5,8 +5,8 @@ import { chart } from './chart.js';
 import { DAY, duration, HOUR, MINUTE, plural, shortTime, sum } from './format.js';
 import { groupList, lagRequest } from './groups.js';
 import { html } from './lit-html/lit-html.js';
-import { isolationLevel, link, navigate, param, timeParam } from './route.js';
-import { action, query, rpc, state } from './store.js';
+import { isolationLevel, link, navigate, param, replace, timeParam } from './route.js';
+import { action, query, redraw, rpc, state } from './store.js';
 import { empty, errorNotice, heading, icon, isolationSelect, loaded, message, select, warnings } from './widgets.js';
 import { selectedWindow, windowSection } from './window.js';
 
@@ -16,6 +16,10 @@ import { selectedWindow, windowSection } from './window.js';
 const MAX_BUCKETS = 150;
 /** Bounds the response for wide topics. */
 const MAX_CELLS = 200_000;
+const POLL_MS = 2000;
+
+/** NOT_FOLLOWED also reports unreachable replicas, which are failures. @param {Histogram['partitions'][0]} row */
+const hasNoIndex = ({ error }) => error?.reason === 'ERROR_REASON_NOT_FOLLOWED' && /is not indexed/.test(error.message);
 
 export function topicView() {
   const [source, topic] = [param('source'), param('topic')];
@@ -60,7 +64,10 @@ function rangeButtons({ from, to }, all) {
 /** @param {Description} description */
 function trafficSection(description) {
   const all = extent(description);
-  const wanted = { from: timeParam('start') ?? Math.max(all.from, all.to - DAY), to: timeParam('end') ?? all.to };
+  const recent = { from: Math.max(all.from, all.to - DAY), to: all.to };
+  const selection = selectedWindow();
+  const initial = selection && (selection.to <= recent.from || selection.from >= recent.to) ? selection : recent;
+  const wanted = { from: timeParam('start') ?? initial.from, to: timeParam('end') ?? initial.to };
   const { from, to, step } = roundSpan(wanted, Math.min(MAX_BUCKETS, MAX_CELLS / description.partitions.length));
   /** @type {import('whence').Request<'HistogramService/GetHistogram'>} */
   const request = {
@@ -80,7 +87,7 @@ function trafficSection(description) {
     if (!value.incompleteBuckets && !sum(value.totals, BigInt)) {
       return [coverageWarnings(value), empty('No records in this period', 'Zoom out, or choose All.')];
     }
-    const data = state(['chart', request, marked.positions], () => ({
+    const data = state(['chart', request, marked.positions, value.totals, value.incompleteBuckets], () => ({
       histogram: value,
       rows: heatRows(value),
       positions: marked.positions,
@@ -89,10 +96,13 @@ function trafficSection(description) {
     const onSelect = (span) => navigate({ ...span, start: wanted.from, end: wanted.to, page: '' });
     return [
       coverageWarnings(value),
-      value.incompleteBuckets ? indexOffer(request) : '',
-      loaded(library, (echarts) => chart({ echarts, data, selection: selectedWindow(), onSelect })),
+      value.incompleteBuckets ? indexOffer(request, histogram, description, wanted) : '',
+      loaded(library, (echarts) => chart({ echarts, data, selection, onSelect })),
     ];
   }
+  const summary = histogram.value?.partitions.every(hasNoIndex)
+    ? 'The time range and record count are unknown without an index. Older records may exist.'
+    : histogram.value && legend(histogram.value);
   return html`
     <section>
       <header>
@@ -100,25 +110,41 @@ function trafficSection(description) {
       </header>
       <div class="traffic">${loaded(histogram, draw)}</div>
       ${warnings(marked.problem && `Some group positions are unavailable: ${marked.problem}`)}
-      <footer><p>${histogram.value && legend(histogram.value)}</p>${marked.controls}</footer>
+      <footer><p>${summary}</p>${marked.controls}</footer>
     </section>`;
 }
 
-/** @param {import('whence').Request<'HistogramService/GetHistogram'>} request */
-function indexOffer(request) {
+/**
+ * @param {import('whence').Request<'HistogramService/GetHistogram'>} request
+ * @param {import('./store.js').Query<Histogram>} histogram Updated while the index grows.
+ * @param {Description} description Updated afterwards.
+ * @param {Span} visible
+ */
+function indexOffer(request, histogram, description, visible) {
   const indexing = action('index', request);
-  const status = state(['index requested', request], () => ({ requested: false }));
+  const { signal } = indexing;
   async function start() {
-    await call('HistogramService/GetHistogram', request, indexing.signal);
-    status.requested = true;
+    replace({ start: visible.from, end: visible.to });
+    let latest = await call('HistogramService/GetHistogram', request, signal);
+    const deadline = Date.now() + MINUTE;
+    while (latest.incompleteBuckets && Date.now() < deadline) {
+      histogram.value = latest;
+      redraw();
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      latest = await call('HistogramService/GetHistogram', { ...request, localOnly: true }, signal);
+    }
+    const { source, topic } = request;
+    Object.assign(description, await call('LogService/DescribeTopic', { source, topic }, signal));
+    histogram.value = latest;
+    if (latest.incompleteBuckets) throw new Error('Still not indexed. If the source indexes on demand, refresh later.');
   }
-  const hint = status.requested
-    ? 'Requested. If the source indexes on demand, refresh to see its progress.'
-    : 'An on-demand source can download the records from this period onward and keep the topic indexed.';
+  const hint = indexing.busy
+    ? 'Requested. Waiting for the index…'
+    : 'Not indexed yet. An on-demand source can download the records from this period onward and keep them indexed.';
   return html`
     <header>
       <p role="status">${hint}</p>
-      <button ?disabled=${indexing.busy || status.requested} @click=${() => indexing.run(start)}>
+      <button ?disabled=${indexing.busy} @click=${() => indexing.run(start)}>
         Index this period
       </button>
     </header>
@@ -132,7 +158,7 @@ const legend = ({ totals, incompleteBuckets, bucketMs }) => html`
 
 /** @param {Histogram} histogram */
 function coverageWarnings({ partitions }) {
-  const failed = partitions.filter((row) => row.error);
+  const failed = partitions.filter((row) => row.error && !hasNoIndex(row));
   const partial = partitions.filter((row) => row.unindexedBuckets).length;
   const truncated = partitions.filter((row) => Number(row.bounds?.logStartOffset) > 0 && row.counts[0] === '0').length;
   const stale = partitions.filter((row) => Number(row.stalenessMs) > MINUTE).length;

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /** Makes a topic. Single-writer. */
 @Command(
     name = "create",
-    description = "Create a topic in the embedded source.",
+    description = "Create a topic in the embedded source or a writable Kafka source.",
     mixinStandardHelpOptions = true)
 final class CreateCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();

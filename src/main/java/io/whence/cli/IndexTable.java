@@ -46,7 +46,7 @@ record IndexTable(OutputOptions output, TimeDisplay times) {
     output.line("");
     output.table(table);
     output.line("");
-    output.note("records, timestamps and bytes (size on disk) describe only the local index");
+    output.note("records, timestamps and bytes (size on disk) describe only indexed records");
     output.note("coverage: indexed share of the offsets; progress: of the running download");
   }
 

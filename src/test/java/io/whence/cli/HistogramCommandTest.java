@@ -106,6 +106,15 @@ class HistogramCommandTest {
     assertThat(out.toString()).contains("≥3 │", "≥5");
   }
 
+  @ParameterizedTest
+  @CsvSource({"5m, 15000", "24h, 3600000", "30d, 172800000", "5m --buckets 24, 12500"})
+  void bucketWidth_isRoundedOnlyByDefault(String period, long widthMs) throws IOException {
+    run("t --format json --from now-" + period);
+    GetHistogramResponse.Builder response = GetHistogramResponse.newBuilder();
+    JsonFormat.parser().merge(out.toString(), response);
+    assertThat(response.getBucketMs()).isEqualTo(widthMs);
+  }
+
   @Test
   void periodWithoutRecords_exitsWithNoMatch() throws IOException {
     assertThat(run("t --from now-1h")).isEqualTo(4);

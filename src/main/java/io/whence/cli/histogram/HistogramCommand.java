@@ -21,6 +21,8 @@ import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.PartitionHistogram;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -64,7 +66,8 @@ public final class HistogramCommand implements Callable<Integer> {
   @Option(
       names = "--buckets",
       paramLabel = "N",
-      description = "Maximum number of buckets. Default: " + DEFAULT_BUCKETS + ".")
+      description =
+          "Maximum number of buckets. Default: " + DEFAULT_BUCKETS + ", with a round width.")
   private @Nullable Integer maxBuckets;
 
   @Override
@@ -74,7 +77,7 @@ public final class HistogramCommand implements Callable<Integer> {
     TimeDisplay display = times.display();
     GetHistogramRequest request = request().setFrom(start.point()).setTo(end.point()).build();
     try (Client client = server.connect()) {
-      GetHistogramResponse response = client.histogram(request);
+      GetHistogramResponse response = fetch(client, request);
       switch (output.format()) {
         case json -> output.document(response);
         case csv -> new LookupCsv(output, display).print(response);
@@ -91,6 +94,31 @@ public final class HistogramCommand implements Callable<Integer> {
           ? ExitCode.ANSWERED
           : ExitCode.NOTHING_FOUND;
     }
+  }
+
+  /** The server resolves the period, so rounding the default width takes a second request. */
+  private GetHistogramResponse fetch(Client client, GetHistogramRequest request) {
+    GetHistogramResponse response = client.histogram(request);
+    if (width != null || maxBuckets != null) {
+      return response;
+    }
+    long roundMs = roundUp(response.getBucketMs());
+    return roundMs == response.getBucketMs()
+        ? response
+        : client.histogram(request.toBuilder().clearMaxBuckets().setBucketMs(roundMs).build());
+  }
+
+  private static long roundUp(long widthMs) {
+    long dayMs = Duration.ofDays(1).toMillis();
+    return Stream.of(
+            LongStream.of(1, 2, 5, 10, 20, 50, 100, 200, 500),
+            LongStream.of(1, 2, 5, 10, 15, 30).map(TimeUnit.SECONDS::toMillis),
+            LongStream.of(1, 2, 5, 10, 15, 30).map(TimeUnit.MINUTES::toMillis),
+            LongStream.of(1, 2, 3, 6, 12).map(TimeUnit.HOURS::toMillis))
+        .flatMapToLong(steps -> steps)
+        .filter(step -> step >= widthMs)
+        .findFirst()
+        .orElse((widthMs + dayMs - 1) / dayMs * dayMs);
   }
 
   private GetHistogramRequest.Builder request() {
@@ -148,6 +176,7 @@ public final class HistogramCommand implements Callable<Integer> {
           "Some counts are lower bounds: the index does not cover this period in "
               + unindexed
               + ". If the server indexes on demand, retry when 'whence describe' shows the period."
+              + " In a cluster, check 'whence nodes' for missing replicas."
               + " 'whence window' can count without an index.");
     }
     tally.printFailures(output);

@@ -64,8 +64,7 @@ public final class PeerProtos {
 
   /** Returns the error of a {@code local_only} lookup that no peer responded to. */
   public static WhenceException noReplica(TopicPartition partition) {
-    return unavailable(
-        partition, "has no reachable replica; check whence nodes, or omit local_only");
+    return unavailable(partition, "has no reachable replica; check whence nodes");
   }
 
   static WhenceException unavailable(TopicPartition partition, String problem) {
