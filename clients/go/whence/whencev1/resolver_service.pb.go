@@ -460,7 +460,7 @@ type ResolveTimestampRequest struct {
 	MaxStalenessMs *int64 `protobuf:"varint,6,opt,name=max_staleness_ms,json=maxStalenessMs,proto3,oneof" json:"max_staleness_ms,omitempty"`
 	// Limits scans outside the indexed range of a Kafka source.
 	Scan *ScanOptions `protobuf:"bytes,7,opt,name=scan,proto3" json:"scan,omitempty"`
-	// Returns each query's results in columns instead of answers. Columns decode much faster for many
+	// Returns each query's results in columns instead of answers. Columns decode faster for many
 	// partitions. A server that predates this field returns answers.
 	Columnar      bool `protobuf:"varint,8,opt,name=columnar,proto3" json:"columnar,omitempty"`
 	unknownFields protoimpl.UnknownFields

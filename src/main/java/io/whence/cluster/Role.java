@@ -1,6 +1,6 @@
 package io.whence.cluster;
 
-/** What a node must do with a partition. */
+/** A node's role for a partition. */
 public enum Role {
   /** Index it. */
   OWNER,

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator sees of two packaged nodes, through a kill and a restart. */
+/** Checks the reported state of two packaged nodes across a kill and a restart. */
 @Tag(Tags.CAMPAIGN)
 class ClusterMembersIT {
   private static final int PARTITIONS = 20;

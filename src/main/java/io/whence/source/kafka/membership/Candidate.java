@@ -5,7 +5,7 @@ import io.whence.model.TopicId;
 import java.util.Map;
 
 /**
- * What a node sends with JoinGroup.
+ * A node's JoinGroup metadata.
  *
  * @param admitted whether its last assignment accepted it
  * @param startedMs when its process started

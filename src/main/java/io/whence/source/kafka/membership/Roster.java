@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What a node receives with SyncGroup.
+ * A node's SyncGroup assignment.
  *
  * @param rejection why the node was not admitted; empty if it was
  * @param nodes the admitted nodes
