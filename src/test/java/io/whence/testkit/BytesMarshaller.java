@@ -1,7 +1,9 @@
 package io.whence.testkit;
 
+import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -26,6 +28,11 @@ public final class BytesMarshaller implements MethodDescriptor.Marshaller<byte[]
   @Override
   public byte[] parse(InputStream stream) {
     try {
+      if (stream instanceof KnownLength) {
+        byte[] message = new byte[stream.available()];
+        new DataInputStream(stream).readFully(message);
+        return message;
+      }
       return stream.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -37,7 +37,7 @@ final class CommitBenchmark implements Callable<Integer> {
   private static final int SMALL_BYTES = 100;
 
   /** Held, or its level would be forgotten. */
-  private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");
+  private static final Logger ROOT_LOG = Logger.getLogger("");
 
   @Option(names = "--partitions", split = ",", defaultValue = "1,100,1000")
   private List<Integer> partitions = List.of();
@@ -66,7 +66,8 @@ final class CommitBenchmark implements Callable<Integer> {
 
   /** Runs the benchmark. */
   public static void main(String[] args) {
-    KAFKA_LOG.setLevel(Level.WARNING);
+    // Otherwise the clients format debug messages for every request.
+    ROOT_LOG.setLevel(Level.WARNING);
     System.exit(new CommandLine(new CommitBenchmark()).execute(args));
   }
 

@@ -2,15 +2,16 @@ package io.whence.bench.commit;
 
 import io.whence.bench.Channels;
 import io.whence.bench.WhenceServer;
+import io.whence.bench.data.DataSet;
+import io.whence.bench.data.LogPlan;
+import io.whence.bench.data.Shape;
 import io.whence.model.TopicPartition;
-import io.whence.v1.CreateTopicRequest;
-import io.whence.v1.LogServiceGrpc;
+import io.whence.record.CompressionCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,7 +26,8 @@ record CommitServer(WhenceServer server, Path data, int topicCount) implements A
   /** Partitions of each topic; one after the other they are numbered through. */
   private static final int PARTITIONS_PER_TOPIC = 1000;
 
-  private static final int CREATE_LIMIT_SECONDS = 120;
+  /** Each partition has records, because a commit beyond the log end is audited. */
+  static final int RECORDS = 5_000;
 
   /**
    * Starts a server and makes topics.
@@ -33,30 +35,16 @@ record CommitServer(WhenceServer server, Path data, int topicCount) implements A
    * @param data for its data
    * @param partitionCount how many partitions there must be, at least
    */
-  static CommitServer start(Path data, int partitionCount) {
+  static CommitServer start(Path data, int partitionCount) throws Exception {
     int topicCount = (partitionCount + PARTITIONS_PER_TOPIC - 1) / PARTITIONS_PER_TOPIC;
-    CommitServer made = new CommitServer(WhenceServer.start(data), data, topicCount);
-    try {
-      made.createTopics();
-      return made;
-    } catch (RuntimeException e) {
-      made.close();
-      throw e;
-    }
-  }
-
-  private void createTopics() {
-    try (Channels channels = Channels.open(port(), 1)) {
-      for (int i = 0; i < topicCount; i++) {
-        LogServiceGrpc.newBlockingStub(channels.of(0))
-            .withDeadlineAfter(CREATE_LIMIT_SECONDS, TimeUnit.SECONDS)
-            .createTopic(
-                CreateTopicRequest.newBuilder()
-                    .setTopic(topic(i))
-                    .setPartitionCount(PARTITIONS_PER_TOPIC)
-                    .build());
-      }
-    }
+    LogPlan.Batches batches = new LogPlan.Batches(CompressionCodec.NONE, 1_000, 1_000, 0);
+    DataSet.write(
+        data,
+        IntStream.range(0, topicCount)
+            .mapToObj(
+                i -> new LogPlan(topic(i), PARTITIONS_PER_TOPIC, RECORDS, Shape.EVERY_MS, batches))
+            .toList());
+    return new CommitServer(WhenceServer.start(data), data, topicCount);
   }
 
   private static String topic(int number) {

@@ -63,6 +63,12 @@ final class Headlines {
       concurrent.put("guarded, 16 callers, one shared group", session(port, 16, true, 1, true));
       Map<String, Session> single = singleCaller(port, "");
       single.put("guarded, rotating over " + many + " groups", session(port, 1, false, many, true));
+      single.put(
+          "guarded: its broker requests alone",
+          new BrokerRequests(kafka.broker(), "direct-guarded", true));
+      single.put(
+          "unguarded: its broker requests alone",
+          new BrokerRequests(kafka.broker(), "direct-unguarded", false));
       compare(new Cell(1, 1), single, 12);
       compare(new Cell(1, 16), concurrent, 2);
       traffic.start();
@@ -76,7 +82,8 @@ final class Headlines {
         Map.of(
             "embedded with fsync, 16 callers of 1,000 entries (target: calls/s at least 1x)",
             new WhencePeer(server, WhencePeer.Kind.BULK).open(BULK)),
-        14);
+        // The callers leave the JIT compiler little CPU time.
+        60);
   }
 
   /** Enables what kafka-storage.sh enables on a new cluster; the test kit formats without it. */

@@ -57,6 +57,8 @@ record WhencePeer(CommitServer server, Kind kind) implements Peer {
             .toList();
     if (kind == Kind.DRY_RUN) {
       callers.forEach(CommitCaller::onlyAsk);
+    } else {
+      callers.forEach(caller -> caller.stayWithin(CommitServer.RECORDS, true));
     }
     return new CommitSession(channels, callers, kind != Kind.DRY_RUN);
   }

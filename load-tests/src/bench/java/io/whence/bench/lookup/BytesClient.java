@@ -57,13 +57,19 @@ final class BytesClient implements LookupClient {
     return MethodDescriptor.generateFullMethodName(NO_OP_SERVICE, ANSWER + question);
   }
 
+  /** Stores a response for the no-op method of a number, and returns that method. */
+  static MethodDescriptor<byte[], byte[]> storeNoOp(Channel channel, int number, byte[] response) {
+    call(channel, BytesMarshaller.method(NO_OP_SERVICE, "Store" + number), response);
+    return BytesMarshaller.method(NO_OP_SERVICE, ANSWER + number);
+  }
+
   /** Lets the method that does nothing answer the same as ResolveTimestamp does now. */
   static void teachNoOp(Channel channel, List<Question> questions) throws Exception {
     BytesClient whence = ofWhence(channel, questions);
     for (int i = 0; i < questions.size(); i++) {
       whence.ask(i);
       questions.get(i).check(whence.offsets(), "Whence");
-      call(channel, BytesMarshaller.method(NO_OP_SERVICE, "Store" + i), whence.response);
+      storeNoOp(channel, i, whence.response);
     }
   }
 

@@ -39,7 +39,7 @@ final class CompareBenchmark implements Callable<Integer> {
           new GrowthMeasurement());
 
   /** Held, or its level would be forgotten. */
-  private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");
+  private static final Logger ROOT_LOG = Logger.getLogger("");
 
   @Option(names = "--only", split = ",")
   private List<String> only = List.of();
@@ -77,7 +77,8 @@ final class CompareBenchmark implements Callable<Integer> {
 
   /** Runs the benchmark. */
   public static void main(String[] args) {
-    KAFKA_LOG.setLevel(Level.WARNING);
+    // Otherwise the clients format debug messages for every request.
+    ROOT_LOG.setLevel(Level.WARNING);
     System.exit(new CommandLine(new CompareBenchmark()).execute(args));
   }
 

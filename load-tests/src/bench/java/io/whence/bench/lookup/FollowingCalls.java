@@ -39,6 +39,8 @@ import org.apache.kafka.clients.admin.Admin;
  */
 record FollowingCalls(FollowingLab lab, List<Question> questions) {
   private static final long WINDOW_MS = 400;
+  private static final MethodDescriptor<ResolveTimestampRequest, ResolveTimestampResponse> RESOLVE =
+      ResolverServiceGrpc.getResolveTimestampMethod();
 
   FollowingCalls(FollowingLab lab, int partitions) {
     this(lab, Question.of(lab.plan, partitions, 16));
@@ -60,18 +62,21 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
 
   Session withIdlePartition() {
     return timestamps(
-        q ->
-            q.request().toBuilder()
-                .addQueries(
-                    q.request().getQueries(0).toBuilder()
-                        .setTopic(FollowingLab.IDLE_TOPIC)
-                        .clearPartitions()),
+        FollowingCalls::withIdle,
         (q, response) -> {
           q.check(offsets(response), "Whence");
           require(
               response.getResults(1).getAnswers(0).getOutcome() == Outcome.OUTCOME_AFTER_END,
               "idle partition");
         });
+  }
+
+  private static ResolveTimestampRequest.Builder withIdle(Question question) {
+    return question.request().toBuilder()
+        .addQueries(
+            question.request().getQueries(0).toBuilder()
+                .setTopic(FollowingLab.IDLE_TOPIC)
+                .clearPartitions());
   }
 
   Session atOrBefore() {
@@ -128,23 +133,83 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
                 "lag"));
   }
 
+  /** Returns a no-op RPC with the requests and responses of {@link #atOrAfter}. */
+  Session noOp(boolean columnar) {
+    List<byte[]> requests = requests(columnar).stream().map(MessageLite::toByteArray).toList();
+    var methods = noOpMethods(columnar);
+    return new Callers(
+        List.of(
+            new Checked<>(
+                questions,
+                n -> call(0, methods.get(n), requests.get(n)),
+                (q, response) ->
+                    q.check(
+                        offsets(RESOLVE.parseResponse(new ByteArrayInputStream(response))),
+                        "no-op"))),
+        () -> {});
+  }
+
   /** Returns concurrent callers of the generated client. */
   Session generated(boolean columnar) {
-    var requests =
-        questions.stream().map(q -> q.request().toBuilder().setColumnar(columnar).build()).toList();
+    return concurrent(requests(columnar), n -> RESOLVE);
+  }
+
+  /** Like {@link #generated} with columns, but the server returns stored responses. */
+  Session generatedNoOp() {
+    var methods =
+        noOpMethods(true).stream()
+            .map(
+                raw ->
+                    raw.toBuilder(RESOLVE.getRequestMarshaller(), RESOLVE.getResponseMarshaller())
+                        .build())
+            .toList();
+    return concurrent(requests(true), methods::get);
+  }
+
+  /** Like {@link #generated} with columns, with one idle partition in each request. */
+  Session generatedWithIdlePartition() {
+    return concurrent(
+        questions.stream().map(q -> withIdle(q).setColumnar(true).build()).toList(), n -> RESOLVE);
+  }
+
+  private Session concurrent(
+      List<ResolveTimestampRequest> requests,
+      IntFunction<MethodDescriptor<ResolveTimestampRequest, ResolveTimestampResponse>> methods) {
     return new Callers(
         IntStream.range(0, FollowingLab.CALLERS)
-            .mapToObj(i -> ResolverServiceGrpc.newBlockingStub(lab.channels.of(i)))
-            .map(
-                stub ->
+            .mapToObj(
+                caller ->
                     new Checked<>(
                         questions,
-                        n ->
-                            stub.withDeadlineAfter(30, TimeUnit.SECONDS)
-                                .resolveTimestamp(requests.get(n)),
+                        n -> call(caller, methods.apply(n), requests.get(n)),
                         (q, response) -> q.check(offsets(response), "Whence")))
             .toList(),
         () -> {});
+  }
+
+  private List<ResolveTimestampRequest> requests(boolean columnar) {
+    return questions.stream()
+        .map(q -> q.request().toBuilder().setColumnar(columnar).build())
+        .toList();
+  }
+
+  private List<MethodDescriptor<byte[], byte[]>> noOpMethods(boolean columnar) {
+    List<ResolveTimestampRequest> requests = requests(columnar);
+    int first = columnar ? requests.size() : 0;
+    return IntStream.range(0, requests.size())
+        .mapToObj(
+            n ->
+                BytesClient.storeNoOp(
+                    lab.channels.of(0), first + n, call(0, RESOLVE, requests.get(n)).toByteArray()))
+        .toList();
+  }
+
+  private <Q, R> R call(int caller, MethodDescriptor<Q, R> method, Q request) {
+    return ClientCalls.blockingUnaryCall(
+        lab.channels.of(caller),
+        method,
+        CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS),
+        request);
   }
 
   /** Returns concurrent callers of Kafka's admin client. */
@@ -192,8 +257,7 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
   private Session timestamps(
       Function<Question, ResolveTimestampRequest.Builder> request,
       BiConsumer<Question, ResolveTimestampResponse> check) {
-    return bytes(
-        ResolverServiceGrpc.getResolveTimestampMethod(), q -> request.apply(q).build(), check);
+    return bytes(RESOLVE, q -> request.apply(q).build(), check);
   }
 
   private <Q extends MessageLite, R> Session bytes(
@@ -204,12 +268,7 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
         List.of(
             new Checked<>(
                 questions,
-                n ->
-                    ClientCalls.blockingUnaryCall(
-                        lab.channels.of(0),
-                        raw,
-                        CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS),
-                        requests.get(n)),
+                n -> call(0, raw, requests.get(n)),
                 (q, response) ->
                     check.accept(q, method.parseResponse(new ByteArrayInputStream(response))))),
         () -> {});

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The Kafka source with default request options, against the broker that it follows. Thread safety:
@@ -26,7 +27,9 @@ import java.util.function.Function;
 final class KafkaSourceMeasurement implements Measurement {
   private static final String BY_TIME = "Kafka by time";
   private static final String LATEST = "Kafka latest";
-  private static final int WARM_UP_PASSES = 5;
+  private static final String NO_OP = "The bytes of `at_or_after`";
+  private static final String NO_OP_COLUMNAR = "The columnar bytes";
+  private static final int WARM_UP_PASSES = 8;
   private static final List<Row> ROWS =
       List.of(
           new Row("`at_or_after`, all found", calls -> calls.atOrAfter(false), BY_TIME, 1, 30),
@@ -79,6 +82,7 @@ final class KafkaSourceMeasurement implements Measurement {
           conditions,
           List.of(
               latencyTable(settings, idle, live),
+              noOpTable(idle),
               throughput,
               new Table(
                   "Cold against warm",
@@ -95,6 +99,8 @@ final class KafkaSourceMeasurement implements Measurement {
     Map<String, Session> sessions = new LinkedHashMap<>();
     sessions.put(BY_TIME, calls.kafkaByTime());
     sessions.put(LATEST, calls.kafkaLatest());
+    sessions.put(NO_OP, calls.noOp(false));
+    sessions.put(NO_OP_COLUMNAR, calls.noOp(true));
     ROWS.forEach(row -> sessions.put(row.title, row.session.apply(calls)));
     return run(sessions, settings, warmUpPasses);
   }
@@ -141,6 +147,19 @@ final class KafkaSourceMeasurement implements Measurement {
         rows);
   }
 
+  private static Table noOpTable(Map<String, Sample> samples) {
+    double kafka = samples.get(BY_TIME).p50Ms();
+    return new Table(
+        "A no-op RPC with a stored response",
+        List.of("response", "ms", "speedup"),
+        Stream.of(NO_OP, NO_OP_COLUMNAR)
+            .map(
+                name ->
+                    List.<Object>of(
+                        name, samples.get(name).p50Ms(), kafka / samples.get(name).p50Ms()))
+            .toList());
+  }
+
   private Table throughput(FollowingCalls calls, Settings settings) throws Exception {
     Machine.progress("kafka: throughput");
     String kafka = "Kafka's `Admin.listOffsets`";
@@ -149,6 +168,8 @@ final class KafkaSourceMeasurement implements Measurement {
     sessions.put(kafka, calls.admins());
     sessions.put("Generated Java client", calls.generated(false));
     sessions.put(columnar, calls.generated(true));
+    sessions.put("The same with one idle partition", calls.generatedWithIdlePartition());
+    sessions.put("Columnar, no-op RPC", calls.generatedNoOp());
     Map<String, Sample> samples = run(sessions, settings, WARM_UP_PASSES);
     double baseline = samples.get(kafka).callsPerSecond();
     List<List<Object>> rows = new ArrayList<>();
