@@ -3,11 +3,13 @@ package io.whence.commit;
 import io.whence.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * A group as it was at one moment. Changing it makes another one. Thread safety: immutable.
@@ -124,6 +126,30 @@ public final class Group {
         state,
         next.keySet().toArray(String[]::new),
         next.values().toArray(TopicOffsets[]::new));
+  }
+
+  /** Returns the group with new offsets. Replacing existing ones needs no intermediate map. */
+  public <T> Group with(
+      List<T> commits, Function<T, TopicPartition> partition, Function<T, CommittedOffset> offset) {
+    TopicOffsets[] next = offsets.clone();
+    Map<String, Map<Integer, Optional<CommittedOffset>>> added = new HashMap<>();
+    int at = -1;
+    for (T commit : commits) {
+      TopicPartition name = partition.apply(commit);
+      if (at < 0 || !topics[at].equals(name.topic())) {
+        at = Arrays.binarySearch(topics, name.topic());
+        if (at >= 0 && next[at] == offsets[at]) {
+          next[at] = offsets[at].copy();
+        }
+      }
+      if (at < 0 || !next[at].replace(name.partition(), offset.apply(commit))) {
+        added
+            .computeIfAbsent(name.topic(), topic -> new HashMap<>())
+            .put(name.partition(), Optional.of(offset.apply(commit)));
+      }
+    }
+    Group replaced = new Group(this.name, state, topics, next);
+    return added.isEmpty() ? replaced : replaced.with(added);
   }
 
   public Group without(List<TopicPartition> partitions) {

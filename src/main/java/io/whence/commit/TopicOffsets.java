@@ -49,6 +49,19 @@ final class TopicOffsets {
     }
   }
 
+  TopicOffsets copy() {
+    return new TopicOffsets(partitions, offsets.clone());
+  }
+
+  /** Changes a {@link #copy} before it is shared. Returns false if the partition has no offset. */
+  boolean replace(int partition, CommittedOffset offset) {
+    int at = indexOf(partition);
+    if (at >= 0) {
+      offsets[at] = offset;
+    }
+    return at >= 0;
+  }
+
   /** Returns these with changes; nothing removes what is committed. */
   TopicOffsets with(Map<Integer, Optional<CommittedOffset>> changes) {
     CommittedOffset[] next = offsets.clone();

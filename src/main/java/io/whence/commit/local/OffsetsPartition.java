@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -192,8 +191,7 @@ final class OffsetsPartition {
     if (key != null) {
       records.add(CommitRecords.answer(request, verdicts, fingerprint, nowMs));
     }
-    List<Group> after =
-        verdicts.writes().isEmpty() ? List.of() : List.of(before.with(changes(verdicts)));
+    List<Group> after = verdicts.writes().isEmpty() ? List.of() : List.of(verdicts.after());
     PendingCommits.Batch batch = pending.add(records.size(), after, key);
     CommitReply reply = new CommitReply(verdicts.results(), false, batch.durable());
     if (key != null) {
@@ -201,16 +199,6 @@ final class OffsetsPartition {
     }
     write(batch, records);
     return reply;
-  }
-
-  private static Map<String, Map<Integer, Optional<CommittedOffset>>> changes(Verdicts verdicts) {
-    Map<String, Map<Integer, Optional<CommittedOffset>>> changes = new HashMap<>();
-    for (Verdicts.Write write : verdicts.writes()) {
-      changes
-          .computeIfAbsent(write.partition().topic(), name -> new HashMap<>())
-          .put(write.partition().partition(), Optional.of(write.committed()));
-    }
-    return changes;
   }
 
   @GuardedBy("lock")

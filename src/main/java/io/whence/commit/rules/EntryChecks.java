@@ -8,6 +8,7 @@ import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
+import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 public final class EntryChecks {
   private final LogSource source;
   private final int metadataMaxChars;
-  private final Map<String, TopicInfo> topics = new HashMap<>();
+  private final Map<String, Topic> topics = new HashMap<>();
+
+  private record Topic(TopicInfo info, PartitionLogs logs) {}
 
   /** Checks one request; the metadata limit counts UTF-16 characters. */
   public EntryChecks(LogSource source, int metadataMaxChars) {
@@ -31,9 +34,10 @@ public final class EntryChecks {
   public EntryFacts check(CommitEntry entry) {
     TopicPartition partition = entry.partition();
     try {
-      TopicInfo topic = topic(partition.topic());
+      Topic found = topic(partition.topic());
+      TopicInfo topic = found.info();
       TopicPartition known = new TopicPartition(topic.name(), partition.partition());
-      LogSnapshot log = source.snapshot(known);
+      LogSnapshot log = found.logs().snapshot(partition.partition());
       requireTopicId(entry, topic.id());
       requireMetadataLength(entry, metadataMaxChars);
       return new EntryFacts(known, topic.id(), log.bounds(IsolationLevel.READ_UNCOMMITTED), null);
@@ -42,10 +46,10 @@ public final class EntryChecks {
     }
   }
 
-  private TopicInfo topic(String name) {
-    TopicInfo known = topics.get(name);
+  private Topic topic(String name) {
+    Topic known = topics.get(name);
     if (known == null) {
-      known = source.topic(name);
+      known = new Topic(source.topic(name), source.logs(name));
       topics.put(name, known);
     }
     return known;

@@ -71,6 +71,11 @@ public final class Verdicts {
     return writes;
   }
 
+  /** Returns the group with the writes applied. */
+  public Group after() {
+    return before.with(writes, Write::partition, Write::committed);
+  }
+
   private boolean judge(CommitEntry entry, EntryFacts facts, long basePosition) {
     Optional<CommittedOffset> stored = before.offset(facts.partition());
     long storedOffset = stored.map(CommittedOffset::nextOffset).orElse(-1L);

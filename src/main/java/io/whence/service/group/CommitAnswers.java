@@ -1,5 +1,6 @@
 package io.whence.service.group;
 
+import com.google.protobuf.ByteString;
 import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitResult;
 import io.whence.model.ErrorReason;
@@ -15,6 +16,9 @@ import java.util.Locale;
 
 /** Restores request order to per-group commit results. Thread safety: immutable. */
 final class CommitAnswers {
+  private static final List<io.whence.commit.CommitOutcome> OUTCOMES =
+      List.of(io.whence.commit.CommitOutcome.values());
+
   private final CommitOffsetRequest request;
   private final CallScope scope;
   private final String source;
@@ -37,12 +41,14 @@ final class CommitAnswers {
             .setServerTimeMs(scope.serverTimeMs())
             .setReplayed(groups.stream().anyMatch(GroupAnswer::replayed));
     int[] next = new int[groups.size()];
+    ResultBuilder results = new ResultBuilder();
     for (int i = 0; i < request.getEntriesCount(); i++) {
       int number = batches.batchOf(i);
       CommitBatches.Batch batch = batches.all().get(number);
       int at = next[number]++;
       response.addResults(
-          result(batch.group(), batch.entries().get(at), groups.get(number).results().get(at)));
+          results.build(
+              batch.group(), batch.entries().get(at), groups.get(number).results().get(at)));
     }
     return response.build();
   }
@@ -52,8 +58,7 @@ final class CommitAnswers {
     if (request.getDryRun()) {
       return;
     }
-    EnumMap<io.whence.commit.CommitOutcome, Integer> outcomes =
-        new EnumMap<>(io.whence.commit.CommitOutcome.class);
+    int[] outcomes = new int[OUTCOMES.size()];
     EnumMap<ErrorReason, Integer> failures = new EnumMap<>(ErrorReason.class);
     int replayed = 0;
     for (GroupAnswer group : groups) {
@@ -64,13 +69,15 @@ final class CommitAnswers {
       for (CommitResult result : group.results()) {
         WhenceException error = result.error();
         if (error == null) {
-          outcomes.merge(result.outcome(), 1, Integer::sum);
+          outcomes[result.outcome().ordinal()]++;
         } else {
           failures.merge(error.reason(), 1, Integer::sum);
         }
       }
     }
-    outcomes.forEach(this::report);
+    OUTCOMES.stream()
+        .filter(outcome -> outcomes[outcome.ordinal()] > 0)
+        .forEach(outcome -> report(outcome, outcomes[outcome.ordinal()]));
     failures.forEach(this::report);
     if (replayed > 0) {
       scope.listener().onCommits("replayed", replayed);
@@ -81,25 +88,35 @@ final class CommitAnswers {
     scope.listener().onCommits(result.name().toLowerCase(Locale.ROOT), count);
   }
 
-  private static io.whence.v1.CommitResult result(
-      String group, CommitEntry entry, CommitResult result) {
-    io.whence.v1.CommitResult.Builder answer =
-        io.whence.v1.CommitResult.newBuilder()
-            .setGroup(group)
-            .setTopic(entry.partition().topic())
-            .setPartition(entry.partition().partition())
-            .setOutcome(outcome(result.outcome()));
-    if (result.before() >= 0) {
-      answer.setOffsetBefore(result.before());
+  /** Encodes a group or topic name once for a run of results, instead of twice per result. */
+  private static final class ResultBuilder {
+    private final io.whence.v1.CommitResult.Builder answer = io.whence.v1.CommitResult.newBuilder();
+    private String group = "";
+    private String topic = "";
+
+    io.whence.v1.CommitResult build(String groupName, CommitEntry entry, CommitResult result) {
+      if (!groupName.equals(group)) {
+        group = groupName;
+        answer.setGroupBytes(ByteString.copyFromUtf8(group));
+      }
+      if (!entry.partition().topic().equals(topic)) {
+        topic = entry.partition().topic();
+        answer.setTopicBytes(ByteString.copyFromUtf8(topic));
+      }
+      answer.setPartition(entry.partition().partition()).setOutcome(outcome(result.outcome()));
+      answer.clearOffsetBefore().clearOffsetNow().clearError();
+      if (result.before() >= 0) {
+        answer.setOffsetBefore(result.before());
+      }
+      if (result.now() >= 0) {
+        answer.setOffsetNow(result.now());
+      }
+      WhenceException error = result.error();
+      if (error != null) {
+        answer.setError(CallErrors.partitionError(error));
+      }
+      return answer.build();
     }
-    if (result.now() >= 0) {
-      answer.setOffsetNow(result.now());
-    }
-    WhenceException error = result.error();
-    if (error != null) {
-      answer.setError(CallErrors.partitionError(error));
-    }
-    return answer.build();
   }
 
   private static CommitOutcome outcome(io.whence.commit.CommitOutcome outcome) {

@@ -81,7 +81,7 @@ final class CommitBatches {
     batchOfEntry[index] = batch.number;
     check(index, entry);
     TopicPartition partition = new TopicPartition(topic(entry), entry.getPartition());
-    if (!batch.partitions.add(partition)) {
+    if (!batch.add(partition)) {
       throw duplicate(index, batch, partition);
     }
     batch.entries.add(
@@ -250,13 +250,29 @@ final class CommitBatches {
     private final int number;
     private final String group;
     private final List<CommitEntry> entries;
-    private final Set<TopicPartition> partitions;
+
+    /** Null while the entries are ascending partitions of one topic, and therefore distinct. */
+    private @Nullable Set<TopicPartition> partitions;
 
     private Batch(int number, String group, int expectedCount) {
       this.number = number;
       this.group = group;
       entries = new ArrayList<>(expectedCount);
-      partitions = new HashSet<>(expectedCount * 2);
+    }
+
+    /** Returns false if the partition is a duplicate. */
+    private boolean add(TopicPartition partition) {
+      if (partitions == null) {
+        TopicPartition last =
+            entries.isEmpty() ? null : entries.get(entries.size() - 1).partition();
+        if (last == null
+            || (last.topic().equals(partition.topic())
+                && last.partition() < partition.partition())) {
+          return true;
+        }
+        partitions = new HashSet<>(entries.stream().map(CommitEntry::partition).toList());
+      }
+      return partitions.add(partition);
     }
 
     String group() {
