@@ -19,8 +19,10 @@ import io.whence.resolve.LogResolver;
 import io.whence.service.Operations;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.Dispatcher;
+import io.whence.service.call.OpenSources;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
+import io.whence.source.SourceCatalog;
 import io.whence.source.SourceHealth;
 import io.whence.source.TopicInfo;
 import jakarta.inject.Singleton;
@@ -29,6 +31,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jboss.logging.Logger;
@@ -78,7 +81,7 @@ final class LookupWarmUp {
             shared.threads(),
             Clock.systemUTC(),
             shared.limits(),
-            sources::sources,
+            this::withoutBrokers,
             CallListener.NOOP);
     this.operations = operations;
     this.vertx = (VertxInternal) vertx;
@@ -91,6 +94,12 @@ final class LookupWarmUp {
     if (config.mode() == PreloadOptions.Mode.ALL && config.warmUp().toMillis() > 0) {
       readiness.awaitWarmUp(this::startOrPoll);
     }
+  }
+
+  private OpenSources withoutBrokers() {
+    List<LogSource> all = sources.sources().catalog().all();
+    return new OpenSources(
+        new SourceCatalog(all.stream().<LogSource>map(WarmUpSource::new).toList()), Map.of());
   }
 
   private synchronized boolean startOrPoll() {

@@ -7,8 +7,6 @@ import io.whence.service.Operations;
 import io.whence.service.call.Dispatcher;
 import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveOffsetResponse;
-import io.whence.v1.ResolveWindowRequest;
-import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.ResolverServiceGrpc;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
@@ -27,8 +25,8 @@ class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
   }
 
   /**
-   * Binds the timestamp lookups here because they respond with encoded bytes instead of a generated
-   * message.
+   * Binds the timestamp and window lookups here because they respond with encoded bytes instead of
+   * a generated message.
    */
   @Override
   public ServerServiceDefinition bindService() {
@@ -37,6 +35,10 @@ class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
             ResolverServiceGrpc.getResolveTimestampMethod(),
             (request, observer) ->
                 UnaryCall.run(dispatcher, operations.resolveTimestamp, request, observer))
+        .unary(
+            ResolverServiceGrpc.getResolveWindowMethod(),
+            (request, observer) ->
+                UnaryCall.run(dispatcher, operations.resolveWindow, request, observer))
         .bidiStreaming(ResolverServiceGrpc.getStreamResolveTimestampMethod(), streams::begin)
         .service();
   }
@@ -45,12 +47,6 @@ class ResolverGrpcService extends ResolverServiceGrpc.ResolverServiceImplBase {
   public void watchTimestamp(
       WatchTimestampRequest request, StreamObserver<WatchTimestampResponse> observer) {
     ServerStreamCall.run(dispatcher, operations.watchTimestamp, request, observer);
-  }
-
-  @Override
-  public void resolveWindow(
-      ResolveWindowRequest request, StreamObserver<ResolveWindowResponse> observer) {
-    UnaryCall.run(dispatcher, operations.resolveWindow, request, observer);
   }
 
   @Override

@@ -97,7 +97,6 @@ public final class WarmUpServer implements AutoCloseable {
         };
     return ResolveTimestampRequest.newBuilder()
         .setSource(source)
-        .setLocalOnly(true)
         .setAllowUnusualTime(true)
         .setColumnar(call % 2 == 0)
         .addQueries(

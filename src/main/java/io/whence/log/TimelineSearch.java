@@ -24,6 +24,7 @@ public final class TimelineSearch {
 
   private final SegmentTable sealed;
   private final @Nullable SegmentView lastSegment;
+  private final @Nullable TimelineSlot lastSlot;
   private final int last;
   private final long logStartOffset;
 
@@ -44,6 +45,7 @@ public final class TimelineSearch {
   TimelineSearch(SegmentTable sealed, @Nullable SegmentView lastSegment, long logStartOffset) {
     this.sealed = sealed;
     this.lastSegment = lastSegment;
+    this.lastSlot = lastSegment == null ? null : lastSegment.slot();
     this.last = sealed.count() - (lastSegment == null ? 1 : 0);
     this.logStartOffset = logStartOffset;
     boolean any = last >= 0;
@@ -76,12 +78,24 @@ public final class TimelineSearch {
 
   /** Returns a segment's timeline if it is in memory and ordered, and otherwise null. */
   public @Nullable SegmentTimeline ordered(int at) {
-    TimelineSlot slot = segment(at).slot();
+    TimelineSlot slot = slot(at);
     SegmentTimeline timeline = slot.timeline();
     if (timeline == null && timestamps(at).maxDisorderMs() == 0) {
       slot.want();
     }
     return timeline != null && timeline.isOrdered() ? timeline : null;
+  }
+
+  /** Returns whether every segment that a window may touch has an {@link #ordered} timeline. */
+  public boolean isOrdered(long fromMs, long toMs) {
+    int end = lastSegmentReaching(toMs - 1);
+    for (int at = firstSegmentReaching(fromMs); at <= end; at++) {
+      SegmentTimeline timeline = slot(at).timeline();
+      if (timeline == null || !timeline.isOrdered()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the first segment that may have a record at or after a time. */
@@ -99,6 +113,10 @@ public final class TimelineSearch {
       return lastSegment;
     }
     return sealed.segment(i);
+  }
+
+  private TimelineSlot slot(int i) {
+    return lastSlot != null && i == last ? lastSlot : sealed.segment(i).slot();
   }
 
   /** Summarizes a segment's visible records and any below the log start. */
@@ -131,22 +149,40 @@ public final class TimelineSearch {
     return timeline.firstAtOrAfter(timestampMs, hit) ? Result.FOUND : Result.NONE;
   }
 
+  /** Returns false if no record is at or after a time. */
+  boolean mayReach(long timestampMs) {
+    return lastMaxMs >= timestampMs
+        || firstMaxMs >= timestampMs
+        || sealed.maxMsBehindFirst() >= timestampMs;
+  }
+
   /**
-   * Returns the timeline that a search at a time is likely to look into.
-   *
-   * @return null if it is not in memory
+   * Returns the timeline that {@link #firstAtOrAfter} searches first, so that a record found in it
+   * is the result. Returns null if that timeline is not loaded or has deleted records.
    */
-  public @Nullable SegmentTimeline timelineAt(long timestampMs) {
+  public @Nullable SegmentTimeline firstTimeline(long timestampMs, TimelineHit scratch) {
     if (last < 0) {
       return null;
     }
     int at = firstMaxMs >= timestampMs ? 0 : Math.min(sealed.firstReaching(timestampMs), last);
-    return segment(at).slot().timeline();
+    SegmentTimeline timeline = slot(at).timeline();
+    return timeline == null || (at == 0 && isHeadCut && !beginsAtStart(timeline, scratch))
+        ? null
+        : timeline;
+  }
+
+  /** Like {@link #firstTimeline}, for {@link #lastAtOrBefore}. */
+  public @Nullable SegmentTimeline lastTimeline(long timestampMs, TimelineHit scratch) {
+    int at = lastSegmentReaching(timestampMs);
+    SegmentTimeline timeline = at < 0 ? null : slot(at).timeline();
+    return timeline == null || (at == 0 && isHeadCut && !beginsAtStart(timeline, scratch))
+        ? null
+        : timeline;
   }
 
   /** Returns a timeline that is in memory, or notes that it was missed. */
   private @Nullable SegmentTimeline loaded(int at) {
-    TimelineSlot slot = segment(at).slot();
+    TimelineSlot slot = slot(at);
     SegmentTimeline timeline = slot.timeline();
     if (timeline == null) {
       slot.want();

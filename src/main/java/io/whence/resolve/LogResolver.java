@@ -52,6 +52,13 @@ public final class LogResolver implements PartitionResolver {
     return new WindowResolver(search(log, isolation, cancellation), window).resolve();
   }
 
+  /** Returns whether all segments in a window are ordered and in memory, so that it is cheap. */
+  public static boolean isInMemory(LogSnapshot log, TimeWindow window, IsolationLevel isolation) {
+    TimelineSearch timelines = log.timelines(isolation);
+    return timelines != null
+        && timelines.isOrdered(Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
+  }
+
   @Override
   public OffsetResolution resolveOffset(
       LogSnapshot log, long offset, IsolationLevel isolation, Cancellation cancellation) {

@@ -82,7 +82,6 @@ import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveOffsetResponse;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveWindowRequest;
-import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.StreamResolveTimestampRequest;
 import io.whence.v1.TrimLogRequest;
 import io.whence.v1.TrimLogResponse;
@@ -102,7 +101,7 @@ public final class Operations {
   public final Operation<ResolveTimestampRequest, EncodedMessage> resolveTimestamp;
   public final Operation<StreamResolveTimestampRequest, EncodedMessage> streamResolveTimestamp;
   public final Operation.Streaming<WatchTimestampRequest, WatchTimestampResponse> watchTimestamp;
-  public final Operation<ResolveWindowRequest, ResolveWindowResponse> resolveWindow;
+  public final Operation<ResolveWindowRequest, EncodedMessage> resolveWindow;
   public final Operation<ResolveOffsetRequest, ResolveOffsetResponse> resolveOffset;
   public final Operation<GetHistogramRequest, GetHistogramResponse> getHistogram =
       lookup("GetHistogram", LOOKUP, HistogramHandler::handle);

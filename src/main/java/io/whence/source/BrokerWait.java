@@ -20,15 +20,26 @@ import java.util.function.Supplier;
  * Lets one request wait for broker responses without holding a thread. Thread safety: thread-safe.
  *
  * @param cancellation ends a wait early
- * @param executor runs the code that follows a wait, which keeps it off Kafka's network threads
+ * @param executor runs the request's work that may block
  * @param permits bounds the outstanding waits of all requests that share it
+ * @param resumer runs the code that follows a wait, which keeps it off Kafka's network threads
  */
-public record BrokerWait(Cancellation cancellation, Executor executor, Semaphore permits) {
+public record BrokerWait(
+    Cancellation cancellation, Executor executor, Semaphore permits, Executor resumer) {
   private static final long POLL_MS = 10;
 
+  public BrokerWait(Cancellation cancellation, Executor executor, Semaphore permits) {
+    this(cancellation, executor, permits, executor);
+  }
+
+  /** Returns a wait for code that never blocks, which can therefore skip the workers. */
+  public BrokerWait resumingOn(Executor loop) {
+    return new BrokerWait(cancellation, executor, permits, loop);
+  }
+
   /**
-   * Sends requests, and emits on the executor once all have completed or the timeout has passed.
-   * The caller inspects each response, so that one slow broker fails only its own partitions.
+   * Sends requests, and emits on the resumer once all have completed or the timeout has passed. The
+   * caller inspects each response, so that one slow broker fails only its own partitions.
    *
    * @param send sends the requests; not called if no permit is available
    * @param responses lists the pending responses in the result of {@code send}
@@ -64,10 +75,9 @@ public record BrokerWait(Cancellation cancellation, Executor executor, Semaphore
             });
   }
 
-  /** Emits on the executor after a retry backoff. */
+  /** Emits on the resumer after a retry backoff. */
   public Uni<Void> pause(Duration delay) {
-    return resumeAfter(
-        new CompletableFuture<>().orTimeout(delay.toNanos(), TimeUnit.NANOSECONDS), () -> {});
+    return after(new CompletableFuture<>().orTimeout(delay.toNanos(), TimeUnit.NANOSECONDS));
   }
 
   private Uni<Void> resumeAfter(CompletableFuture<?> event, Runnable onWake) {
@@ -77,8 +87,13 @@ public record BrokerWait(Cancellation cancellation, Executor executor, Semaphore
         .completionStage(woken)
         .eventually(unregister)
         .eventually(onWake)
-        .chain(() -> Uni.createFrom().voidItem().runSubscriptionOn(executor))
+        .chain(() -> Uni.createFrom().voidItem().runSubscriptionOn(resumer))
         .invoke(cancellation::check);
+  }
+
+  /** Emits on the resumer once a future has completed. The future must enforce its own timeout. */
+  public Uni<Void> after(CompletableFuture<?> event) {
+    return resumeAfter(event, () -> {});
   }
 
   /** Runs an operation to completion on the calling thread, for callers that own their thread. */

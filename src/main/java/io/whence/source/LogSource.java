@@ -137,7 +137,7 @@ public interface LogSource {
 
   /**
    * Emits once the replicas contain everything their leaders had at this call. Use it through
-   * {@link PartitionReads#confirm}, on a worker.
+   * {@link PartitionReads}. It does not block.
    *
    * @return the partitions that did not catch up, with the reason
    */

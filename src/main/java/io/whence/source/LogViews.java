@@ -83,6 +83,17 @@ public final class LogViews {
     return view(partition, isolation);
   }
 
+  /**
+   * Returns the local snapshot that a partition's view would try first. Returns null if it prefers
+   * a peer or the confirmation has failed, and throws if there is no usable replica.
+   */
+  public @Nullable LogSnapshot localSnapshot(PartitionReads.Topic topic, int partition) {
+    TopicPartition name = new TopicPartition(topic.name(), partition);
+    return reads.hasFailed(name) || preferredPeer(name, IsolationLevel.READ_UNCOMMITTED).isPresent()
+        ? null
+        : topic.snapshot(partition);
+  }
+
   /** Throws why the local log end could not be confirmed, unless the view does not use it. */
   public void requireConfirmed(TopicPartition partition) {
     if (preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isEmpty()) {

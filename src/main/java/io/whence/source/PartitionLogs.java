@@ -1,6 +1,7 @@
 package io.whence.source;
 
 import io.whence.log.LogSnapshot;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The logs of one topic, found once and then asked by number: without a lock, and without garbage
@@ -18,12 +19,6 @@ public interface PartitionLogs {
   int count();
 
   /**
-   * Touches what {@link #snapshot} will read for the first {@code count} of these partitions, so
-   * that their cache misses overlap.
-   */
-  default void prefetch(int[] partitions, int count) {}
-
-  /**
    * Returns these logs with staleness measured up to this moment, for one request. Reading the
    * clock for each partition would cost as much as the lookup.
    */
@@ -39,6 +34,18 @@ public interface PartitionLogs {
    *     with the reason why it can't be read
    */
   LogSnapshot snapshot(int partition);
+
+  /**
+   * Returns a recent snapshot for predictions, without the checks of {@link #snapshot}. Returns
+   * null if there is no usable log.
+   */
+  default @Nullable LogSnapshot peek(int partition) {
+    try {
+      return snapshot(partition);
+    } catch (RuntimeException e) {
+      return null;
+    }
+  }
 
   /**
    * Returns for how long, in milliseconds, the log of a partition may have gone on without this

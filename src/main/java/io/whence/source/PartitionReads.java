@@ -4,19 +4,20 @@ import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
 import io.whence.log.LogSnapshot;
 import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetResolution;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,6 +45,10 @@ public final class PartitionReads {
   private final Map<String, TopicInfo> infos = new HashMap<>();
   private @Nullable Topic lastTopic;
   private boolean hasDeferred;
+
+  /** The running confirmation, if it covers every deferred partition. */
+  private @Nullable CompletableFuture<Map<TopicPartition, WhenceException>> confirmation;
+
   private @Nullable Boolean warming;
   private @Nullable SnapshotTable snapshots;
 
@@ -131,6 +136,11 @@ public final class PartitionReads {
     return unconfirmed != null;
   }
 
+  /** Returns whether a partition's confirmation has failed. */
+  boolean hasFailed(TopicPartition partition) {
+    return unconfirmed != null && !unconfirmed.isEmpty() && unconfirmed.containsKey(partition);
+  }
+
   /**
    * Waits until the replicas contain everything their leaders have now, and discards their earlier
    * snapshots. Call it at most once. The partitions are listed only if brokers are involved.
@@ -173,7 +183,7 @@ public final class PartitionReads {
   }
 
   /** Returns whether every result for this position requires {@link #confirm}. */
-  public boolean alwaysConfirms(Position position) {
+  private boolean alwaysConfirms(Position position) {
     return usesBrokers && (maxStalenessMs == 0 || dependsOnEnd(position, Outcome.FOUND));
   }
 
@@ -184,11 +194,66 @@ public final class PartitionReads {
     return hasDeferred && unconfirmed == null;
   }
 
-  /** Calls {@link #confirm} for the deferred partitions. */
-  public Uni<Void> confirmDeferred(BrokerWait wait) {
-    List<TopicPartition> partitions = new ArrayList<>();
-    topics.values().forEach(topic -> topic.listDeferred(partitions));
-    return confirm(() -> partitions, wait);
+  /** Returns whether every deferred partition has provisional results. */
+  public boolean hasProvisionalResults() {
+    return topics.values().stream()
+        .noneMatch(topic -> topic.deferred != null && topic.deferred.hasOutdated());
+  }
+
+  /**
+   * Defers the partitions whose lookup is likely to need a confirmation. The loop is kept short, so
+   * that the cache misses of consecutive partitions overlap.
+   */
+  public void anticipate(
+      Topic topic, int[] partitions, int count, Position position, IsolationLevel isolation) {
+    PartitionLogs logs = topic.logs;
+    boolean always = alwaysConfirms(position);
+    long targetMs =
+        position instanceof Position.AtOrAfter after ? after.targetTimestampMs() : Long.MIN_VALUE;
+    for (int i = 0; logs != null && i < count; i++) {
+      LogSnapshot log = always ? null : logs.peek(partitions[i]);
+      if (log == null
+          || !log.mayReach(targetMs, isolation)
+          || (maxStalenessMs != ANY_STALENESS
+              && isTooStale(logs.stalenessMs(partitions[i], sourceStalenessMs)))) {
+        topic.defer(partitions[i]);
+      }
+    }
+  }
+
+  /**
+   * Starts confirming the deferred partitions, unless that is under way. It does not block, so the
+   * caller can compute provisional results meanwhile. Call {@link #applyConfirmation} afterwards.
+   */
+  public CompletableFuture<?> confirmDeferred(BrokerWait wait) {
+    if (confirmation == null) {
+      PartitionsByTopic partitions = new PartitionsByTopic();
+      topics.values().forEach(topic -> topic.listDeferred(partitions));
+      confirmation = source.catchUp(partitions, wait).subscribeAsCompletionStage();
+    }
+    return confirmation;
+  }
+
+  /**
+   * Ends a completed {@link #confirmDeferred}. A deferred partition keeps its snapshot and its
+   * provisional results if it was confirmed and has not changed since.
+   *
+   * @return whether all provisional results stand, with a staleness of 0
+   */
+  public boolean applyConfirmation() {
+    try {
+      unconfirmed = Objects.requireNonNull(confirmation, "a confirmation").join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+    for (TopicPartition failed : unconfirmed.keySet()) {
+      topic(failed.topic()).deferWithoutResult(failed.partition());
+    }
+    boolean unchanged = true;
+    for (Topic topic : topics.values()) {
+      unchanged &= topic.refreshDeferred();
+    }
+    return unchanged;
   }
 
   /** Returns whether the leader could have a record where the replica found none. */
@@ -269,7 +334,7 @@ public final class PartitionReads {
     private @Nullable PartitionLogs logs;
     private @Nullable WhenceException failure;
     private int count;
-    private @Nullable BitSet deferred;
+    private @Nullable DeferredPartitions deferred;
 
     private Topic(String name) {
       this.name = name;
@@ -331,16 +396,31 @@ public final class PartitionReads {
         return false;
       }
       if (deferred == null) {
-        deferred = new BitSet(count);
+        deferred = new DeferredPartitions();
+        hasDeferred = true;
       }
-      deferred.set(partition);
-      hasDeferred = true;
+      if (deferred.add(partition)) {
+        confirmation = null;
+      }
       return true;
+    }
+
+    /** Like {@link #defer}, for a partition whose lookups have no provisional result. */
+    public boolean deferWithoutResult(int partition) {
+      boolean exists = defer(partition);
+      if (exists) {
+        Objects.requireNonNull(deferred).markOutdated(partition);
+      }
+      return exists;
     }
 
     /** Returns the partition count, or 0 if the topic is unavailable. */
     public int count() {
       return count;
+    }
+
+    public String name() {
+      return name;
     }
 
     /**
@@ -361,22 +441,49 @@ public final class PartitionReads {
       return logs().isLocal(partition);
     }
 
-    /** See {@link PartitionLogs#prefetch}. */
-    public void prefetch(int[] partitions, int length) {
-      if (logs != null) {
-        logs.prefetch(partitions, length);
+    public boolean isDeferred(int partition) {
+      return deferred != null && deferred.contains(partition);
+    }
+
+    /** Returns whether a deferred partition's lookups must run after the confirmation. */
+    public boolean isOutdated(int partition) {
+      return deferred != null && deferred.isOutdated(partition);
+    }
+
+    private void listDeferred(PartitionsByTopic partitions) {
+      if (deferred != null) {
+        partitions.put(name, deferred.toArray());
       }
     }
 
-    public boolean isDeferred(int partition) {
-      return deferred != null && deferred.get(partition);
+    private boolean refreshDeferred() {
+      DeferredPartitions partitions = deferred;
+      if (partitions == null) {
+        return true;
+      }
+      SnapshotTable table = table();
+      boolean unchanged = true;
+      for (int partition : partitions.toArray()) {
+        int slot = table.slot(number, partition);
+        if (partitions.isOutdated(partition) || !isCurrent(table, slot, partition)) {
+          partitions.markOutdated(partition);
+          table.set(slot, number, partition, null);
+          unchanged = false;
+        } else {
+          unchanged &= table.stalenessMs(slot) == 0;
+        }
+      }
+      return unchanged;
     }
 
-    private void listDeferred(List<TopicPartition> partitions) {
-      if (deferred != null) {
-        for (int i = deferred.nextSetBit(0); i >= 0; i = deferred.nextSetBit(i + 1)) {
-          partitions.add(new TopicPartition(name, i));
-        }
+    /** Updates the staleness of a stored snapshot, and returns whether it is still the newest. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isCurrent(SnapshotTable table, int slot, int partition) {
+      try {
+        table.setStalenessMs(slot, logs().stalenessMs(partition, sourceStalenessMs));
+        return logs().snapshot(partition) == table.get(slot);
+      } catch (RuntimeException e) {
+        return false; // The repeated lookup reports the failure.
       }
     }
 
@@ -395,12 +502,13 @@ public final class PartitionReads {
 
     /** Returns the staleness of the partition's {@link #snapshot}. */
     public long stalenessMs(int partition) {
-      int slot = table().slot(number, partition);
-      if (table().get(slot) == null) {
+      SnapshotTable table = table();
+      int slot = table.slot(number, partition);
+      if (table.get(slot) == null) {
         snapshot(partition);
-        slot = table().slot(number, partition);
+        slot = table.slot(number, partition);
       }
-      return table().stalenessMs(slot);
+      return table.stalenessMs(slot);
     }
 
     private PartitionLogs logs() {

@@ -14,6 +14,8 @@ public final class SnapshotTable {
   /** Fibonacci hashing spreads consecutive keys. */
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
+  private static final int TOPIC_SPACING = (int) (SPREAD >>> 32);
+
   private long[] keys = new long[0];
   private @Nullable LogSnapshot[] values = new LogSnapshot[0];
 
@@ -58,10 +60,11 @@ public final class SnapshotTable {
     return slot(key(topic, partition));
   }
 
+  /** Consecutive partitions get consecutive slots. Collisions step by a second, scattering hash. */
   private int slot(long key) {
-    int slot = (int) ((key * SPREAD) >>> 32) & (slots - 1);
-    while (keys[slot] != 0 && keys[slot] != key) {
-      slot = (slot + 1) & (slots - 1);
+    int slot = ((int) key + (int) (key >>> 32) * TOPIC_SPACING) & (slots - 1);
+    while (keys[slot] != key && keys[slot] != 0) {
+      slot = (slot + ((int) ((key * SPREAD) >>> 32) | 1)) & (slots - 1);
     }
     return slot;
   }

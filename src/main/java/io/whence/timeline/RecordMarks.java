@@ -89,11 +89,6 @@ final class RecordMarks {
             Arrays.copyOfRange(logAppendTime, count - 1, count));
   }
 
-  /** Looks at what is asked about a record, and returns nothing of meaning. */
-  int glance() {
-    return onlyLeaderEpoch;
-  }
-
   /** Returns who set the timestamp of the record at an offset. */
   TimestampType timestampType(long offset) {
     return runCount == 1 ? onlyType : type(run(offset));
@@ -102,6 +97,14 @@ final class RecordMarks {
   /** Returns the leader epoch of the record at an offset; negative when the log does not say. */
   int leaderEpoch(long offset) {
     return runCount == 1 ? onlyLeaderEpoch : leaderEpochs[run(offset)];
+  }
+
+  /** Returns whether all records here and in {@code other} have the same marks. */
+  boolean isUniformWith(RecordMarks other) {
+    return runCount == 1
+        && other.runCount == 1
+        && onlyLeaderEpoch == other.onlyLeaderEpoch
+        && onlyType == other.onlyType;
   }
 
   private int run(long offset) {

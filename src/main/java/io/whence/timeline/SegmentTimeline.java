@@ -1,7 +1,9 @@
 package io.whence.timeline;
 
+import io.whence.model.TimestampType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +27,13 @@ public final class SegmentTimeline {
 
   private final long[] maxMs;
 
-  /** The part, if that is all there is. */
-  private final @Nullable Timeline only;
+  /** Each part's ascending staircase. With the next two fields, a search skips the part itself. */
+  private final Steps[] ascending;
+
+  /** The marks of all packed records; the type is null if they differ. */
+  private final @Nullable TimestampType commonType;
+
+  private final int commonEpoch;
 
   /** The number of records before each part and before the tail; empty if that is unknown. */
   private final long[] countsBefore;
@@ -42,7 +49,13 @@ public final class SegmentTimeline {
       minMs[i] = this.parts[i].minMs();
       maxMs[i] = this.parts[i].maxMs();
     }
-    this.only = only();
+    this.ascending = Arrays.stream(this.parts).map(Timeline::ascending).toArray(Steps[]::new);
+    RecordMarks first = this.parts.length == 0 ? RecordMarks.NONE : this.parts[0].marks();
+    boolean uniform =
+        this.parts.length > 0
+            && Arrays.stream(this.parts).allMatch(part -> part.marks().isUniformWith(first));
+    this.commonType = uniform ? first.timestampType(0) : null;
+    this.commonEpoch = uniform ? first.leaderEpoch(0) : -1;
     this.countsBefore = countParts();
     this.ordered = tailContinuesOrder();
   }
@@ -52,7 +65,9 @@ public final class SegmentTimeline {
     this.minMs = grown.minMs;
     this.maxMs = grown.maxMs;
     this.tail = tail;
-    this.only = only();
+    this.ascending = grown.ascending;
+    this.commonType = grown.commonType;
+    this.commonEpoch = grown.commonEpoch;
     this.countsBefore = grown.countsBefore;
     this.ordered = tailContinuesOrder();
   }
@@ -74,10 +89,6 @@ public final class SegmentTimeline {
         && (parts.length == 0
             || tail.count() == 0
             || tail.timestampMs()[0] >= maxMs[parts.length - 1]);
-  }
-
-  private @Nullable Timeline only() {
-    return parts.length == 1 && tail.count() == 0 ? parts[0] : null;
   }
 
   SegmentTimeline withTail(RecordTail newTail) {
@@ -160,36 +171,56 @@ public final class SegmentTimeline {
         tail);
   }
 
-  /** See {@link TimelinePrefetch}. */
-  long touchParts() {
-    return only != null || parts.length == 0 ? 0 : maxMs[maxMs.length - 1] + tail.count();
-  }
-
-  /** Returns the first part that reaches a time, or the empty timeline. */
-  Timeline partAt(long timestampMs) {
-    if (only != null) {
-      return only;
-    }
-    for (int i = 0; i < parts.length; i++) {
+  /** Returns the part that holds the first record at or after a time, or -1 if no part does. */
+  int firstPartReaching(long timestampMs) {
+    for (int i = 0; i < maxMs.length; i++) {
       if (maxMs[i] >= timestampMs) {
-        return parts[i];
+        return i;
       }
     }
-    return Timeline.EMPTY;
+    return -1;
+  }
+
+  /** Returns the part that holds the last record at or before a time, or -1 if no part does. */
+  int lastPartReaching(long timestampMs) {
+    int i = tail.lastAtOrBefore(timestampMs) >= 0 ? -1 : minMs.length - 1;
+    while (i >= 0 && minMs[i] > timestampMs) {
+      i--;
+    }
+    return i;
+  }
+
+  Steps ascending(int part) {
+    return ascending[part];
+  }
+
+  Steps descending(int part) {
+    return parts[part].descending();
+  }
+
+  /** Reads a row of a part's ascending staircase. */
+  boolean readAscending(int part, int row, TimelineHit hit) {
+    ascending[part].read(row, hit);
+    return setMarks(part, hit);
+  }
+
+  boolean readDescending(int part, int row, TimelineHit hit) {
+    hit.set(parts[part].descendingOffset(row), parts[part].descendingMs(row));
+    return setMarks(part, hit);
+  }
+
+  private boolean setMarks(int part, TimelineHit hit) {
+    return commonType == null
+        ? hit.setMarks(parts[part].marks())
+        : hit.setMarks(commonType, commonEpoch);
   }
 
   /** Finds the first record at or after a time of 0 or above. */
   public boolean firstAtOrAfter(long timestampMs, TimelineHit hit) {
-    if (only != null) {
-      return setAscending(only, only.firstAtOrAfter(timestampMs), hit);
-    }
-    for (int i = 0; i < parts.length; i++) {
-      if (maxMs[i] >= timestampMs) {
-        Timeline part = parts[i];
-        return setAscending(part, part.firstAtOrAfter(timestampMs), hit);
-      }
-    }
-    return setTail(tail.firstAtOrAfter(timestampMs), hit);
+    int part = firstPartReaching(timestampMs);
+    return part < 0
+        ? setTail(tail.firstAtOrAfter(timestampMs), hit)
+        : readAscending(part, ascending[part].firstAtOrAfter(timestampMs), hit);
   }
 
   /**
@@ -221,7 +252,7 @@ public final class SegmentTimeline {
     } else {
       setTail(0, next);
     }
-    return hit.set(part.descendingOffset(row), part.descendingMs(row), part.marks());
+    return readDescending(i, row, hit);
   }
 
   /** Finds the first record, with a timestamp or without. */
@@ -241,18 +272,12 @@ public final class SegmentTimeline {
       }
     }
     return best >= 0
-        ? setAscending(parts[best], parts[best].ascendingCount() - 1, hit)
+        ? readAscending(best, parts[best].ascendingCount() - 1, hit)
         : record >= 0 ? setTail(record, hit) : hit.clear();
   }
 
   private static boolean setFirst(Timeline part, TimelineHit hit) {
     return hit.set(part.figures().firstOffset(), part.figures().firstMs(), part.marks());
-  }
-
-  private static boolean setAscending(Timeline part, int row, TimelineHit hit) {
-    return row < part.ascendingCount()
-        ? hit.set(part.ascendingOffset(row), part.ascendingMs(row), part.marks())
-        : hit.clear();
   }
 
   private boolean setTail(int record, TimelineHit hit) {

@@ -1,6 +1,7 @@
 package io.whence.timeline;
 
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 
 /**
  * Rows of numbers of which the first column, timestamps, and the second, offsets, strictly ascend.
@@ -27,6 +28,7 @@ final class Steps {
 
   static final long[] NO_SUMS = {};
 
+  private static final int FRAME_ROWS_LOG2 = Integer.numberOfTrailingZeros(FRAME_ROWS);
   private static final int MAX_COLUMNS = 4;
 
   /** So far, the line tells between which rows a time lies, and nothing overflows. */
@@ -35,17 +37,18 @@ final class Steps {
   private static final int MAX_GUESSED_WIDTH = 50;
   private static final int OVERHEAD_BYTES = 96;
   private static final int WORD_BITS_LOG2 = 6;
-  private static final int CACHE_LINE_WORDS = 8;
+  private static final int FEW_FRAMES = 4;
+  private static final int LENGTH_SHIFT = 8;
+  private static final int ROW_MASK = (1 << LENGTH_SHIFT) - 1;
 
   private final int rowCount;
   private final int columnCount;
-  private final long[] words;
 
   /**
-   * Of each frame, the timestamp of the first row and where in the words it begins: side by side,
-   * so that both come with one cache line.
+   * A directory with each frame's first timestamp and position, then the frames. One array saves a
+   * search two cache misses.
    */
-  private final long[] frames;
+  private final long[] words;
 
   private final int frameCount;
 
@@ -53,33 +56,33 @@ final class Steps {
   private final double framesPerMs;
 
   /**
-   * Wraps packed rows.
+   * Copies packed rows.
    *
    * @throws IllegalArgumentException if that is not what the words are
    */
-  Steps(int rowCount, int columnCount, long[] words) {
+  Steps(int rowCount, int columnCount, LongBuffer packed) {
     if (rowCount < 0 || columnCount < 2 || columnCount > MAX_COLUMNS) {
       throw new IllegalArgumentException(rowCount + " rows of " + columnCount + " columns");
     }
     this.rowCount = rowCount;
     this.columnCount = columnCount;
-    this.words = words;
     frameCount = (int) (((long) rowCount + FRAME_ROWS - 1) / FRAME_ROWS);
-    if (frameCount > words.length) {
-      throw new IllegalArgumentException(rowCount + " rows in " + words.length + " words");
+    if (frameCount > packed.remaining()) {
+      throw new IllegalArgumentException(rowCount + " rows in " + packed.remaining() + " words");
     }
-    frames = new long[2 * frameCount];
-    long at = 0;
+    words = new long[directoryWords() + packed.remaining()];
+    packed.get(words, directoryWords(), packed.remaining());
+    long at = directoryWords();
     for (int frame = 0; frame < frameCount; frame++) {
       if (at + headerWords(columnCount) > words.length) {
         throw new IllegalArgumentException("frame " + frame + " of " + frameCount + " is missing");
       }
-      frames[2 * frame + 1] = at;
+      words[2 * frame + 1] = at;
       at += frameWords(words[(int) at], columnCount, rowsOf(frame));
       if (at > words.length) {
         throw new IllegalArgumentException("frame " + frame + " of " + frameCount + " is cut off");
       }
-      frames[2 * frame] = value(frame * FRAME_ROWS, TIMESTAMP);
+      words[2 * frame] = value(frame * FRAME_ROWS, TIMESTAMP);
     }
     if (at != words.length) {
       throw new IllegalArgumentException(words.length - at + " words too many");
@@ -89,11 +92,15 @@ final class Steps {
   }
 
   private long frameMs(int frame) {
-    return frames[2 * frame];
+    return words[2 * frame];
+  }
+
+  private int directoryWords() {
+    return 2 * frameCount;
   }
 
   private int frameAt(int frame) {
-    return (int) frames[2 * frame + 1];
+    return (int) words[2 * frame + 1];
   }
 
   static int headerWords(int columnCount) {
@@ -117,61 +124,73 @@ final class Steps {
   }
 
   int sizeInBytes() {
-    return OVERHEAD_BYTES + words.length * Long.BYTES + frames.length * Long.BYTES;
+    return OVERHEAD_BYTES + words.length * Long.BYTES;
   }
 
   /** Returns the first row at or after a time; the row count if there is none. */
   int firstAtOrAfter(long timestampMs) {
     int frame = lastFrameBefore(timestampMs);
-    if (frame < 0) {
-      return 0;
-    }
+    return frame < 0 ? 0 : search(frame, candidates(frame, timestampMs), timestampMs);
+  }
+
+  /**
+   * Bounds the result of a search within a frame that begins before the time. The range is packed
+   * as {@code length << LENGTH_SHIFT | firstRow}, and the result may also be the row after it.
+   */
+  int candidates(int frame, long timestampMs) {
     int at = frameAt(frame);
     int width = (int) words[at] & 0xff;
     int slope = (int) words[at + 1];
-    long begin = words[at + 2];
-    long firstBit = (long) (at + headerWords(columnCount)) << WORD_BITS_LOG2;
     int low = 1; // The first row of the frame is before the time.
     int high = rowsOf(frame);
-    long rise = timestampMs - begin;
+    long rise = timestampMs - words[at + 2];
     if (slope > 0 && width < MAX_GUESSED_WIDTH && rise > 0 && rise < MAX_GUESSED_RISE) {
       // Rows of which the line is at the time or above are not before it; those of which it is a
       // whole width below are.
       high = (int) Math.min(high, ((rise << SLOPE_BITS) + slope - 1) / slope);
-      long surelyBefore = rise - (1L << width);
-      low = surelyBefore < 0 ? 1 : (int) Math.min(high, (surelyBefore << SLOPE_BITS) / slope + 1);
-      high = Math.max(low, high);
+      long surelyBefore = Math.max(0, rise - (1L << width));
+      low = (int) Math.min(high, (surelyBefore << SLOPE_BITS) / slope + 1);
     }
-    // Without a branch that depends on a timestamp, which a processor can't foresee.
-    int length = high - low;
-    while (length > 0) {
-      int half = (length + 1) >>> 1;
-      int row = low + half - 1;
-      long ms = begin + line(slope, row) + bits(firstBit + (long) row * width, width);
-      // 1 if the row is before the time, else 0: the difference of two times that are not negative.
-      int isBefore = (int) ((ms - timestampMs) >>> (Long.SIZE - 1));
-      low += half * isBefore;
-      length -= half;
-    }
-    return frame * FRAME_ROWS + low;
+    return (high - low) << LENGTH_SHIFT | low;
   }
 
-  /** Looks at what a search at a time is likely to look at, and returns nothing of meaning. */
-  long glance(long timestampMs) {
-    if (frameCount == 0) {
-      return 0;
+  /** Completes a search among a frame's {@link #candidates}, without branching on a timestamp. */
+  int search(int frame, int candidates, long timestampMs) {
+    int at = frameAt(frame);
+    int width = (int) words[at] & 0xff;
+    int slope = (int) words[at + 1];
+    long rise = timestampMs - words[at + 2];
+    long firstBit = (long) (at + headerWords(columnCount)) << WORD_BITS_LOG2;
+    int low = candidates & ROW_MASK;
+    int length = candidates >>> LENGTH_SHIFT;
+    while (length * width >= Long.SIZE) {
+      int half = (length + 1) >>> 1;
+      int row = low + half - 1;
+      low += half & isBelow(line(slope, row) + bits(firstBit + (long) row * width, width), rise);
+      length -= half;
     }
-    int at = frameAt(evenFrame(timestampMs));
-    int last = words.length - 1;
-    return words[at]
-        + words[Math.min(at + CACHE_LINE_WORDS, last)]
-        + words[Math.min(at + 2 * CACHE_LINE_WORDS, last)];
+    // The remaining distances fit into one word.
+    long distances = bits(firstBit + (long) low * width, length * width);
+    long mask = (1L << width) - 1;
+    int skipped = 0;
+    while (length > 0) {
+      int half = (length + 1) >>> 1;
+      int index = skipped + half - 1;
+      skipped +=
+          half & isBelow(line(slope, low + index) + ((distances >>> (index * width)) & mask), rise);
+      length -= half;
+    }
+    return frame * FRAME_ROWS + low + skipped;
+  }
+
+  /** Returns all ones or 0. The difference is that of two timestamps, so it cannot overflow. */
+  private static int isBelow(long rise, long wantedRise) {
+    return (int) ((rise - wantedRise) >> (Long.SIZE - 1));
   }
 
   /** Returns in which frame a time would be if time went by evenly. */
   private int evenFrame(long timestampMs) {
-    double even = ((double) timestampMs - frameMs(0)) * framesPerMs;
-    return (int) Math.max(0, Math.min(even, frameCount - 1));
+    return Math.min((int) ((timestampMs - frameMs(0)) * framesPerMs), frameCount - 1);
   }
 
   /**
@@ -179,8 +198,15 @@ final class Steps {
    * be if time went by evenly, and then further and further off: close by it looks at little
    * memory.
    */
-  private int lastFrameBefore(long timestampMs) {
-    if (frameCount == 0 || frameMs(0) >= timestampMs) {
+  int lastFrameBefore(long timestampMs) {
+    if (frameCount <= FEW_FRAMES) {
+      int last = -1;
+      for (int frame = 0; frame < frameCount; frame++) {
+        last += (int) ((frameMs(frame) - Math.max(timestampMs, 0)) >>> (Long.SIZE - 1));
+      }
+      return last;
+    }
+    if (frameMs(0) >= timestampMs) {
       return -1;
     }
     int low = evenFrame(timestampMs);
@@ -215,8 +241,8 @@ final class Steps {
   }
 
   long value(int row, int column) {
-    int frame = row / FRAME_ROWS;
-    int inFrame = row % FRAME_ROWS;
+    int frame = row >>> FRAME_ROWS_LOG2;
+    int inFrame = row & (FRAME_ROWS - 1);
     int at = frameAt(frame);
     long widths = words[at];
     int rows = rowsOf(frame);
@@ -229,6 +255,25 @@ final class Steps {
     return words[at + 2 + column]
         + line(slope, inFrame)
         + bits(bit + (long) inFrame * width, width);
+  }
+
+  /** Reads a row's timestamp and offset at once. */
+  void read(int row, TimelineHit hit) {
+    int frame = row >>> FRAME_ROWS_LOG2;
+    int inFrame = row & (FRAME_ROWS - 1);
+    int at = frameAt(frame);
+    int msWidth = width(words[at], TIMESTAMP);
+    int offsetWidth = width(words[at], OFFSET);
+    long slopes = words[at + 1];
+    long msBit = (long) (at + headerWords(columnCount)) << WORD_BITS_LOG2;
+    long offsetBit = msBit + (long) rowsOf(frame) * msWidth;
+    hit.set(
+        words[at + 2 + OFFSET]
+            + line((int) (slopes >>> Integer.SIZE), inFrame)
+            + bits(offsetBit + (long) inFrame * offsetWidth, offsetWidth),
+        words[at + 2]
+            + line((int) slopes, inFrame)
+            + bits(msBit + (long) inFrame * msWidth, msWidth));
   }
 
   /** Sums a column other than the first two over the leading rows of a frame. */
@@ -289,13 +334,14 @@ final class Steps {
 
   /** Returns how many bytes {@link #writeTo} writes. */
   int writtenBytes() {
-    return 3 * Integer.BYTES + words.length * Long.BYTES;
+    return 3 * Integer.BYTES + (words.length - directoryWords()) * Long.BYTES;
   }
 
   void writeTo(ByteBuffer out) {
-    out.putInt(rowCount).putInt(columnCount).putInt(words.length);
-    out.asLongBuffer().put(words);
-    out.position(out.position() + words.length * Long.BYTES);
+    int wordCount = words.length - directoryWords();
+    out.putInt(rowCount).putInt(columnCount).putInt(wordCount);
+    out.asLongBuffer().put(words, directoryWords(), wordCount);
+    out.position(out.position() + wordCount * Long.BYTES);
   }
 
   /** Reads what {@link #writeTo} wrote. */
@@ -306,8 +352,7 @@ final class Steps {
     if (wordCount < 0 || (long) wordCount * Long.BYTES > in.remaining()) {
       throw new IllegalArgumentException("word count " + wordCount);
     }
-    long[] words = new long[wordCount];
-    in.asLongBuffer().get(words);
+    LongBuffer words = in.asLongBuffer().limit(wordCount);
     in.position(in.position() + wordCount * Long.BYTES);
     return new Steps(rowCount, columnCount, words);
   }

@@ -1,5 +1,6 @@
 package io.whence.timeline;
 
+import java.nio.LongBuffer;
 import java.util.Arrays;
 
 /** Packs rows into {@link Steps}, in their order. Thread safety: single-writer. */
@@ -50,7 +51,7 @@ final class StepsWriter {
     if (pending > 0) {
       writeFrame();
     }
-    return new Steps(rowCount, columnCount, Arrays.copyOf(words, wordCount));
+    return new Steps(rowCount, columnCount, LongBuffer.wrap(words, 0, wordCount));
   }
 
   private void writeFrame() {

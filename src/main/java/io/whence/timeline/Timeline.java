@@ -159,15 +159,13 @@ final class Timeline {
     return descending.from(row);
   }
 
-  /** Looks at what a search at a time is likely to look at, and returns nothing of meaning. */
-  long glance(long timestampMs) {
-    return ascending.glance(timestampMs)
-        + (descending == null ? 0 : descending.glance(timestampMs));
+  Steps ascending() {
+    return ascending;
   }
 
-  /** See {@link TimelinePrefetch}. */
-  int touchSteps() {
-    return ascending.sizeInBytes() + marks.glance();
+  /** Returns the staircase that {@link #lastAtOrBefore} searches. */
+  Steps descending() {
+    return descending == null ? ascending : descending;
   }
 
   Figures figures() {
@@ -230,12 +228,12 @@ final class Timeline {
    * Returns how many rows the descending staircase has: records that are earlier than all after.
    */
   int descendingCount() {
-    return (descending == null ? ascending : descending).rowCount();
+    return descending().rowCount();
   }
 
   /** Returns the last row of the descending staircase at or before a time; -1 for none. */
   int lastAtOrBefore(long timestampMs) {
-    Steps steps = descending == null ? ascending : descending;
+    Steps steps = descending();
     // One more than the largest long would be the smallest.
     int after =
         timestampMs == Long.MAX_VALUE ? steps.rowCount() : steps.firstAtOrAfter(timestampMs + 1);
@@ -243,7 +241,7 @@ final class Timeline {
   }
 
   long descendingMs(int row) {
-    return (descending == null ? ascending : descending).value(row, Steps.TIMESTAMP);
+    return descending().value(row, Steps.TIMESTAMP);
   }
 
   long descendingOffset(int row) {

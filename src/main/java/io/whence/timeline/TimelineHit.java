@@ -9,13 +9,28 @@ public final class TimelineHit {
   private boolean found;
   private long offset;
   private long timestampMs;
-  private RecordMarks marks = RecordMarks.NONE;
+  private boolean logAppendTime;
+  private int leaderEpoch;
 
-  boolean set(long newOffset, long newMs, RecordMarks newMarks) {
+  boolean set(long newOffset, long newMs, RecordMarks marks) {
+    set(newOffset, newMs);
+    return setMarks(marks);
+  }
+
+  /** Must be followed by a {@code setMarks}. */
+  void set(long newOffset, long newMs) {
     found = true;
     offset = newOffset;
     timestampMs = newMs;
-    marks = newMarks;
+  }
+
+  boolean setMarks(RecordMarks marks) {
+    return setMarks(marks.timestampType(offset), marks.leaderEpoch(offset));
+  }
+
+  boolean setMarks(TimestampType type, int epoch) {
+    logAppendTime = type == TimestampType.LOG_APPEND_TIME;
+    leaderEpoch = epoch;
     return true;
   }
 
@@ -40,11 +55,11 @@ public final class TimelineHit {
   }
 
   public TimestampType timestampType() {
-    return marks.timestampType(offset);
+    return logAppendTime ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME;
   }
 
   /** Returns the leader epoch of the record; negative when the log does not say. */
   public int leaderEpoch() {
-    return marks.leaderEpoch(offset);
+    return leaderEpoch;
   }
 }

@@ -103,7 +103,8 @@ public final class GrpcCalls {
         limits,
         listener,
         AccessControl.NONE.authorize(request).join(),
-        Peers.NONE);
+        Peers.NONE,
+        Runnable::run);
   }
 
   public static InputStream bytes(EncodedMessage message) {

@@ -33,7 +33,7 @@ final class RandomQuestions {
   private final Random random;
   private final TreeSet<Long> targets = new TreeSet<>();
   private final PositionAnswer fromMemory = new PositionAnswer();
-  private final LookAhead lookAhead = new LookAhead();
+  private final SearchBatch batch = new SearchBatch();
   private long asked;
 
   RandomQuestions(LogSnapshot snapshot, BruteForce oracle, RandomLog log, long seed) {
@@ -108,9 +108,14 @@ final class RandomQuestions {
     asked++;
     Resolution answer = resolver.resolveFromLog(snapshot, position, isolation, Cancellation.NONE);
     Resolution expected = oracle.resolve(position, isolation);
-    lookAhead.add(snapshot);
-    lookAhead.add(snapshot);
-    lookAhead.look(position, isolation);
+    // Every other lookup finds an earlier lookup's batch, which it must ignore.
+    if (SearchBatch.supports(position) && random.nextBoolean()) {
+      batch.set(0, null);
+      batch.set(1, snapshot);
+      batch.search(2, position, isolation);
+      fromMemory.useBatch(batch);
+      fromMemory.setBatchIndex(1);
+    }
     boolean inMemory = resolver.resolveFromMemory(snapshot, position, isolation, fromMemory);
     boolean all = snapshot.timelines(isolation) != null || position instanceof Position.Latest;
     assertThat(inMemory)

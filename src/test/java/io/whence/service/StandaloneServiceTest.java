@@ -117,7 +117,7 @@ class StandaloneServiceTest {
   }
 
   @Test
-  void brokerWait_freesTheWorker_andResumesOnOneWithNewRecords() throws IOException {
+  void brokerWait_holdsNoThread_andResumesWithNewRecords() throws IOException {
     var window = window();
     var latest = latest();
     leader.append("t", 0, NOW);
@@ -127,7 +127,12 @@ class StandaloneServiceTest {
     assertThat(latest).isNotDone();
     loop.runAll();
 
-    assertThat(window.getNow(null).getResults(0).getAnswers(0).getRecordCount()).isEqualTo(1);
+    assertThat(
+            ResolveWindowResponse.parseFrom(window.getNow(null).buffer())
+                .getResults(0)
+                .getAnswers(0)
+                .getRecordCount())
+        .isEqualTo(1);
     assertThat(
             ResolveTimestampResponse.parseFrom(latest.getNow(null).buffer())
                 .getResults(0)
@@ -147,13 +152,16 @@ class StandaloneServiceTest {
   }
 
   @Test
-  void fullWorkerQueue_failsTheResumingCall() {
-    var calls = List.of(window(), latest());
+  void fullWorkerQueue_failsOnlyCallsThatResumeOnAWorker() {
+    var window = window();
+    var latest = latest();
     loop.workersAreFull = true;
 
     broker.complete(null);
+    loop.runTurns();
 
-    calls.forEach(call -> assertFailed(call, ErrorReason.OVERLOADED));
+    assertFailed(window, ErrorReason.OVERLOADED);
+    assertThat(latest).isCompleted();
   }
 
   @Test
@@ -175,7 +183,7 @@ class StandaloneServiceTest {
             WhenceException.class, e -> assertThat(e.reason()).isEqualTo(reason));
   }
 
-  private CompletableFuture<ResolveWindowResponse> window() {
+  private CompletableFuture<EncodedMessage> window() {
     return call(
         operations.resolveWindow,
         ResolveWindowRequest.newBuilder()

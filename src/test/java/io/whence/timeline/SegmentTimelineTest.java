@@ -7,9 +7,12 @@ import io.whence.model.TimestampType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Timelines against a scan of the records, over many shapes of logs. */
@@ -48,6 +51,43 @@ class SegmentTimelineTest {
       check(resumed.build(), records, random);
       checkCut(all, records, random);
       checkCut(all.compacted(), records, random);
+    }
+  }
+
+  @Test
+  void batchOfRandomTimelines_findsWhatAScanFinds() {
+    System.out.println("SegmentTimelineTest seed " + SEED);
+    Random random = new Random(SEED);
+    List<List<Rec>> logs = Stream.generate(() -> records(random)).limit(LOGS / 4).toList();
+    TimelineBatch batch = new TimelineBatch(logs.size() + 1);
+    for (int index = 0; index < logs.size(); index++) {
+      SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
+      for (int i = 0; i < logs.get(index).size(); i++) {
+        add(builder, logs.get(index), i);
+      }
+      // Even indexes have no tail, so the batch must find every result.
+      batch.set(index, index % 2 == 0 ? builder.build().compacted() : builder.build());
+    }
+    for (int round = 0; round < 300; round++) {
+      long ms = Math.min(time(logs.get(random.nextInt(logs.size())), random), Long.MAX_VALUE - 1);
+      batch.firstAtOrAfter(logs.size() + 1, ms);
+      checkBatch(batch, logs, records -> records.filter(r -> r.ms() >= ms).findFirst());
+      batch.lastAtOrBefore(logs.size() + 1, ms);
+      checkBatch(
+          batch,
+          logs,
+          records -> records.filter(r -> r.ms() >= 0 && r.ms() <= ms).reduce((a, b) -> b));
+    }
+  }
+
+  private static void checkBatch(
+      TimelineBatch batch, List<List<Rec>> logs, Function<Stream<Rec>, Optional<Rec>> scan) {
+    TimelineHit hit = new TimelineHit();
+    assertThat(batch.result(logs.size(), hit)).as("no timeline").isFalse();
+    for (int index = 0; index < logs.size(); index++) {
+      if (batch.result(index, hit) || index % 2 == 0) {
+        assertHit(hit.isFound(), hit, scan.apply(logs.get(index).stream()).orElse(null));
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,9 @@ public final class FollowedLog {
   private @Nullable ErrorReason stopped;
 
   private volatile LogSnapshot snapshot;
+
+  @GuardedBy("lock")
+  private Consumer<LogSnapshot> subscriber = published -> {};
 
   @SuppressWarnings("GuardedBy") // The compactor holds the lock.
   private FollowedLog(LogContext context, String source, long startOffset) throws IOException {
@@ -105,6 +109,14 @@ public final class FollowedLog {
   /** Returns the current snapshot without blocking. */
   public LogSnapshot snapshot() {
     return snapshot;
+  }
+
+  /** Passes the current snapshot and every later one to a subscriber, under the log's lock. */
+  public void publishTo(Consumer<LogSnapshot> newSubscriber) {
+    synchronized (lock) {
+      subscriber = newSubscriber;
+      subscriber.accept(snapshot);
+    }
   }
 
   /** Returns the next fetch position. */
@@ -424,6 +436,7 @@ public final class FollowedLog {
   private LogSnapshot publish() {
     LogSnapshot before = snapshot;
     LogSnapshot now = contents.snapshot();
+    subscriber.accept(now);
     snapshot = now;
     if (before.lastStableOffset() < Math.min(before.highWatermark(), now.lastStableOffset())) {
       // Earlier records have just become visible to read-committed watches.

@@ -17,6 +17,7 @@ import io.whence.source.BrokerWait;
 import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
+import io.whence.source.PartitionsByTopic;
 import io.whence.source.ReadRange;
 import io.whence.source.RecordScan;
 import io.whence.source.ReplicaProgress;
@@ -26,7 +27,6 @@ import io.whence.source.SourceWriter;
 import io.whence.source.TopicChange;
 import io.whence.source.TopicInfo;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -151,15 +151,19 @@ final class SourceView implements LogSource {
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
     Map<TopicPartition, WhenceException> failures = new HashMap<>();
-    List<TopicPartition> allowed = new ArrayList<>(partitions.size());
-    for (TopicPartition partition : partitions) {
-      WhenceException denial = access.check(Permission.LOOKUP, resource(partition.topic()));
-      if (denial == null) {
-        allowed.add(partition);
-      } else {
-        failures.put(partition, denial);
-      }
-    }
+    PartitionsByTopic allowed = new PartitionsByTopic();
+    PartitionsByTopic.of(partitions)
+        .forEachTopic(
+            (topic, numbers) -> {
+              WhenceException denial = access.check(Permission.LOOKUP, resource(topic));
+              if (denial == null) {
+                allowed.put(topic, numbers);
+              } else {
+                for (int number : numbers) {
+                  failures.put(new TopicPartition(topic, number), denial);
+                }
+              }
+            });
     return source.catchUp(allowed, wait).invoke(failures::putAll).replaceWith(failures);
   }
 

@@ -13,12 +13,14 @@ import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
 import io.whence.source.SourceWriter;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * What the dispatcher gives an operation's handler. Thread safety: immutable.
  *
  * @param rpc the method name
  * @param serverTimeMs the server's clock when the request arrived, in epoch milliseconds
+ * @param loop the event loop on which the request arrived
  */
 public record CallScope(
     String rpc,
@@ -29,7 +31,8 @@ public record CallScope(
     CallLimits limits,
     CallListener listener,
     CallAccess access,
-    Peers peers) {
+    Peers peers,
+    Executor loop) {
   public Caller caller() {
     return context.caller();
   }

@@ -236,7 +236,8 @@ public final class Dispatcher {
         limits,
         peer == null ? context.caller().trace().decorate(listener) : listener.faultsOnly(),
         access,
-        peer == null ? peers : Peers.NONE);
+        peer == null ? peers : Peers.NONE,
+        threads.currentLoop().get());
   }
 
   private static <Q, R> Uni<R> runOnWorker(

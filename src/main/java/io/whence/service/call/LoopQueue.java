@@ -6,16 +6,22 @@ import java.util.Optional;
 
 /**
  * Schedules one event loop's multi-slice tasks, one at a time and round-robin by connection. Other
- * loop work runs between slices. A task that needs I/O moves to a worker: at most {@value
+ * loop work runs between slices.
+ *
+ * <p>A task that waits for a broker keeps its buffers and resumes on the loop, within {@link
+ * #MAX_WAITING_BYTES}. Any other task that needs I/O moves to a worker: at most {@value
  * #MAX_AT_WORKERS} in total and {@value #MAX_AT_WORKERS_OF_ONE} per connection. Beyond that, it
- * releases its buffers and queues to restart on a worker. Thus only active tasks hold large
- * buffers, and in-memory lookups never wait for I/O. A queued task holds its request, which {@link
- * HeldRequests} counts, and at most a small partial response. Thread safety: thread-safe.
+ * releases its buffers and queues to restart on a worker. Thus buffers are bounded, and in-memory
+ * lookups never wait for I/O. A queued task holds its request, which {@link HeldRequests} counts,
+ * and at most a small partial response. Thread safety: thread-safe.
  */
 public final class LoopQueue {
   public static final int MAX_AT_WORKERS = 4;
 
   static final int MAX_AT_WORKERS_OF_ONE = 2;
+
+  /** About 32 lookups of 1,000 partitions. One connection may use half. */
+  private static final long MAX_WAITING_BYTES = 8 << 20;
 
   private final CallThreads threads;
   private final EventLoop loop;
@@ -24,7 +30,9 @@ public final class LoopQueue {
   private final FairQueue forLoop = new FairQueue();
   private final FairQueue forWorkers = new FairQueue();
   private final Map<Connection, Integer> atWorkers = new IdentityHashMap<>();
+  private final Map<Connection, Long> waitingBytes = new IdentityHashMap<>();
   private int allAtWorkers;
+  private long allWaitingBytes;
   private boolean loopIsTaken;
 
   LoopQueue(CallThreads threads, EventLoop loop) {
@@ -65,6 +73,7 @@ public final class LoopQueue {
       case DONE -> leaveLoop(() -> work.end(null));
       case YIELD -> loop.execute(() -> advance(work));
       case NEEDS_IO -> leaveLoop(() -> needsIo(work));
+      case WAITING -> leaveLoop(() -> await(work));
     }
   }
 
@@ -76,6 +85,24 @@ public final class LoopQueue {
       loopIsTaken = false;
       beginNext();
     }
+  }
+
+  private void await(PendingTask work) {
+    Connection owner = work.owner();
+    long bytes = work.task().bufferBytes();
+    if (allWaitingBytes + bytes > MAX_WAITING_BYTES
+        || waitingBytes.getOrDefault(owner, 0L) + bytes > MAX_WAITING_BYTES / 2) {
+      needsIo(work);
+    } else if (work.unclaim()) {
+      countWaiting(owner, bytes);
+      work.finishOnLoop(threads, loop, () -> loop.runOrExecute(() -> countWaiting(owner, -bytes)));
+    }
+  }
+
+  private void countWaiting(Connection owner, long bytes) {
+    allWaitingBytes += bytes;
+    waitingBytes.merge(
+        owner, bytes, (before, change) -> before + change == 0 ? null : before + change);
   }
 
   private void needsIo(PendingTask work) {

@@ -101,6 +101,55 @@ final class PendingTask {
     }
   }
 
+  /**
+   * Continues a queued, waiting task on the loop, and moves it to a worker only if it needs one.
+   *
+   * @param afterwards runs when the task has ended
+   */
+  void finishOnLoop(CallThreads threads, EventLoop loop, Runnable afterwards) {
+    if (claim()) {
+      proceed(SlicedTask.Step.WAITING, threads, loop, afterwards);
+    } else {
+      afterwards.run();
+    }
+  }
+
+  private void proceed(
+      SlicedTask.Step step, CallThreads threads, EventLoop loop, Runnable afterwards) {
+    Runnable advance = () -> advance(threads, loop, afterwards);
+    switch (step) {
+      case DONE -> endThen(null, afterwards);
+      case YIELD -> loop.execute(advance);
+      case WAITING -> {
+        var unused = task().awaited().whenComplete((result, failure) -> loop.execute(advance));
+      }
+      case NEEDS_IO -> {
+        if (!unclaim() || !finishOnWorker(threads, afterwards)) {
+          afterwards.run();
+        }
+      }
+    }
+  }
+
+  private void advance(CallThreads threads, EventLoop loop, Runnable afterwards) {
+    SlicedTask.Step step;
+    try {
+      step = task().advance(new TimeSlice(threads.nanoClock()));
+    } catch (RuntimeException | Error e) {
+      endThen(e, afterwards);
+      return;
+    }
+    proceed(step, threads, loop, afterwards);
+  }
+
+  private void endThen(@Nullable Throwable failure, Runnable afterwards) {
+    try {
+      end(failure);
+    } finally {
+      afterwards.run();
+    }
+  }
+
   private void finish(Runnable afterwards) {
     if (claim()) {
       Uni.createFrom()

@@ -28,6 +28,8 @@ final class SliceScheduler {
               PendingTask pending = PendingTask.start(task, context, done, loop);
               if (step == SlicedTask.Step.YIELD) {
                 queues.computeIfAbsent(loop, key -> new LoopQueue(threads, key)).add(pending);
+              } else if (step == SlicedTask.Step.WAITING) {
+                pending.finishOnLoop(threads, loop, () -> {});
               } else {
                 pending.finishOnWorker(threads, () -> {});
               }

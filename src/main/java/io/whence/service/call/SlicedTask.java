@@ -1,6 +1,7 @@
 package io.whence.service.call;
 
 import io.smallrye.mutiny.Uni;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Resumable work that runs on an event loop until it needs I/O. Thread safety: one thread at a
@@ -15,12 +16,17 @@ public interface SlicedTask<R> {
      * tasks.
      */
     YIELD,
-    /** The next unit needs a file or a broker. */
-    NEEDS_IO
+    /** The next unit needs a worker. */
+    NEEDS_IO,
+    /** The task can advance again once {@link #awaited} has completed. */
+    WAITING
   }
 
   /** Continues without blocking. */
   Step advance(TimeSlice slice);
+
+  /** Returns what a {@link Step#WAITING} task waits for. It completes by the deadline. */
+  CompletableFuture<?> awaited();
 
   /** Completes the remaining work on a worker. It may block on files, but not on brokers. */
   Uni<Void> finish();
@@ -33,4 +39,7 @@ public interface SlicedTask<R> {
 
   /** Estimates the heap used by the request message. */
   long requestBytes();
+
+  /** Estimates the heap that {@link #reset} would release. */
+  long bufferBytes();
 }

@@ -12,6 +12,7 @@ import io.whence.source.LogSource;
 import io.whence.v1.peer.ForwardedTimestamps;
 import io.whence.v1.peer.TopicRef;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Runs a peer's timestamp request, provided that both nodes mean the same topics. */
 public final class ForwardedLookup implements SlicedTask<BytesValue> {
@@ -36,6 +37,11 @@ public final class ForwardedLookup implements SlicedTask<BytesValue> {
   }
 
   @Override
+  public CompletableFuture<?> awaited() {
+    return lookup.awaited();
+  }
+
+  @Override
   public Uni<Void> finish() {
     return lookup.finish();
   }
@@ -56,5 +62,10 @@ public final class ForwardedLookup implements SlicedTask<BytesValue> {
   @Override
   public long requestBytes() {
     return lookup.requestBytes();
+  }
+
+  @Override
+  public long bufferBytes() {
+    return lookup.bufferBytes();
   }
 }

@@ -5,6 +5,9 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -21,6 +24,9 @@ final class MessageBytes {
   private static final int MORE = 0x80;
   private static final int SEVEN_BITS = 0x7f;
   private static final int TAG_TYPE_BITS = 3;
+
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private byte[] bytes = new byte[INITIAL_BYTES];
   private int position;
@@ -48,8 +54,7 @@ final class MessageBytes {
 
   /** Writes a field with explicit presence. */
   void number(int field, long value) {
-    bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
-    varint(value);
+    position = number(bytes, position, field, value);
   }
 
   /** Writes a field with implicit presence. */
@@ -59,8 +64,22 @@ final class MessageBytes {
     }
   }
 
-  void flag(int field) {
-    number(field, 1);
+  /** Writes a field at a position that the caller keeps in a register, and returns the next one. */
+  static int number(byte[] to, int at, int field, long value) {
+    to[at] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
+    return varint(to, at + 1, value);
+  }
+
+  static int numberUnlessZero(byte[] to, int at, int field, long value) {
+    return value == 0 ? at : number(to, at, field, value);
+  }
+
+  /** Like {@link #numberUnlessZero}, but preserves the bytes after the field. */
+  void insertNumberUnlessZero(int field, long value) {
+    if (value != 0) {
+      bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
+      position = exactVarint(bytes, position, value);
+    }
   }
 
   /** Writes a string unless it is empty. Grows the buffer. */
@@ -76,9 +95,15 @@ final class MessageBytes {
 
   /** Writes a message. Grows the buffer. */
   void message(int field, MessageLite message) {
+    ensure(1 + LENGTH_BYTES);
+    lengthDelimited(field, message.getSerializedSize());
+    fields(message);
+  }
+
+  /** Writes the content of a message. Grows the buffer. */
+  void fields(MessageLite message) {
     int size = message.getSerializedSize();
-    ensure(1 + LENGTH_BYTES + size);
-    lengthDelimited(field, size);
+    ensure(size);
     try {
       message.writeTo(CodedOutputStream.newInstance(bytes, position, size));
     } catch (IOException e) {
@@ -87,20 +112,37 @@ final class MessageBytes {
     position += size;
   }
 
-  /** Writes a tag and a length prefix. */
-  void lengthDelimited(int field, int length) {
-    bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
-    varint(length);
-  }
-
-  /** Begins a nested message of less than 128 bytes, whose length is one byte. */
-  int beginShort(int field) {
-    lengthDelimited(field, 0);
+  /** Begins a nested message that is usually shorter than 128 bytes. Grows the buffer. */
+  int beginMessage(int field, int maxBytes) {
+    ensure(1 + LENGTH_BYTES + maxBytes);
+    position = beginShort(bytes, position, field);
     return position;
   }
 
-  void endShort(int begun) {
-    bytes[begun - 1] = (byte) (position - begun);
+  void endMessage(int begun) {
+    int length = position - begun;
+    int extra = varintBytes(length) - 1;
+    if (extra > 0) {
+      System.arraycopy(bytes, begun, bytes, begun + extra, length);
+      position += extra;
+    }
+    exactVarint(bytes, begun - 1, length);
+  }
+
+  /** Writes a tag and a length prefix. */
+  void lengthDelimited(int field, int length) {
+    bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+    position = exactVarint(bytes, position, length);
+  }
+
+  /** Begins a nested message of less than 128 bytes, and returns the position of its content. */
+  static int beginShort(byte[] to, int at, int field) {
+    to[at] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+    return at + 2;
+  }
+
+  static void endShort(byte[] to, int begun, int end) {
+    to[begun - 1] = (byte) (end - begun);
   }
 
   /** Begins a length-delimited field of any size. Grows the buffer. */
@@ -114,8 +156,7 @@ final class MessageBytes {
   /** Writes the length, and moves the content over the reserved bytes that it did not need. */
   void endLong(int begun) {
     int length = position - begun;
-    position = begun - LENGTH_BYTES;
-    varint(length);
+    position = exactVarint(bytes, begun - LENGTH_BYTES, length);
     System.arraycopy(bytes, begun, bytes, position, length);
     position += length;
   }
@@ -124,21 +165,52 @@ final class MessageBytes {
   void packed(int field, long[] values, int first, int stride, int count, boolean zigZag) {
     int begun = beginLong(field);
     ensure(count * MAX_NUMBER_BYTES);
+    // Most columns hold one small value throughout.
+    long common = zigZag ? CodedOutputStream.encodeZigZag64(values[first]) : values[first];
+    int equal = common >>> 7 == 0 ? countEqual(values, first, stride, count) : 0;
     byte[] to = bytes;
-    int at = position;
-    for (int i = 0; i < count; i++) {
-      long value = values[first + i * stride];
-      at = varint(to, at, zigZag ? CodedOutputStream.encodeZigZag64(value) : value);
+    int at = position + equal;
+    Arrays.fill(to, position, at, (byte) common);
+    for (int i = equal, cell = first + equal * stride; i < count; i++, cell += stride) {
+      at = varint(to, at, zigZag ? CodedOutputStream.encodeZigZag64(values[cell]) : values[cell]);
     }
     position = at;
     endLong(begun);
   }
 
-  private void varint(long value) {
-    position = varint(bytes, position, value);
+  private static int countEqual(long[] values, int first, int stride, int count) {
+    long value = values[first];
+    int equal = 1;
+    for (int cell = first + stride; equal < count && values[cell] == value; cell += stride) {
+      equal++;
+    }
+    return equal;
   }
 
+  /** May overwrite bytes after the value, up to {@code start + 8}. */
   private static int varint(byte[] to, int start, long value) {
+    if (value >>> 7 == 0) {
+      to[start] = (byte) value;
+      return start + 1;
+    }
+    if (value >>> 14 == 0) {
+      to[start] = (byte) (value | MORE);
+      to[start + 1] = (byte) (value >>> 7);
+      return start + 2;
+    }
+    if (value >>> 56 != 0) {
+      return exactVarint(to, start, value);
+    }
+    // Spreads the 7-bit groups over the bytes of one word.
+    long word = (value & 0xfffffffL) | ((value >>> 28) << 32);
+    word = (word & 0x00003fff00003fffL) | ((word & 0x0fffc0000fffc000L) << 2);
+    word = (word & 0x007f007f007f007fL) | ((word & 0x3f803f803f803f80L) << 1);
+    int lastByteShift = (Long.SIZE - 1 - Long.numberOfLeadingZeros(word)) & -Byte.SIZE;
+    WORDS.set(to, start, word | (0x8080808080808080L & ((1L << lastByteShift) - 1)));
+    return start + (lastByteShift >>> 3) + 1;
+  }
+
+  private static int exactVarint(byte[] to, int start, long value) {
     int at = start;
     long rest = value;
     while ((rest & ~SEVEN_BITS) != 0) {

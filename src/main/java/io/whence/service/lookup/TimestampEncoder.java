@@ -1,5 +1,9 @@
 package io.whence.service.lookup;
 
+import static io.whence.service.lookup.MessageBytes.beginShort;
+import static io.whence.service.lookup.MessageBytes.endShort;
+import static io.whence.service.lookup.MessageBytes.number;
+import static io.whence.service.lookup.MessageBytes.numberUnlessZero;
 import static io.whence.service.lookup.TimestampResults.BOUNDARY_OFFSET;
 import static io.whence.service.lookup.TimestampResults.END_OFFSET;
 import static io.whence.service.lookup.TimestampResults.LEADER_EPOCH;
@@ -19,10 +23,8 @@ import io.whence.model.Position;
 import io.whence.service.request.Target;
 import io.whence.v1.IndexedBound;
 import io.whence.v1.IndexedError;
-import io.whence.v1.LogBounds;
 import io.whence.v1.Outcome;
 import io.whence.v1.PartitionError;
-import io.whence.v1.RecordInfo;
 import io.whence.v1.ResolveTimestampResponse;
 import io.whence.v1.StreamResolveTimestampResponse;
 import io.whence.v1.TimestampAnswer;
@@ -90,21 +92,64 @@ public final class TimestampEncoder {
       out.message(TimestampQueryResult.ANSWERS_FIELD_NUMBER, message);
       return;
     }
-    out.ensure(MAX_ANSWER_BYTES);
-    int begun = out.beginShort(TimestampQueryResult.ANSWERS_FIELD_NUMBER);
-    out.numberUnlessZero(TimestampAnswer.PARTITION_FIELD_NUMBER, rows.get(row, PARTITION));
-    out.number(TimestampAnswer.OUTCOME_FIELD_NUMBER, rows.get(row, OUTCOME));
-    writeFound(rows, row, target);
-    out.numberUnlessZero(TimestampAnswer.START_CUT_FIELD_NUMBER, rows.get(row, START_CUT));
-    if (rows.hasRecord(row) && rows.get(row, TIMESTAMP_MS) > serverTimeMs) {
-      out.flag(TimestampAnswer.FUTURE_TIMESTAMP_FIELD_NUMBER);
+    out.ensure(MAX_ANSWER_BYTES + Long.BYTES);
+    byte[] to = out.array();
+    long[] cells = rows.cells();
+    int first = row * WIDTH;
+    boolean found = cells[first + OUTCOME] == Outcome.OUTCOME_FOUND_VALUE;
+    long recordMs = cells[first + TIMESTAMP_MS];
+    int begun = beginShort(to, out.position(), TimestampQueryResult.ANSWERS_FIELD_NUMBER);
+    int at =
+        numberUnlessZero(
+            to, begun, TimestampAnswer.PARTITION_FIELD_NUMBER, cells[first + PARTITION]);
+    at = number(to, at, TimestampAnswer.OUTCOME_FIELD_NUMBER, cells[first + OUTCOME]);
+    if (found) {
+      at = number(to, at, TimestampAnswer.OFFSET_FIELD_NUMBER, cells[first + OFFSET]);
+    }
+    if (rows.hasRecord(row)) {
+      at = record(to, at, cells, first);
+    }
+    at =
+        CommonFields.bounds(
+            to,
+            at,
+            TimestampAnswer.BOUNDS_FIELD_NUMBER,
+            cells[first + LOG_START_OFFSET],
+            cells[first + END_OFFSET]);
+    if (found && target.timed() && recordMs >= 0) {
+      long distanceMs = TimestampAnswers.distance(recordMs, target.timestampMs());
+      at = number(to, at, TimestampAnswer.DISTANCE_MS_FIELD_NUMBER, distanceMs);
+    }
+    at = flags(to, at, cells, first, target);
+    endShort(to, begun, at);
+    out.moveTo(at);
+  }
+
+  private static int record(byte[] to, int at, long[] cells, int first) {
+    return CommonFields.record(
+        to,
+        at,
+        TimestampAnswer.RECORD_FIELD_NUMBER,
+        cells[first + RECORD_OFFSET],
+        cells[first + TIMESTAMP_MS],
+        cells[first + TIMESTAMP_TYPE],
+        cells[first + LEADER_EPOCH]);
+  }
+
+  private int flags(byte[] to, int start, long[] cells, int first, Target target) {
+    int at =
+        numberUnlessZero(
+            to, start, TimestampAnswer.START_CUT_FIELD_NUMBER, cells[first + START_CUT]);
+    if (cells[first + TIMESTAMP_MS] > Math.max(serverTimeMs, -1)) {
+      at = number(to, at, TimestampAnswer.FUTURE_TIMESTAMP_FIELD_NUMBER, 1);
     }
     if (target.position() instanceof Position.AllAfter) {
-      out.number(TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, rows.get(row, BOUNDARY_OFFSET));
+      at =
+          number(
+              to, at, TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, cells[first + BOUNDARY_OFFSET]);
     }
-    out.number(TimestampAnswer.ORIGIN_FIELD_NUMBER, rows.get(row, ORIGIN));
-    out.number(TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.get(row, STALENESS_MS));
-    out.endShort(begun);
+    at = number(to, at, TimestampAnswer.ORIGIN_FIELD_NUMBER, cells[first + ORIGIN]);
+    return number(to, at, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, cells[first + STALENESS_MS]);
   }
 
   /** Writes the rows {@code [first, first + count)} as packed arrays. */
@@ -174,7 +219,7 @@ public final class TimestampEncoder {
     int tagBytes = tag == 0 ? 0 : 1 + MessageBytes.varintBytes(tag);
     int first = start - tagBytes - 1 - MessageBytes.varintBytes(length);
     out.moveTo(first);
-    out.numberUnlessZero(StreamResolveTimestampResponse.TAG_FIELD_NUMBER, tag);
+    out.insertNumberUnlessZero(StreamResolveTimestampResponse.TAG_FIELD_NUMBER, tag);
     out.lengthDelimited(StreamResolveTimestampResponse.RESPONSE_FIELD_NUMBER, length);
     out.moveTo(end);
     return new EncodedMessage(out.array(), first, end - first);
@@ -182,37 +227,5 @@ public final class TimestampEncoder {
 
   public int capacityBytes() {
     return out.array().length;
-  }
-
-  private void writeFound(TimestampResults rows, int row, Target target) {
-    boolean found = rows.get(row, OUTCOME) == Outcome.OUTCOME_FOUND_VALUE;
-    if (found) {
-      out.number(TimestampAnswer.OFFSET_FIELD_NUMBER, rows.get(row, OFFSET));
-    }
-    if (rows.hasRecord(row)) {
-      writeRecord(rows, row);
-    }
-    int bounds = out.beginShort(TimestampAnswer.BOUNDS_FIELD_NUMBER);
-    out.numberUnlessZero(LogBounds.LOG_START_OFFSET_FIELD_NUMBER, rows.get(row, LOG_START_OFFSET));
-    out.numberUnlessZero(LogBounds.END_OFFSET_FIELD_NUMBER, rows.get(row, END_OFFSET));
-    out.endShort(bounds);
-    if (found && target.timed() && rows.get(row, TIMESTAMP_MS) >= 0) {
-      out.number(
-          TimestampAnswer.DISTANCE_MS_FIELD_NUMBER,
-          TimestampAnswers.distance(rows.get(row, TIMESTAMP_MS), target.timestampMs()));
-    }
-  }
-
-  private void writeRecord(TimestampResults rows, int row) {
-    int record = out.beginShort(TimestampAnswer.RECORD_FIELD_NUMBER);
-    out.numberUnlessZero(RecordInfo.OFFSET_FIELD_NUMBER, rows.get(row, RECORD_OFFSET));
-    if (rows.get(row, TIMESTAMP_MS) >= 0) {
-      out.number(RecordInfo.TIMESTAMP_MS_FIELD_NUMBER, rows.get(row, TIMESTAMP_MS));
-    }
-    out.numberUnlessZero(RecordInfo.TIMESTAMP_TYPE_FIELD_NUMBER, rows.get(row, TIMESTAMP_TYPE));
-    if (rows.get(row, LEADER_EPOCH) >= 0) {
-      out.number(RecordInfo.LEADER_EPOCH_FIELD_NUMBER, rows.get(row, LEADER_EPOCH));
-    }
-    out.endShort(record);
   }
 }

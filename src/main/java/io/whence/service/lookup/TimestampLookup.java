@@ -2,43 +2,33 @@ package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
-import io.whence.log.LogSnapshot;
-import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
-import io.whence.model.Position;
-import io.whence.model.TopicPartition;
-import io.whence.model.WhenceException;
 import io.whence.remote.ScanLimits;
-import io.whence.resolve.LookAhead;
 import io.whence.resolve.PartitionResolver;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.SearchBatch;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.Overload;
 import io.whence.service.call.SlicedTask;
 import io.whence.service.call.TimeSlice;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
-import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
 import io.whence.service.request.ScanProtos;
-import io.whence.service.routing.PeerReplicas;
-import io.whence.source.LogViews;
+import io.whence.source.BrokerWait;
 import io.whence.source.PartitionReads;
-import io.whence.v1.PartitionError;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampRequest;
-import io.whence.v1.TimestampAnswer;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ResolveTimestamp request. It walks the partitions in request order and stores each result
- * without allocating; {@link #resolvePartition} is the core. It can pause before any partition and
- * resume on another thread. Partitions that need a broker are deferred, and only those are resolved
- * again after the round trip. {@link TimestampRouter} handles partitions on other nodes. Thread
+ * One ResolveTimestamp request. It walks the rows in request order, once per {@link Pass}, and
+ * stores each result without allocating. It can pause before any row and resume on another thread.
+ * {@link RowResolver} resolves local rows, and {@link TimestampRouter} those on other nodes. Thread
  * safety: one thread at a time.
  */
 public final class TimestampLookup implements SlicedTask<EncodedMessage> {
@@ -48,6 +38,17 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
    */
   static final int LARGE = 256;
 
+  /** The result, snapshot, encoded answer and confirmation of one partition. */
+  private static final long BYTES_PER_ROW = 256;
+
+  private enum Pass {
+    /** Defers the partitions that need a confirmation, so that it runs during the next pass. */
+    ANTICIPATE,
+    RESOLVE,
+    /** Repeats every lookup of a partition that changed meanwhile, on one new snapshot (I4). */
+    REPEAT
+  }
+
   private final PartitionResolver resolver;
   private final ResolveTimestampRequest request;
   private final CallScope scope;
@@ -55,7 +56,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private final IsolationLevel isolation;
   private final long maxStalenessMs;
   private final ScanLimits scanLimits;
-  private @Nullable BrokerFallback fallback;
+  private @Nullable RowResolver rows;
   private @Nullable TimestampRouter router;
   private OptionalLong streamTag = OptionalLong.empty();
   private TimestampQueries queries;
@@ -66,7 +67,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
 
   private int nextQuery;
   private int nextIndex;
-  private boolean firstPass;
+  private Pass pass = Pass.RESOLVE;
   private @Nullable TimestampResponseWriter writer;
 
   public TimestampLookup(
@@ -106,24 +107,52 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     if (workspace == null && !prepare(slice)) {
       return Step.YIELD;
     }
-    while (nextQuery < request.getQueriesCount()) {
-      Step step = resolveQuery(queries.rows(nextQuery, reads()), slice);
-      if (step != Step.DONE) {
-        return step;
+    while (true) {
+      for (; nextQuery < request.getQueriesCount(); nextQuery++, nextIndex = 0) {
+        Step step = visit(queries.rows(nextQuery, reads()), slice);
+        if (step != Step.DONE) {
+          return step;
+        }
       }
-      nextQuery++;
-      nextIndex = 0;
+      if (pass == Pass.ANTICIPATE) {
+        if (reads().awaitsConfirmation()) {
+          var unused = awaited();
+        }
+        beginPass(Pass.RESOLVE);
+        continue;
+      }
+      if ((router != null && router.hasPending()) || rows().needsBrokers()) {
+        return Step.NEEDS_IO;
+      }
+      boolean confirming = reads().awaitsConfirmation();
+      boolean waiting = confirming && !awaited().isDone();
+      // Provisional results usually stand, so they are encoded during the wait.
+      if ((!confirming || (waiting && reads().hasProvisionalResults())) && !write(slice)) {
+        return Step.YIELD;
+      }
+      if (waiting || !confirming) {
+        return waiting ? Step.WAITING : Step.DONE;
+      }
+      if (!reads().applyConfirmation()) {
+        beginPass(Pass.REPEAT);
+      }
     }
-    if ((router != null && router.hasPending())
-        || reads().awaitsConfirmation()
-        || (fallback != null && !fallback.isResolved())) {
-      return Step.NEEDS_IO;
-    }
+  }
+
+  /** Returns false if the slice ended before the response was complete. */
+  private boolean write(TimeSlice slice) {
     if (writer == null) {
+      space().tally().clear();
       space().encoder().begin(reads().source().name(), scope.serverTimeMs());
       writer = new TimestampResponseWriter(space(), queries.planned(), request.getColumnar());
     }
-    return writer.write(scope, slice) ? Step.DONE : Step.YIELD;
+    return writer.write(scope, slice);
+  }
+
+  @Override
+  public CompletableFuture<?> awaited() {
+    BrokerWait wait = scope.brokerWait();
+    return reads().confirmDeferred(onWorker ? wait : wait.resumingOn(scope.loop()));
   }
 
   @Override
@@ -132,17 +161,20 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     onWorker = true;
     mayUseLargeBuffers = true;
     // A worker reads files itself, so it stops only for a round trip.
-    if (advance(TimeSlice.unlimited()) == Step.DONE) {
+    Step step = advance(TimeSlice.unlimited());
+    if (step == Step.DONE) {
       return Uni.createFrom().voidItem();
+    }
+    if (step == Step.WAITING) {
+      return scope.brokerWait().after(awaited()).chain(this::finish);
     }
     if (router != null && router.hasPending()) {
       return router.resolve(request, scope, space().results()).chain(this::finish);
     }
-    Uni<Void> roundTrip =
-        fallback == null
-            ? reads().confirmDeferred(scope.brokerWait())
-            : fallback.resolveAll(queries.lookups(reads()));
-    return roundTrip.invoke(() -> beginPass(false)).chain(this::finish);
+    return rows()
+        .resolveOnBrokers(queries.lookups(reads()))
+        .invoke(() -> beginPass(Pass.REPEAT))
+        .chain(this::finish);
   }
 
   @Override
@@ -159,6 +191,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     releaseWorkspace();
     reads = null;
     router = null;
+    rows = null;
     writer = null;
     queries = new TimestampQueries(request, scope);
   }
@@ -166,6 +199,11 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   @Override
   public long requestBytes() {
     return RequestBytes.of(request);
+  }
+
+  @Override
+  public long bufferBytes() {
+    return workspace == null ? 0 : workspace.capacity() * BYTES_PER_ROW;
   }
 
   /** Validates the request and takes a workspace. Returns false to yield. */
@@ -187,7 +225,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     reads().useTable(space().snapshots(), queries.partitionCount());
     Cluster cluster = scope.peers().cluster(reads().source()).orElse(null);
     router = cluster == null ? null : new TimestampRouter(cluster, reads());
-    beginPass(true);
+    rows = new RowResolver(resolver, scope, reads(), space().results(), isolation, scanLimits);
+    beginPass(reads().usesBrokers() ? Pass.ANTICIPATE : Pass.RESOLVE);
     return true;
   }
 
@@ -197,151 +236,85 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return queue;
   }
 
-  private void beginPass(boolean first) {
-    firstPass = first;
+  private void beginPass(Pass next) {
+    pass = next;
+    writer = null;
     nextQuery = 0;
     nextIndex = 0;
   }
 
-  private Step resolveQuery(QueryRows query, TimeSlice slice) {
+  private Step visit(QueryRows query, TimeSlice slice) {
     if (nextIndex == 0 && scope.shouldYield(slice)) {
       return Step.YIELD;
     }
-    boolean confirmFirst = firstPass && reads().alwaysConfirms(query.target().position());
+    return switch (pass) {
+      case ANTICIPATE -> anticipate(query, slice);
+      case RESOLVE -> resolve(query, slice);
+      case REPEAT -> repeat(query, slice);
+    };
+  }
+
+  private Step anticipate(QueryRows query, TimeSlice slice) {
+    int[] local = space().partitions();
+    while (nextIndex < query.count()) {
+      int count = 0;
+      for (int end = Math.min(query.count(), nextIndex + local.length);
+          nextIndex < end;
+          nextIndex++) {
+        local[count] = query.partition(nextIndex);
+        count += router != null && router.forwards(query, local[count]) ? 0 : 1;
+      }
+      reads().anticipate(query.topic(), local, count, query.target().position(), isolation);
+      if (nextIndex < query.count()) {
+        slice.checkNext();
+        if (scope.shouldYield(slice)) {
+          return Step.YIELD;
+        }
+      }
+    }
+    return Step.DONE;
+  }
+
+  private Step resolve(QueryRows query, TimeSlice slice) {
+    RowResolver local = rows();
     for (; nextIndex < query.count(); nextIndex++) {
       if (scope.shouldYield(slice)) {
         return Step.YIELD;
       }
+      if (nextIndex % SearchBatch.CAPACITY == 0) {
+        local.searchAhead(query, nextIndex, router);
+      }
       int partition = query.partition(nextIndex);
-      if (nextIndex % LookAhead.MAX_LOGS == 0 && !confirmFirst && isDue(query, partition)) {
-        prefetch(query);
-      }
-      if (router != null
-          && firstPass
-          && router.claim(query, partition, query.firstRow() + nextIndex)) {
-        continue;
-      }
-      if (confirmFirst && query.topic().defer(partition)) {
-        continue;
-      }
-      if (isDue(query, partition)
-          && !resolvePartition(query, partition, query.firstRow() + nextIndex, slice)) {
+      if ((router == null || !router.claim(query, partition, query.firstRow() + nextIndex))
+          && !query.topic().isOutdated(partition)
+          && !local.resolve(query, nextIndex, onWorker, slice)) {
         return Step.NEEDS_IO;
       }
     }
     return Step.DONE;
   }
 
-  /**
-   * Later passes repeat every lookup of a deferred partition, so that they share a snapshot (I4).
-   */
-  private boolean isDue(QueryRows query, int partition) {
-    return firstPass || query.topic().isDeferred(partition);
-  }
-
-  /** Touches the indexes of the next partitions together, so that their cache misses overlap. */
-  private void prefetch(QueryRows query) {
-    int end = Math.min(nextIndex + LookAhead.MAX_LOGS, query.count());
-    if (end - nextIndex < 2) {
-      return;
-    }
-    int[] next = space().nextPartitions();
-    for (int i = nextIndex; i < end; i++) {
-      next[i - nextIndex] = query.partition(i);
-    }
-    query.topic().prefetch(next, end - nextIndex);
-    LookAhead ahead = space().lookAhead();
-    for (int i = nextIndex; i < end; i++) {
-      try {
-        int partition = query.partition(i);
-        if (isDue(query, partition) && (router == null || query.topic().isLocal(partition))) {
-          ahead.add(query.topic().snapshot(partition));
-        }
-      } catch (RuntimeException e) {
-        break; // resolvePartition reports the failure.
-      }
-    }
-    ahead.look(query.target().position(), isolation);
-  }
-
-  /**
-   * Resolves from memory, then from the log, or defers the partition. Returns false if it must move
-   * to a worker to read files.
-   */
-  private boolean resolvePartition(QueryRows query, int partition, int row, TimeSlice slice) {
+  private Step repeat(QueryRows query, TimeSlice slice) {
     PartitionReads.Topic topic = query.topic();
-    Position position = query.target().position();
-    PositionAnswer answer = space().answer();
-    try {
-      if (fallback != null && takeFromBroker(fallback, query, partition, row)) {
-        return true;
+    TimestampResults results = space().results();
+    for (; nextIndex < query.count(); nextIndex++) {
+      if (scope.shouldYield(slice)) {
+        return Step.YIELD;
       }
-      LogSnapshot log = topic.snapshot(partition);
-      if (!resolver.resolveFromMemory(log, position, isolation, answer)) {
-        if (!onWorker) {
-          return false;
+      int partition = query.partition(nextIndex);
+      if (topic.isOutdated(partition)) {
+        if (!rows().resolve(query, nextIndex, onWorker, slice)) {
+          return Step.NEEDS_IO;
         }
-        scope.cancellation().check();
-        answer.set(resolver.resolveFromLog(log, position, isolation, scope.cancellation()));
+      } else if (topic.isDeferred(partition)) {
+        results.setStalenessMs(query.firstRow() + nextIndex, topic.stalenessMs(partition));
       }
-      long stalenessMs = topic.stalenessMs(partition);
-      if (reads().isFresh(topic, partition, position, answer.outcome(), stalenessMs)) {
-        space().results().set(row, partition, answer, stalenessMs);
-      } else if (!topic.defer(partition)) {
-        throw new IllegalStateException("a snapshot of a partition that does not exist");
-      }
-    } catch (RuntimeException e) {
-      if (!reads().canFallBack(e) || !deferToBroker(query, partition)) {
-        fail(query, partition, row, e);
-      }
-      slice.checkNext();
     }
-    return true;
+    return Step.DONE;
   }
 
-  /** Returns false if the brokers cannot serve the partition. */
-  private boolean deferToBroker(QueryRows query, int partition) {
-    if (scope.caller().isPeer()) {
-      return false; // The entry node tries other replicas first, and holds the scan budget.
-    }
-    if (!reads().hasConfirmed()) {
-      return query.topic().defer(partition);
-    }
-    if (fallback == null) {
-      fallback =
-          new BrokerFallback(
-              new LogViews(
-                  reads(),
-                  scanLimits,
-                  scope.brokerWait(),
-                  PeerReplicas.indexRequestsOnly(scope.peers())),
-              isolation,
-              scope.serverTimeMs());
-    } else if (fallback.isResolved()) {
-      return false;
-    }
-    fallback.add(new TopicPartition(query.query().getTopic(), partition));
-    return true;
-  }
-
-  private boolean takeFromBroker(BrokerFallback results, QueryRows query, int partition, int row) {
-    TopicPartition name = new TopicPartition(query.query().getTopic(), partition);
-    TimestampAnswer answer = results.result(new BrokerFallback.Lookup(name, query.target()));
-    if (answer != null) {
-      space().results().set(row, answer);
-    }
-    return answer != null;
-  }
-
-  /** Fails one partition. Only an expired deadline fails the whole call. */
-  private void fail(QueryRows query, int partition, int row, RuntimeException failure) {
-    if (failure instanceof WhenceException known
-        && known.reason() == ErrorReason.DEADLINE_EXCEEDED) {
-      throw failure;
-    }
-    PartitionError error =
-        PartitionGuard.error(scope, query.query().getTopic(), partition, failure);
-    space().results().set(row, TimestampAnswers.failed(partition, error));
+  private RowResolver rows() {
+    return Objects.requireNonNull(rows, "the lookup has not been prepared");
   }
 
   private PartitionReads reads() {

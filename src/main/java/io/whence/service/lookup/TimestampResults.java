@@ -75,6 +75,10 @@ final class TimestampResults {
     to[at + STALENESS_MS] = stalenessMs;
   }
 
+  void setStalenessMs(int row, long stalenessMs) {
+    cells[row * WIDTH + STALENESS_MS] = stalenessMs;
+  }
+
   /** Stores an error or a broker's result, and keeps the message. */
   void set(int row, TimestampAnswer answer) {
     messages.put(row, answer);

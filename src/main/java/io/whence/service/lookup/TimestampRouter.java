@@ -22,7 +22,6 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,33 +37,47 @@ final class TimestampRouter {
   /**
    * A partition keeps its first route, even if a replica opens or closes during the request (I4).
    */
-  private record Routes(BitSet local, BitSet forwarded, Map<Integer, Partition> partitions) {}
+  private record Routes(BitSet local, Map<Integer, Partition> forwarded) {}
 
   TimestampRouter(Cluster cluster, PartitionReads reads) {
     this.cluster = cluster;
     this.reads = reads;
   }
 
+  /** Returns whether a partition is resolved on another node. */
+  boolean forwards(QueryRows query, int partition) {
+    return remote(query, partition) != null;
+  }
+
   /** Takes over a row and returns true, unless this node must resolve it. */
   boolean claim(QueryRows query, int partition, int row) {
+    Partition remote = remote(query, partition);
+    if (remote != null) {
+      remote.rows().add(new Row(query, row));
+    }
+    return remote != null;
+  }
+
+  private @Nullable Partition remote(QueryRows query, int partition) {
     if (partition >= query.topic().count()) {
-      return false;
+      return null;
     }
     Routes routes =
-        topics.computeIfAbsent(
-            query.topic(), topic -> new Routes(new BitSet(), new BitSet(), new HashMap<>()));
-    if (!routes.forwarded().get(partition)) {
-      Partition remote = routes.local().get(partition) ? null : route(query, partition);
+        topics.computeIfAbsent(query.topic(), topic -> new Routes(new BitSet(), new HashMap<>()));
+    if (routes.local().get(partition)) {
+      return null;
+    }
+    Partition remote = routes.forwarded().get(partition);
+    if (remote == null) {
+      remote = route(query, partition);
       if (remote == null) {
         routes.local().set(partition);
-        return false;
+      } else {
+        routes.forwarded().put(partition, remote);
+        pending.add(remote);
       }
-      routes.forwarded().set(partition);
-      routes.partitions().put(partition, remote);
-      pending.add(remote);
     }
-    Objects.requireNonNull(routes.partitions().get(partition)).rows().add(new Row(query, row));
-    return true;
+    return remote;
   }
 
   private @Nullable Partition route(QueryRows query, int partition) {
@@ -96,7 +109,7 @@ final class TimestampRouter {
                 Partition partition = pending.get(i);
                 List<Cell> cells = replies.get(i).orElse(null);
                 if (reads.usesBrokers() && (cells == null || !protocol.isComplete(cells))) {
-                  partition.rows().get(0).query().topic().defer(partition.number());
+                  partition.rows().get(0).query().topic().deferWithoutResult(partition.number());
                 } else {
                   store(partition, cells, results);
                 }

@@ -1,7 +1,5 @@
 package io.whence.service.lookup;
 
-import io.whence.resolve.LookAhead;
-import io.whence.resolve.PositionAnswer;
 import io.whence.service.request.AnswerTally;
 import io.whence.source.SnapshotTable;
 
@@ -14,9 +12,7 @@ public final class Workspace {
   private final TimestampResults results = new TimestampResults();
   private final SnapshotTable snapshots = new SnapshotTable();
   private final AnswerTally tally = new AnswerTally();
-  private final PositionAnswer answer = new PositionAnswer();
-  private final int[] nextPartitions = new int[LookAhead.MAX_LOGS];
-  private final LookAhead lookAhead = new LookAhead();
+  private final int[] partitions = new int[256];
 
   /** Returns how many results fit without allocating. */
   public int capacity() {
@@ -39,16 +35,9 @@ public final class Workspace {
     return tally;
   }
 
-  PositionAnswer answer() {
-    return answer;
-  }
-
-  int[] nextPartitions() {
-    return nextPartitions;
-  }
-
-  LookAhead lookAhead() {
-    return lookAhead;
+  /** Returns scratch space for a run of partition numbers. */
+  int[] partitions() {
+    return partitions;
   }
 
   /** Clears the state, and returns whether the workspace is small enough to pool. */
@@ -56,7 +45,7 @@ public final class Workspace {
     snapshots.clear();
     results.reset(0);
     tally.clear();
-    lookAhead.clear();
+
     return encoder.capacityBytes() <= MAX_KEPT_BYTES && results.capacity() <= MAX_KEPT_ROWS;
   }
 }

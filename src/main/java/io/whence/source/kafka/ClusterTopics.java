@@ -138,6 +138,10 @@ final class ClusterTopics implements Indexer.Topics {
     return released.find(partition);
   }
 
+  boolean hasReleased() {
+    return !released.isEmpty();
+  }
+
   /** See {@link ReleasedReplicas#closeOlderThan}. */
   synchronized boolean closeReleased(Duration age) throws IOException {
     return released.closeOlderThan(age);

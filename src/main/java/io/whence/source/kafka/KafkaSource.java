@@ -25,6 +25,7 @@ import io.whence.source.BrokerWait;
 import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionLogs;
+import io.whence.source.PartitionsByTopic;
 import io.whence.source.ReadRange;
 import io.whence.source.RecordScan;
 import io.whence.source.ReplicaProgress;
@@ -511,15 +512,22 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
     CatchUp catchUp = new CatchUp(logEnds::submit, admin, limit(wait.cancellation()), wait);
-    for (TopicPartition partition : partitions) {
-      // A replica enters the released set before it leaves its topic, so read the topic first.
-      Optional<FollowedTopic> topic = topicOf(partition);
-      topics
-          .released(partition)
-          .ifPresentOrElse(
-              catchUp::add, () -> topic.ifPresent(found -> catchUp.add(found, partition)));
-    }
+    PartitionsByTopic.of(partitions).forEachTopic((topic, numbers) -> add(catchUp, topic, numbers));
     return catchUp.confirm();
+  }
+
+  private void add(CatchUp catchUp, String topic, int[] partitions) {
+    // A replica enters the released set before it leaves its topic, so read the topic first.
+    Optional<FollowedTopic> found = topics.find(topic);
+    IntStream.Builder hosted = topics.hasReleased() ? IntStream.builder() : null;
+    for (int i = 0; hosted != null && i < partitions.length; i++) {
+      int partition = partitions[i];
+      topics
+          .released(new TopicPartition(topic, partition))
+          .ifPresentOrElse(catchUp::add, () -> hosted.add(partition));
+    }
+    found.ifPresent(
+        its -> catchUp.add(its, hosted == null ? partitions : hosted.build().toArray()));
   }
 
   /** Leaves a caller time for the answer, in which what did not come in time fails alone. */

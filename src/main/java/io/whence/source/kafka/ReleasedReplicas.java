@@ -39,6 +39,10 @@ final class ReleasedReplicas {
     return Optional.ofNullable(releases.get(partition)).map(Release::replica);
   }
 
+  boolean isEmpty() {
+    return releases.isEmpty();
+  }
+
   List<FollowedPartition> all() {
     return releases.values().stream().map(Release::replica).toList();
   }

@@ -11,6 +11,7 @@ import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
 import io.whence.testkit.GivenSource;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ public final class SharedLogs extends GivenSource {
   private @Nullable Brokers brokers;
 
   int topicLookups;
+
+  /** If set, confirmations wait for it. */
+  @Nullable CompletableFuture<Void> roundTrip;
 
   public SharedLogs() {
     super("shared");
@@ -74,7 +79,12 @@ public final class SharedLogs extends GivenSource {
   @Override
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
-    return Uni.createFrom().item(Objects.requireNonNull(leaders).follow(partitions));
+    Leaders asked = Objects.requireNonNull(leaders);
+    CompletableFuture<Void> response = roundTrip;
+    return response == null
+        ? Uni.createFrom().item(asked.follow(partitions))
+        : wait.await(Duration.ofHours(1), () -> response, List::of)
+            .map(done -> asked.follow(partitions));
   }
 
   /** Puts a topic there. */

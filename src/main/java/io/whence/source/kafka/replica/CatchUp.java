@@ -3,8 +3,6 @@ package io.whence.source.kafka.replica;
 import io.smallrye.mutiny.Uni;
 import io.whence.kafka.Deadline;
 import io.whence.model.ErrorReason;
-import io.whence.model.IsolationLevel;
-import io.whence.model.Position;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -14,155 +12,189 @@ import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.source.kafka.fetch.direct.LogEndBatch;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms that replicas have reached their leaders' high watermarks. It sends one ListOffsets
  * request per leader, shared with concurrent calls, then waits for the running fetchers to reach
- * those offsets. Thread safety: one thread at a time.
+ * those offsets. It never blocks. Thread safety: one thread at a time.
  */
 public final class CatchUp {
   static final String NOT_NOW = "cannot be fetched: ";
-  private static final Position END = new Position.Latest();
 
-  private final Leaders leaders;
   private final Deadline deadline;
   private final BrokerWait wait;
   private final long startNanos = System.nanoTime();
-
-  private final Consumer<LogEndBatch> logEnds;
-  private final LogEndBatch batch = new LogEndBatch(this::listWithAdmin);
-  private final List<Pending> partitions = new ArrayList<>();
+  private final Consumer<List<LogEndBatch>> logEnds;
+  private final AdminLogEnds fallback;
+  private final List<Pending> topics = new ArrayList<>();
   private final Map<FollowedPartition, LeaderOffset> behind = new HashMap<>();
   private final Map<TopicPartition, WhenceException> failures = new HashMap<>();
 
-  /** {@code before} holds the bounds last fetched before ListOffsets was sent. */
-  private record Pending(
-      FollowedPartition partition, FetchedBounds before, LogEndBatch.Entry end) {}
-
-  /** {@code leaders} lists the log ends that {@code logEnds} declines. */
-  public CatchUp(
-      Consumer<LogEndBatch> logEnds, Leaders leaders, Duration timeout, BrokerWait wait) {
-    this.logEnds = logEnds;
-    this.leaders = leaders;
-    this.deadline = Deadline.in(timeout);
-    this.wait = wait;
-  }
-
   /**
-   * Adds a partition. One that is failing or still in its initial catch-up fails without a request.
+   * A topic's requests. The arrays are indexed by batch entry.
+   *
+   * @param replicas finds a replica by partition number
+   * @param knownEnds the high watermarks last fetched before ListOffsets was sent
    */
-  public void add(FollowedPartition partition) {
-    add(partition, partition.partition(), partition.topicId());
-  }
-
-  /** Takes the name and ID from the caller, whose copies are in the CPU cache. */
-  private void add(FollowedPartition partition, TopicPartition name, TopicId id) {
-    Optional<FetchFault> fault = partition.fault();
-    if (fault.isPresent()) {
-      fail(partition, fault.get().reason(), NOT_NOW + fault.get().message());
-    } else if (partition.isCaughtUp()) {
-      partition
-          .bounds()
-          .ifPresent(
-              bounds ->
-                  partitions.add(
-                      new Pending(partition, bounds, batch.add(name, id, bounds.leaderEpoch()))));
-    } else {
-      fail(partition, ErrorReason.NOT_READY, "has not caught up with its leader yet; retry later");
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Pending(
+      LogEndBatch batch,
+      IntFunction<FollowedPartition> replicas,
+      ReplicaState[] states,
+      long[] knownEnds) {
+    FollowedPartition replica(int entry) {
+      return replicas.apply(batch.partition(entry));
     }
   }
 
+  /** {@code leaders} lists the log ends that {@code logEnds} declines. */
+  public CatchUp(
+      Consumer<List<LogEndBatch>> logEnds, Leaders leaders, Duration timeout, BrokerWait wait) {
+    this.logEnds = logEnds;
+    this.deadline = Deadline.in(timeout);
+    this.wait = wait;
+    this.fallback = new AdminLogEnds(leaders, deadline, wait.executor());
+  }
+
+  /** Adds a replica that no longer belongs to its topic. */
+  public void add(FollowedPartition replica) {
+    Pending pending = pending(replica.partition().topic(), replica.topicId(), 1, number -> replica);
+    add(pending, replica.state(), replica.partition().partition());
+    keep(pending);
+  }
+
   /**
-   * Adds a partition of a topic, or fails it with {@code NOT_FOLLOWED} if the topic is not indexed.
+   * Adds distinct partitions of a topic. Those without a replica fail with {@code NOT_FOLLOWED},
+   * and those that do not exist are ignored.
    */
-  public void add(FollowedTopic topic, TopicPartition partition) {
-    if (topic.hosts(partition.partition())) {
-      add(topic.partition(partition.partition()), partition, topic.id());
+  public void add(FollowedTopic topic, int[] partitions) {
+    Pending pending = pending(topic.name(), topic.id(), partitions.length, topic::partition);
+    for (int partition : partitions) {
+      if (topic.hosts(partition)) {
+        add(pending, topic.state(partition), partition);
+      } else if (partition < topic.count()) {
+        failures.put(new TopicPartition(topic.name(), partition), topic.notIndexed(partition));
+      }
+    }
+    keep(pending);
+  }
+
+  private Pending pending(
+      String topic, TopicId id, int capacity, IntFunction<FollowedPartition> replicas) {
+    return new Pending(
+        new LogEndBatch(topic, id, capacity, fallback::list),
+        replicas,
+        new ReplicaState[capacity],
+        new long[capacity]);
+  }
+
+  private void keep(Pending pending) {
+    if (pending.batch.size() > 0) {
+      topics.add(pending);
+    }
+  }
+
+  /** A replica that is failing or still in its initial catch-up fails without a request. */
+  private void add(Pending pending, ReplicaState state, int partition) {
+    FetchFault fault = state.fault;
+    if (fault != null) {
+      fail(pending.replicas.apply(partition), fault.reason(), NOT_NOW + fault.message());
+    } else if (state.isCaughtUp()) {
+      FetchedBounds bounds = Objects.requireNonNull(state.bounds, "a Fetch response");
+      int entry = pending.batch.add(partition, bounds.leaderEpoch());
+      pending.states[entry] = state;
+      pending.knownEnds[entry] = bounds.highWatermark();
     } else {
-      failures.put(partition, topic.notIndexed(partition.partition()));
+      fail(
+          pending.replicas.apply(partition),
+          ErrorReason.NOT_READY,
+          "has not caught up with its leader yet; retry later");
     }
   }
 
   /** Emits the partitions that could not be confirmed. */
   public Uni<Map<TopicPartition, WhenceException>> confirm() {
-    if (partitions.isEmpty()) {
+    if (topics.isEmpty()) {
       return Uni.createFrom().item(failures);
     }
-    return wait.await(deadline.remaining(), this::listOffsets, List::of)
-        .invoke(() -> partitions.forEach(this::readEnd))
+    return wait.await(deadline.remaining(), this::listOffsets, responses -> responses)
+        .invoke(() -> topics.forEach(this::readEnds))
         .chain(this::awaitFetchers)
         .invoke(() -> behind.forEach(this::complete))
         .replaceWith(failures)
         .onFailure(BrokerWait::isOverloaded)
-        .recoverWithItem(
-            overload -> {
-              partitions.forEach(
-                  p -> failures.putIfAbsent(p.end.partition(), (WhenceException) overload));
-              return failures;
-            });
+        .recoverWithItem(overload -> failAll((WhenceException) overload));
   }
 
-  private CompletableFuture<Void> listOffsets() {
-    logEnds.accept(batch);
-    // Overlaps the cache misses of readEnd with each other and with the round trip.
-    for (Pending pending : partitions) {
-      pending.partition.prefetch();
+  private Map<TopicPartition, WhenceException> failAll(WhenceException failure) {
+    for (Pending pending : topics) {
+      for (int entry = 0; entry < pending.batch.size(); entry++) {
+        failures.putIfAbsent(pending.replica(entry).partition(), failure);
+      }
     }
-    return batch.done();
+    return failures;
   }
 
-  private void listWithAdmin(List<LogEndBatch.Entry> entries) {
-    Map<TopicPartition, Position> positions = new HashMap<>();
-    entries.forEach(entry -> positions.put(entry.partition(), END));
-    Map<TopicPartition, CompletableFuture<LeaderOffset>> responses;
-    try {
-      responses = leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, deadline.remaining());
-    } catch (RuntimeException e) {
-      entries.forEach(entry -> entry.fail(e));
-      return;
+  private List<CompletableFuture<?>> listOffsets() {
+    List<LogEndBatch> batches = new ArrayList<>(topics.size());
+    List<CompletableFuture<?>> responses = new ArrayList<>(topics.size());
+    for (Pending pending : topics) {
+      batches.add(pending.batch);
+      responses.add(pending.batch.done());
     }
-    for (LogEndBatch.Entry entry : entries) {
-      var unused =
-          Objects.requireNonNull(responses.get(entry.partition()))
-              .whenComplete(
-                  (end, failure) -> {
-                    if (failure == null) {
-                      entry.complete(end.offset(), end.leaderEpoch());
-                    } else {
-                      entry.fail(failure);
-                    }
-                  });
+    logEnds.accept(batches);
+    return responses;
+  }
+
+  private void readEnds(Pending pending) {
+    BitSet reached = new BitSet(pending.batch.size());
+    for (int entry = 0; entry < pending.batch.size(); entry++) {
+      reached.set(entry, hasReached(pending, entry));
+    }
+    // Separate loops, because atomic writes and clock reads would serialize the cache misses.
+    long oldestNanos = startNanos;
+    for (int entry = reached.nextSetBit(0); entry >= 0; entry = reached.nextSetBit(entry + 1)) {
+      long replaced = pending.states[entry].confirm(startNanos);
+      oldestNanos = replaced - oldestNanos < 0 ? replaced : oldestNanos;
+    }
+    if (pending.states[0].wasTooStale(oldestNanos, System.nanoTime())) {
+      reached.stream().forEach(entry -> pending.replica(entry).log().tellWatchers());
     }
   }
 
-  private void readEnd(Pending pending) {
-    FollowedPartition partition = pending.partition;
-    if (!pending.end.isDone()) {
-      failures.put(partition.partition(), LeaderResponses.timedOut(partition.id(), "ListOffsets"));
-      return;
+  /** Otherwise, it records a failure or that the replica is behind. */
+  private boolean hasReached(Pending pending, int entry) {
+    LogEndBatch batch = pending.batch;
+    if (!batch.hasResult(entry)) {
+      fail(pending.replica(entry), batch.failure(entry));
+      return false;
     }
-    Throwable failure = pending.end.failure();
-    LeaderOffset end = new LeaderOffset(pending.end.offset(), -1, pending.end.leaderEpoch());
-    if (failure != null) {
-      failures.put(
-          partition.partition(), LeaderResponses.failed(partition.id(), "ListOffsets", failure));
-    } else if (end.isBefore(pending.before)) {
+    long offset = batch.offset(entry);
+    int epoch = batch.leaderEpoch(entry);
+    int knownEpoch = batch.knownEpoch(entry);
+    // A log's leader epoch never decreases, nor does its high watermark within an epoch.
+    if (epoch >= 0
+        && (epoch < knownEpoch || (epoch == knownEpoch && offset < pending.knownEnds[entry]))) {
       fail(
-          partition,
+          pending.replica(entry),
           ErrorReason.LEADER_UNAVAILABLE,
           "has an older log end than previously observed, so its leader changed or the topic was recreated; retry");
-    } else if (partition.hasReached(end)) {
-      partition.completeAsOf(startNanos);
-    } else {
-      behind.put(partition, end);
+      return false;
     }
+    boolean reached = pending.states[entry].hasReached(offset, epoch);
+    if (!reached) {
+      behind.put(pending.replica(entry), new LeaderOffset(offset, -1, epoch));
+    }
+    return reached;
   }
 
   private Uni<?> awaitFetchers() {
@@ -179,8 +211,11 @@ public final class CatchUp {
   }
 
   private void complete(FollowedPartition partition, LeaderOffset end) {
-    if (partition.hasReached(end)) {
-      partition.completeAsOf(startNanos);
+    ReplicaState state = partition.state();
+    if (state.hasReached(end.offset(), end.leaderEpoch())) {
+      if (state.wasTooStale(state.confirm(startNanos), System.nanoTime())) {
+        partition.log().tellWatchers();
+      }
     } else {
       fail(
           partition,
@@ -189,6 +224,17 @@ public final class CatchUp {
               + end.offset()
               + " in time; retry, or check the fetch rate");
     }
+  }
+
+  /** Fails a partition whose ListOffsets request failed or, without a cause, is still pending. */
+  private void fail(FollowedPartition partition, @Nullable Throwable cause) {
+    failures.put(
+        partition.partition(),
+        cause == null
+            ? LeaderResponses.timedOut(partition.id(), "ListOffsets")
+            : BrokerWait.isOverloaded(cause)
+                ? (WhenceException) cause
+                : LeaderResponses.failed(partition.id(), "ListOffsets", cause));
   }
 
   private void fail(FollowedPartition partition, ErrorReason reason, String problem) {

@@ -24,7 +24,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -40,26 +39,18 @@ public final class FollowedPartition implements PartitionFeed {
   private final boolean backlogOnly;
   private final FollowedLog log;
   private final BoundsQuestion start;
-  private final Completeness completeness;
+  private final ReplicaState state;
 
   private final Map<CompletableFuture<Void>, LeaderOffset> awaitedEnds = new ConcurrentHashMap<>();
 
   /** What the lane does to the log before it asks where to go on. */
   private final AtomicReference<@Nullable LogChange> due = new AtomicReference<>();
 
-  private volatile @Nullable FetchFault fault;
   private volatile long failingSinceNanos;
   private volatile boolean throttled;
 
   /** The first high watermark seen since startup. */
   private volatile long backlogEnd = Long.MAX_VALUE;
-
-  private volatile @Nullable FetchedBounds bounds;
-
-  /**
-   * How often the log was begun anew or cut, or is about to be: what was seen before may be gone.
-   */
-  private final AtomicInteger cuts = new AtomicInteger();
 
   private volatile Fetched fetchedSoFar = new Fetched(0, 0);
 
@@ -100,7 +91,8 @@ public final class FollowedPartition implements PartitionFeed {
     this.backlogOnly = backlogOnly;
     this.log = log;
     this.start = start;
-    this.completeness = new Completeness(maxStaleness);
+    this.state = new ReplicaState(log.snapshot(), maxStaleness);
+    log.publishTo(state::publish);
   }
 
   @Override
@@ -130,12 +122,12 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Returns whether it has had all that the cluster had, at some moment since the start. */
   public boolean isCaughtUp() {
-    return completeness.isCaughtUp();
+    return state.isCaughtUp();
   }
 
   /** Returns why it can't be followed now, if that is so. */
   public Optional<FetchFault> fault() {
-    return Optional.ofNullable(fault);
+    return Optional.ofNullable(state.fault);
   }
 
   /** Returns since when it fails, by {@link System#nanoTime}; says nothing while it doesn't. */
@@ -145,7 +137,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Returns what its leader has told last; empty if it has told nothing since the start. */
   public Optional<FetchedBounds> bounds() {
-    return Optional.ofNullable(bounds);
+    return Optional.ofNullable(state.bounds);
   }
 
   public Fetched fetchedSoFar() {
@@ -172,11 +164,11 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Returns for how long the cluster may have gone on without this being seen. */
   public long stalenessMs() {
-    return completeness.stalenessMs();
+    return state.stalenessMs(System.nanoTime());
   }
 
-  long stalenessMs(long nowNanos) {
-    return completeness.stalenessMs(nowNanos);
+  ReplicaState state() {
+    return state;
   }
 
   /**
@@ -191,37 +183,29 @@ public final class FollowedPartition implements PartitionFeed {
 
   LogSnapshot snapshot(long nowNanos) {
     while (true) {
-      int before = cuts.get();
-      requireComplete(nowNanos);
-      LogSnapshot known = log.snapshot();
-      if (cuts.get() == before) {
-        return known; // Else it may be one of a log that has just been begun anew.
+      LogSnapshot usable = state.usableSnapshot(nowNanos);
+      if (usable != null) {
+        return usable;
       }
+      requireComplete(nowNanos);
     }
   }
 
-  /**
-   * Loads the objects behind {@link #snapshot}. The reads are volatile, so the compiler keeps them.
-   */
-  long prefetch() {
-    return cuts.get() + (completeness.isCaughtUp() ? endOffset() : 0);
-  }
-
   private void requireComplete(long nowNanos) {
-    FetchFault now = fault;
-    if (!completeness.isCaughtUp()) {
+    FetchFault now = state.fault;
+    if (!state.isCaughtUp()) {
       throw failure(
           now == null || now.reason().isRetriable() ? ErrorReason.NOT_READY : now.reason(),
           "has not caught up with the leader since startup" + progress());
     }
-    long stalenessMs = stalenessMs(nowNanos);
-    if (stalenessMs > completeness.maxStalenessMs()) {
+    long stalenessMs = state.stalenessMs(nowNanos);
+    if (stalenessMs > state.maxStalenessMs()) {
       throw failure(
           now == null ? ErrorReason.LEADER_UNAVAILABLE : now.reason(),
           "was last in sync with the leader "
               + stalenessMs
               + " ms ago, exceeding max-staleness ("
-              + completeness.maxStalenessMs()
+              + state.maxStalenessMs()
               + " ms)"
               + (now == null ? progress() : ": " + now.message()));
     }
@@ -229,12 +213,12 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Returns how often the log was begun anew or cut, or is about to be. */
   public int cuts() {
-    return cuts.get();
+    return state.cuts();
   }
 
   private String progress() {
-    FetchedBounds known = bounds;
-    FetchFault now = fault;
+    FetchedBounds known = state.bounds;
+    FetchFault now = state.fault;
     if (now != null) {
       return ": " + now.message();
     }
@@ -260,7 +244,7 @@ public final class FollowedPartition implements PartitionFeed {
   boolean beginAt(Begin begin) {
     try {
       moveTo(begin);
-      fault = null;
+      state.fault = null;
       return true;
     } catch (WhenceException e) {
       return false; // That is the fault now.
@@ -269,7 +253,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   private void moveTo(Begin begin) {
     if (begin.offset() != log.firstOffset() || begin.offset() != log.position().nextOffset()) {
-      cuts.incrementAndGet();
+      state.countCut();
       run(() -> log.restartAt(begin.offset()));
     }
     begin.provenMs().ifPresent(ms -> log.proveHead(begin.offset(), ms));
@@ -280,8 +264,8 @@ public final class FollowedPartition implements PartitionFeed {
     LogChange change = due.getAndSet(null);
     if (change != null) {
       // What was confirmed since this was asked for says nothing of what is left.
-      completeness.lost();
-      cuts.incrementAndGet();
+      state.lost();
+      state.countCut();
       run(change);
     }
     FollowPosition position = log.position();
@@ -317,17 +301,9 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   private void completeIfReached(CompletableFuture<Void> reached, LeaderOffset end) {
-    if (hasReached(end)) {
+    if (state.hasReached(end.offset(), end.leaderEpoch())) {
       reached.complete(null);
     }
-  }
-
-  /**
-   * What was fetched in an earlier epoch may be another history: numbers alone say nothing then.
-   */
-  boolean hasReached(LeaderOffset end) {
-    FetchedBounds seen = bounds;
-    return seen != null && seen.leaderEpoch() >= end.leaderEpoch() && endOffset() >= end.offset();
   }
 
   /** Returns up to where all is in the log; waits for no disk. */
@@ -336,31 +312,19 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   private void confirmed(FetchedBounds seen) {
-    bounds = seen;
+    state.bounds = seen;
     backlogEnd = Math.min(backlogEnd, seen.highWatermark());
     throttled = false;
-    fault = null;
-    if (endOffset() >= seen.highWatermark() && completeness.reached(seen.asOfNanos())) {
+    state.fault = null;
+    if (endOffset() >= seen.highWatermark() && state.reached(seen.asOfNanos())) {
       log.tellWatchers(); // They were told of records when nothing was answered.
     }
     awaitedEnds.forEach(this::completeIfReached);
   }
 
-  /**
-   * Says that the log has all that the cluster had at a time, if it has been followed to its end;
-   * an earlier time than one before changes nothing.
-   *
-   * @param nanos the time, by {@link System#nanoTime}
-   */
-  void completeAsOf(long nanos) {
-    if (completeness.confirmed(nanos)) {
-      log.tellWatchers();
-    }
-  }
-
   /** Lets those who watch look, if it fails for a reason that doesn't pass: they may give up. */
   public void tellOfLastingFault() {
-    FetchFault now = fault;
+    FetchFault now = state.fault;
     if (now != null && !now.reason().isRetriable()) {
       log.tellWatchers();
     }
@@ -378,14 +342,14 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void diverged(int leaderEpoch, long endOffset) {
-    cuts.incrementAndGet();
+    state.countCut();
     run(() -> log.truncateTo(Math.min(endOffset, log.endOffset(leaderEpoch))));
   }
 
   /** The cluster's log begins above, or ends below: it is followed from where it begins now. */
   @Override
   public void outOfRange() {
-    completeness.lost();
+    state.lost();
     start.ask(this, begin -> due.set(() -> moveTo(begin)));
   }
 
@@ -396,13 +360,13 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void failed(FetchFault newFault) {
-    if (bounds == null && newFault.reason() == ErrorReason.UNKNOWN_PARTITION) {
+    if (state.bounds == null && newFault.reason() == ErrorReason.UNKNOWN_PARTITION) {
       return; // The partition is newer than the fetcher's metadata, so it is merely not ready.
     }
-    if (fault == null) {
+    if (state.fault == null) {
       failingSinceNanos = System.nanoTime();
     }
-    fault = newFault;
+    state.fault = newFault;
   }
 
   /** A log that can't be written is why nothing is followed; the lane tries again after a while. */

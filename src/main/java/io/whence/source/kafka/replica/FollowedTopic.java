@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Kafka topic and the replicas that this node has of it. Immutable; the replicas are thread-safe.
@@ -25,6 +26,9 @@ public final class FollowedTopic implements PartitionLogs {
   /** Has null elements for the partitions that are not hosted. */
   private final FollowedPartition[] byNumber;
 
+  /** The states of {@link #byNumber}. */
+  private final ReplicaState[] states;
+
   /** Creates a topic with {@code count} partitions, of which any subset has replicas. */
   public FollowedTopic(
       String source, String name, TopicId id, int count, List<FollowedPartition> replicas) {
@@ -33,8 +37,10 @@ public final class FollowedTopic implements PartitionLogs {
     this.id = id;
     this.count = count;
     this.byNumber = new FollowedPartition[replicas.isEmpty() ? 0 : count];
+    this.states = new ReplicaState[byNumber.length];
     for (FollowedPartition replica : replicas) {
       byNumber[replica.partition().partition()] = replica;
+      states[replica.partition().partition()] = replica.state();
     }
     this.partitions = Arrays.stream(byNumber).filter(Objects::nonNull).toList();
   }
@@ -63,7 +69,12 @@ public final class FollowedTopic implements PartitionLogs {
 
   /** Returns whether this node has a replica of a partition, caught up or not. */
   public boolean hosts(int partition) {
-    return partition >= 0 && partition < byNumber.length && byNumber[partition] != null;
+    return partition >= 0 && partition < states.length && states[partition] != null;
+  }
+
+  /** The partition must be {@linkplain #hosts hosted}. */
+  ReplicaState state(int partition) {
+    return states[partition];
   }
 
   public TopicInfo info() {
@@ -77,12 +88,12 @@ public final class FollowedTopic implements PartitionLogs {
 
   @Override
   public boolean isLocal(int partition) {
-    return hosts(partition) && byNumber[partition].isCaughtUp();
+    return hosts(partition) && states[partition].isCaughtUp();
   }
 
   @Override
   public boolean isFailing(int partition) {
-    return hosts(partition) && byNumber[partition].fault().isPresent();
+    return hosts(partition) && states[partition].fault != null;
   }
 
   @Override
@@ -101,18 +112,15 @@ public final class FollowedTopic implements PartitionLogs {
   }
 
   private record AsOf(FollowedTopic topic, long nanos) implements PartitionLogs {
-    @Override
-    public void prefetch(int[] partitions, int count) {
-      for (int i = 0; i < count; i++) {
-        if (topic.hosts(partitions[i])) {
-          topic.byNumber[partitions[i]].prefetch();
-        }
-      }
-    }
 
     @Override
     public int count() {
       return topic.count;
+    }
+
+    @Override
+    public @Nullable LogSnapshot peek(int partition) {
+      return topic.hosts(partition) ? topic.states[partition].peek() : null;
     }
 
     @Override
@@ -127,12 +135,14 @@ public final class FollowedTopic implements PartitionLogs {
 
     @Override
     public LogSnapshot snapshot(int partition) {
-      return topic.partition(partition).snapshot(nanos);
+      LogSnapshot usable =
+          topic.hosts(partition) ? topic.states[partition].usableSnapshot(nanos) : null;
+      return usable == null ? topic.partition(partition).snapshot(nanos) : usable;
     }
 
     @Override
     public long stalenessMs(int partition, long ofSource) {
-      return topic.hosts(partition) ? topic.byNumber[partition].stalenessMs(nanos) : 0;
+      return topic.hosts(partition) ? topic.states[partition].stalenessMs(nanos) : 0;
     }
   }
 

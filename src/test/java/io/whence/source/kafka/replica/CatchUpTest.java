@@ -12,7 +12,9 @@ import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.source.kafka.fetch.direct.LogEndBatch;
 import io.whence.testkit.BrokerWaits;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,11 +31,12 @@ class CatchUpTest {
   private final FakeLeaders leaders = new FakeLeaders();
   private final Lanes idle = new Lanes(List.of(FollowedCluster.idleLane()));
   private final BrokerWait wait = BrokerWaits.inline(Cancellation.NONE);
+  private TestPartitions maker;
   private FollowedPartition partition;
 
   @BeforeEach
   void follow() {
-    TestPartitions maker =
+    maker =
         new TestPartitions(
             directory,
             new StartOffsets(
@@ -51,7 +54,9 @@ class CatchUpTest {
 
   /** Returns why it could not catch up; empty if it has. */
   private Optional<ErrorReason> failure() {
-    CatchUp catchUp = new CatchUp(LogEndBatch::decline, leaders, TestPartitions.LIMIT, wait);
+    CatchUp catchUp =
+        new CatchUp(
+            batches -> batches.forEach(LogEndBatch::decline), leaders, TestPartitions.LIMIT, wait);
     catchUp.add(partition);
     Map<Integer, ErrorReason> failures = new TreeMap<>();
     catchUp
@@ -106,5 +111,46 @@ class CatchUpTest {
   void whatPasses_isToldAsWhatPasses() {
     partition.failed(new FetchFault(ErrorReason.NOT_READY, "moves"));
     assertThat(failure()).contains(ErrorReason.NOT_READY);
+  }
+
+  @Test
+  void confirmationOfAStaleReplica_notifiesItsWatchers() {
+    TopicPartition name = new TopicPartition("stale", 0);
+    FollowedPartition stale = maker.make(name);
+    leaders.log(name);
+    long minuteAgo = System.nanoTime() - Duration.ofMinutes(1).toNanos();
+    stale.unchanged(new FetchedBounds(0, 0, 0, FakeLeaders.EPOCH, minuteAgo));
+    List<Long> notified = new ArrayList<>();
+    stale.log().watch(40, () -> notified.add(stale.snapshot().highWatermark()));
+    partition = stale;
+
+    assertThat(failure()).isEmpty();
+    assertThat(failure()).isEmpty();
+
+    assertThat(notified).containsExactly(0L);
+  }
+
+  @Test
+  void topic_failsOnlyItsLaggingAndUnindexedPartitions() {
+    TopicPartition lagging = new TopicPartition("t", 2);
+    FollowedPartition replica = maker.make(lagging);
+    TestPartitions.catchUp(replica, leaders.log(lagging), FakeLeaders.EPOCH);
+    leaders.log(lagging).add(40);
+    CatchUp catchUp =
+        new CatchUp(
+            batches -> batches.forEach(LogEndBatch::decline), leaders, TestPartitions.LIMIT, wait);
+
+    catchUp.add(
+        new FollowedTopic("cluster", "t", TestPartitions.id("t"), 3, List.of(partition, replica)),
+        new int[] {0, 1, 2, 3});
+
+    Map<Integer, ErrorReason> failures = new TreeMap<>();
+    catchUp
+        .confirm()
+        .await()
+        .indefinitely()
+        .forEach((name, failure) -> failures.put(name.partition(), failure.reason()));
+    assertThat(failures)
+        .isEqualTo(Map.of(1, ErrorReason.NOT_FOLLOWED, 2, ErrorReason.LEADER_UNAVAILABLE));
   }
 }

@@ -130,19 +130,6 @@ class FollowedPartitionTest {
     assertThat(looks).endsWith(true);
   }
 
-  /** Each leader that is asked for its end says so, too. */
-  @Test
-  void confirmedByItsEnd_thoseWhoWatchLook() {
-    FollowedPartition late = maker.make(new TopicPartition("late", 0));
-    late.unchanged(new FetchedBounds(0, 0, 0, 0, System.nanoTime() - TimeUnit.MINUTES.toNanos(1)));
-    List<Boolean> looks = new ArrayList<>();
-    late.log().watch(40, () -> looks.add(isAnswered(late)));
-
-    late.completeAsOf(System.nanoTime());
-
-    assertThat(looks).containsExactly(true);
-  }
-
   @Test
   void faultThatLasts_thoseWhoWatchLookAgainAndAgain_butNotAtOneThatPasses() {
     List<Boolean> looks = new ArrayList<>();

@@ -1,123 +1,133 @@
 package io.whence.source.kafka.fetch.direct;
 
 import io.whence.model.TopicId;
-import io.whence.model.TopicPartition;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call's requests for the high watermarks of some partitions. Thread safety: thread-safe once
- * submitted.
+ * One call's requests for the high watermarks of some partitions of a topic. Entries are addressed
+ * by index, and each is completed once. Thread safety: thread-safe once submitted.
  */
 public final class LogEndBatch {
-  private final List<Entry> entries = new ArrayList<>();
-  private final Consumer<List<Entry>> fallback;
+  private final String topic;
+  private final TopicId topicId;
+  private final BiConsumer<LogEndBatch, int[]> fallback;
+  private final int[] partitions;
+  private final int[] knownEpochs;
+  private final int[] leaderEpochs;
+
+  /** Each end offset plus one, so that 0 means pending. Writing it publishes the leader epoch. */
+  private final AtomicLongArray ends;
+
+  private final Map<Integer, Throwable> failures = new ConcurrentHashMap<>();
   private final AtomicInteger completed = new AtomicInteger();
   private final CompletableFuture<Void> done = new CompletableFuture<>();
+  private int size;
 
   /**
    * {@code fallback} takes over the entries that {@link LogEndClient} declines. It must not block.
    */
-  public LogEndBatch(Consumer<List<Entry>> fallback) {
+  public LogEndBatch(
+      String topic, TopicId topicId, int capacity, BiConsumer<LogEndBatch, int[]> fallback) {
+    this.topic = topic;
+    this.topicId = topicId;
     this.fallback = fallback;
+    partitions = new int[capacity];
+    knownEpochs = new int[capacity];
+    leaderEpochs = new int[capacity];
+    ends = new AtomicLongArray(capacity);
   }
 
-  /** {@code knownEpoch} keeps the request away from the leaders of earlier epochs. */
-  public Entry add(TopicPartition partition, TopicId topicId, int knownEpoch) {
-    Entry entry = new Entry(partition, topicId, knownEpoch);
-    entries.add(entry);
-    return entry;
+  /**
+   * Adds an entry and returns its index. {@code knownEpoch} keeps the request away from the leaders
+   * of earlier epochs.
+   */
+  public int add(int partition, int knownEpoch) {
+    partitions[size] = partition;
+    knownEpochs[size] = knownEpoch;
+    return size++;
   }
 
-  List<Entry> entries() {
-    return entries;
+  public String topic() {
+    return topic;
   }
 
-  /** Completes when every entry has. */
+  TopicId topicId() {
+    return topicId;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  public int partition(int entry) {
+    return partitions[entry];
+  }
+
+  public int knownEpoch(int entry) {
+    return knownEpochs[entry];
+  }
+
+  /** Completes when every entry has. The batch must not be empty. */
   public CompletableFuture<Void> done() {
     return done;
   }
 
   /** Passes all entries to the fallback. */
   public void decline() {
-    fallback.accept(entries);
+    decline(IntStream.range(0, size).toArray());
   }
 
-  /** Passes entries to the fallbacks of their batches. */
-  static void decline(List<Entry> declined) {
-    if (!declined.isEmpty()) {
-      declined.stream()
-          .collect(Collectors.groupingBy(Entry::batch))
-          .forEach((batch, its) -> batch.fallback.accept(its));
+  void decline(int[] entries) {
+    fallback.accept(this, entries);
+  }
+
+  public void complete(int entry, long highWatermark, int leaderEpoch) {
+    if (highWatermark < 0) {
+      fail(entry, new IllegalStateException("the leader returned no offset"));
+    } else {
+      store(entry, highWatermark, leaderEpoch);
+      countCompleted(1);
     }
   }
 
-  /** One partition's request. Complete it once. */
-  public final class Entry {
-    private final TopicPartition partition;
-    private final TopicId topicId;
-    private final int knownEpoch;
-    private long offset;
-    private int leaderEpoch;
-    private @Nullable Throwable failure;
-    private volatile boolean isDone;
+  public void fail(int entry, Throwable cause) {
+    failures.put(entry, cause);
+    countCompleted(1);
+  }
 
-    private Entry(TopicPartition partition, TopicId topicId, int knownEpoch) {
-      this.partition = partition;
-      this.topicId = topicId;
-      this.knownEpoch = knownEpoch;
-    }
+  /** Stores a result. The caller must then include it in {@link #countCompleted}. */
+  void store(int entry, long highWatermark, int leaderEpoch) {
+    leaderEpochs[entry] = leaderEpoch;
+    ends.setRelease(entry, highWatermark + 1);
+  }
 
-    private LogEndBatch batch() {
-      return LogEndBatch.this;
+  void countCompleted(int entries) {
+    if (completed.addAndGet(entries) == size) {
+      done.complete(null);
     }
+  }
 
-    public TopicPartition partition() {
-      return partition;
-    }
+  /** Returns whether {@link #offset} and {@link #leaderEpoch} are valid. */
+  public boolean hasResult(int entry) {
+    return ends.getAcquire(entry) > 0;
+  }
 
-    TopicId topicId() {
-      return topicId;
-    }
+  public @Nullable Throwable failure(int entry) {
+    return failures.get(entry);
+  }
 
-    int knownEpoch() {
-      return knownEpoch;
-    }
+  public long offset(int entry) {
+    return ends.getAcquire(entry) - 1;
+  }
 
-    public void complete(long highWatermark, int epoch) {
-      offset = highWatermark;
-      leaderEpoch = epoch;
-      isDone = true;
-      if (completed.incrementAndGet() == entries.size()) {
-        done.complete(null);
-      }
-    }
-
-    public void fail(Throwable cause) {
-      failure = cause;
-      complete(-1, -1);
-    }
-
-    /** The accessors below are valid once this is true. */
-    public boolean isDone() {
-      return isDone;
-    }
-
-    public @Nullable Throwable failure() {
-      return failure;
-    }
-
-    public long offset() {
-      return offset;
-    }
-
-    public int leaderEpoch() {
-      return leaderEpoch;
-    }
+  public int leaderEpoch(int entry) {
+    return leaderEpochs[entry];
   }
 }

@@ -4,6 +4,7 @@ import io.whence.source.kafka.fetch.BrokerClient;
 import io.whence.source.kafka.fetch.ClientSettings;
 import io.whence.source.kafka.fetch.FetchLimits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -31,7 +32,7 @@ public final class LogEndClient implements AutoCloseable {
   private final FetchLimits limits;
   private final int timeoutMs;
   private final ThreadFactory threads;
-  private final Queue<LogEndBatch> queued = new ConcurrentLinkedQueue<>();
+  private final Queue<List<LogEndBatch>> queued = new ConcurrentLinkedQueue<>();
   private volatile @Nullable BrokerClient client;
   private volatile boolean closed;
 
@@ -46,9 +47,9 @@ public final class LogEndClient implements AutoCloseable {
     this.threads = threads;
   }
 
-  /** Completes or declines every entry of a batch. Does not block. */
-  public void submit(LogEndBatch batch) {
-    queued.add(batch);
+  /** Completes or declines every entry of a call's batches. Does not block. */
+  public void submit(List<LogEndBatch> batches) {
+    queued.add(batches);
     BrokerClient current = client;
     if (current == null) {
       drain(LogEndBatch::decline);
@@ -59,8 +60,8 @@ public final class LogEndClient implements AutoCloseable {
   }
 
   private void drain(Consumer<LogEndBatch> action) {
-    for (LogEndBatch batch = queued.poll(); batch != null; batch = queued.poll()) {
-      action.accept(batch);
+    for (var batches = queued.poll(); batches != null; batches = queued.poll()) {
+      batches.forEach(action);
     }
   }
 

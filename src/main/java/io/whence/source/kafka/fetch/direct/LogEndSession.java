@@ -4,11 +4,11 @@ import io.whence.kafka.TopicIds;
 import io.whence.model.TopicId;
 import io.whence.source.kafka.fetch.BrokerClient;
 import io.whence.source.kafka.fetch.LaneMetadata;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -35,10 +35,11 @@ final class LogEndSession {
   private long nextExpiryMs = BrokerClient.nowMs() + TOPIC_IDLE_MS;
   private boolean idle;
 
-  private record Route(Broker broker, int epoch, TopicId topicId) {}
-
+  /** The leaders of a topic's partitions, by partition number. */
   private static final class Topic {
-    private @Nullable Route[] routes = new Route[0];
+    private @Nullable TopicId id;
+    private @Nullable Broker[] leaders = new Broker[0];
+    private int[] epochs = new int[0];
     private long usedMs;
   }
 
@@ -48,46 +49,49 @@ final class LogEndSession {
   }
 
   void add(LogEndBatch batch) {
-    long nowMs = BrokerClient.nowMs();
-    int topicCount = topics.size();
-    List<LogEndBatch.Entry> declined = new ArrayList<>();
-    for (LogEndBatch.Entry entry : batch.entries()) {
-      Route route = route(entry, nowMs);
-      if (route == null || route.epoch < entry.knownEpoch()) {
-        declined.add(entry);
+    boolean isNew = !topics.containsKey(batch.topic());
+    Topic topic = topics.computeIfAbsent(batch.topic(), name -> new Topic());
+    topic.usedMs = BrokerClient.nowMs();
+    if (!batch.topicId().equals(topic.id)) {
+      topic.id = batch.topicId();
+      Arrays.fill(topic.leaders, null);
+    }
+    IntStream.Builder unrouted = IntStream.builder();
+    for (int entry = 0; entry < batch.size(); entry++) {
+      int partition = batch.partition(entry);
+      Broker leader = leader(topic, batch, partition);
+      if (leader == null || topic.epochs[partition] < batch.knownEpoch(entry)) {
+        unrouted.add(entry);
       } else {
-        route.broker.next().add(entry, route.epoch);
+        leader.next().add(batch, entry, topic.epochs[partition]);
       }
     }
-    if (topics.size() > topicCount) {
+    int[] declined = unrouted.build().toArray();
+    if (isNew) {
       client.metadata().follow(List.copyOf(topics.keySet()));
-    } else if (!declined.isEmpty()) {
+    } else if (declined.length > 0) {
       client.metadata().requestUpdate(false);
     }
-    LogEndBatch.decline(declined);
+    if (declined.length > 0) {
+      batch.decline(declined);
+    }
   }
 
-  private @Nullable Route route(LogEndBatch.Entry entry, long nowMs) {
-    Topic topic = topics.computeIfAbsent(entry.partition().topic(), name -> new Topic());
-    topic.usedMs = nowMs;
-    int number = entry.partition().partition();
-    if (number >= topic.routes.length) {
-      topic.routes = Arrays.copyOf(topic.routes, 2 * number + 1);
+  private @Nullable Broker leader(Topic topic, LogEndBatch batch, int partition) {
+    if (partition >= topic.leaders.length) {
+      topic.leaders = Arrays.copyOf(topic.leaders, 2 * partition + 1);
+      topic.epochs = Arrays.copyOf(topic.epochs, topic.leaders.length);
     }
-    Route route = topic.routes[number];
-    if (route == null || !route.topicId.equals(entry.topicId())) {
-      TopicPartition partition = new TopicPartition(entry.partition().topic(), number);
-      route =
-          client.metadata().place(partition, TopicIds.toKafka(entry.topicId()))
-                  instanceof LaneMetadata.Leader leader
-              ? new Route(
-                  brokers.computeIfAbsent(leader.node(), Broker::new),
-                  leader.epoch().orElse(-1),
-                  entry.topicId())
-              : null;
-      topic.routes[number] = route;
+    if (topic.leaders[partition] == null
+        && client
+                .metadata()
+                .place(
+                    new TopicPartition(batch.topic(), partition), TopicIds.toKafka(batch.topicId()))
+            instanceof LaneMetadata.Leader leader) {
+      topic.leaders[partition] = brokers.computeIfAbsent(leader.node(), Broker::new);
+      topic.epochs[partition] = leader.epoch().orElse(-1);
     }
-    return route;
+    return topic.leaders[partition];
   }
 
   /** Sends what it can and handles responses. Throws if authentication fails. */
@@ -98,7 +102,7 @@ final class LogEndSession {
     LeaderSession.rejectIf(client.refusal());
     if (metadataVersion != client.metadata().updateVersion()) {
       metadataVersion = client.metadata().updateVersion();
-      topics.values().forEach(topic -> Arrays.fill(topic.routes, null));
+      topics.values().forEach(topic -> Arrays.fill(topic.leaders, null));
     }
     if (nowMs >= nextExpiryMs) {
       nextExpiryMs = nowMs + TOPIC_IDLE_MS;
@@ -118,6 +122,7 @@ final class LogEndSession {
 
   private final class Broker {
     private final Node node;
+    private final LogEndRequest.Cache cache = new LogEndRequest.Cache();
     private @Nullable LogEndRequest next;
     private @Nullable LogEndRequest inFlight;
     private long sentMs;
@@ -146,7 +151,10 @@ final class LogEndSession {
           inFlight = request;
           sentMs = nowMs;
           client.send(
-              node, request.build(timeoutMs), timeoutMs, response -> received(request, response));
+              node,
+              request.build(timeoutMs, cache),
+              timeoutMs,
+              response -> received(request, response));
         } else {
           declineAll();
         }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.whence.kafka.TopicIds;
 import io.whence.model.TopicId;
-import io.whence.model.TopicPartition;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
@@ -18,7 +17,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -47,7 +48,13 @@ class LogEndClientIT {
         assertThat(list(id, 1, 0)).as("a newer leader is known").containsExactly(DECLINED);
         assertThat(list(new TopicId(new UUID(1, 2)), 0, 0)).containsExactly(DECLINED);
         seesEveryAcknowledgedRecord(producer);
-
+        // A serialized request is reused only for the same partitions.
+        await()
+            .atMost(LIMIT)
+            .until(
+                () ->
+                    List.of(list(id, 0, 0), list(id, 0, 1), list(id, 0, 1, 0))
+                        .equals(List.of(List.of(200L), List.of(0L), List.of(0L, 200L))));
         broker.pause();
         assertThat(list(id, 0, 0)).containsExactly(DECLINED);
         broker.resume();
@@ -83,12 +90,20 @@ class LogEndClientIT {
 
   private List<Long> list(TopicId topicId, int knownEpoch, int... partitions) throws Exception {
     LogEndBatch batch =
-        new LogEndBatch(entries -> entries.forEach(entry -> entry.complete(DECLINED, -1)));
+        new LogEndBatch(
+            "ends",
+            topicId,
+            partitions.length,
+            (declined, entries) ->
+                IntStream.of(entries)
+                    .forEach(entry -> declined.fail(entry, new TimeoutException())));
     for (int partition : partitions) {
-      batch.add(new TopicPartition("ends", partition), topicId, knownEpoch);
+      batch.add(partition, knownEpoch);
     }
-    client.submit(batch);
+    client.submit(List.of(batch));
     batch.done().get(LIMIT.toSeconds() / 2, TimeUnit.SECONDS);
-    return batch.entries().stream().map(LogEndBatch.Entry::offset).toList();
+    return IntStream.range(0, batch.size())
+        .mapToObj(entry -> batch.hasResult(entry) ? batch.offset(entry) : DECLINED)
+        .toList();
   }
 }

@@ -1,0 +1,58 @@
+package io.whence.app;
+
+import io.whence.source.LogSource;
+import io.whence.source.PartitionLogs;
+import io.whence.source.SourceKind;
+import io.whence.source.TopicInfo;
+import java.util.List;
+
+/**
+ * A source as the warm-up sees it. Lookups take the same path as with default request options, but
+ * every confirmation succeeds without a broker. The results must therefore be discarded.
+ */
+record WarmUpSource(LogSource source) implements LogSource {
+  @Override
+  public String name() {
+    return source.name();
+  }
+
+  @Override
+  public SourceKind kind() {
+    return source.kind();
+  }
+
+  @Override
+  public boolean isReady() {
+    return source.isReady();
+  }
+
+  @Override
+  public boolean isFollower() {
+    return source.isFollower();
+  }
+
+  @Override
+  public List<String> warnings() {
+    return source.warnings();
+  }
+
+  @Override
+  public List<TopicInfo> topics() {
+    return source.topics();
+  }
+
+  @Override
+  public TopicInfo topic(String topic) {
+    return source.topic(topic);
+  }
+
+  @Override
+  public PartitionLogs logs(String topic) {
+    return source.logs(topic);
+  }
+
+  @Override
+  public long stalenessMs() {
+    return source.stalenessMs();
+  }
+}

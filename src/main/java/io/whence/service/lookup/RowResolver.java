@@ -1,0 +1,186 @@
+package io.whence.service.lookup;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.log.LogSnapshot;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.Position;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.remote.ScanLimits;
+import io.whence.resolve.PartitionResolver;
+import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.SearchBatch;
+import io.whence.service.call.CallScope;
+import io.whence.service.call.TimeSlice;
+import io.whence.service.request.PartitionGuard;
+import io.whence.service.routing.PeerReplicas;
+import io.whence.source.LogViews;
+import io.whence.source.PartitionReads;
+import io.whence.v1.PartitionError;
+import io.whence.v1.TimestampAnswer;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves single rows of a timestamp request: from memory, from the log, or through the brokers.
+ *
+ * <p>Its scratch objects belong to the request instead of the pooled workspace, because G1 adds a
+ * memory fence to reference stores into old objects. Thread safety: one thread at a time.
+ */
+final class RowResolver {
+  private final PartitionResolver resolver;
+  private final CallScope scope;
+  private final PartitionReads reads;
+  private final TimestampResults results;
+  private final IsolationLevel isolation;
+  private final ScanLimits scanLimits;
+  private final PositionAnswer answer = new PositionAnswer();
+  private @Nullable SearchBatch batch;
+  private @Nullable BrokerFallback fallback;
+
+  RowResolver(
+      PartitionResolver resolver,
+      CallScope scope,
+      PartitionReads reads,
+      TimestampResults results,
+      IsolationLevel isolation,
+      ScanLimits scanLimits) {
+    this.resolver = resolver;
+    this.scope = scope;
+    this.reads = reads;
+    this.results = results;
+    this.isolation = isolation;
+    this.scanLimits = scanLimits;
+  }
+
+  /** Searches the timelines of the batch of rows that starts at {@code first}. */
+  void searchAhead(QueryRows query, int first, @Nullable TimestampRouter router) {
+    int count = Math.min(SearchBatch.CAPACITY, query.count() - first);
+    if (count < 2 || !SearchBatch.supports(query.target().position())) {
+      return;
+    }
+    if (batch == null) {
+      batch = new SearchBatch();
+      answer.useBatch(batch);
+    }
+    PartitionReads.Topic topic = query.topic();
+    for (int i = 0; i < count; i++) {
+      int partition = query.partition(first + i);
+      boolean skip =
+          topic.isOutdated(partition) || (router != null && router.forwards(query, partition));
+      try {
+        batch.set(i, skip ? null : topic.snapshot(partition));
+      } catch (RuntimeException e) {
+        return; // The lookup itself reports the failure.
+      }
+    }
+    batch.search(count, query.target().position(), isolation);
+  }
+
+  /**
+   * Stores a row's result, which is provisional if the partition is deferred. Returns false if it
+   * needs a file and {@code mayBlock} is false.
+   */
+  boolean resolve(QueryRows query, int index, boolean mayBlock, TimeSlice slice) {
+    PartitionReads.Topic topic = query.topic();
+    Position position = query.target().position();
+    int partition = query.partition(index);
+    int row = query.firstRow() + index;
+    try {
+      if (fallback != null && takeFromBroker(fallback, query, partition, row)) {
+        return true;
+      }
+      LogSnapshot log = topic.snapshot(partition);
+      answer.setBatchIndex(index % SearchBatch.CAPACITY);
+      if (!resolver.resolveFromMemory(log, position, isolation, answer)) {
+        if (postpone(topic, partition)) {
+          return true;
+        }
+        if (!mayBlock) {
+          return false;
+        }
+        scope.cancellation().check();
+        answer.set(resolver.resolveFromLog(log, position, isolation, scope.cancellation()));
+      }
+      long stalenessMs = topic.stalenessMs(partition);
+      if (!reads.isFresh(topic, partition, position, answer.outcome(), stalenessMs)
+          && !topic.defer(partition)) {
+        throw new IllegalStateException("a snapshot of a partition that does not exist");
+      }
+      // A provisional result has the staleness that a successful confirmation will give it.
+      results.set(row, partition, answer, isProvisional(topic, partition) ? 0 : stalenessMs);
+    } catch (RuntimeException e) {
+      if (!postpone(topic, partition)
+          && (!reads.canFallBack(e) || !deferToBroker(query, partition))) {
+        fail(query, partition, row, e);
+      }
+      slice.checkNext();
+    }
+    return true;
+  }
+
+  /** A provisional result is not worth reading a file or reporting a failure. */
+  private boolean postpone(PartitionReads.Topic topic, int partition) {
+    return isProvisional(topic, partition) && topic.deferWithoutResult(partition);
+  }
+
+  private boolean isProvisional(PartitionReads.Topic topic, int partition) {
+    return topic.isDeferred(partition) && !reads.hasConfirmed();
+  }
+
+  /** Returns whether rows wait for {@link #resolveOnBrokers}. */
+  boolean needsBrokers() {
+    return fallback != null && !fallback.isResolved();
+  }
+
+  Uni<Void> resolveOnBrokers(Stream<BrokerFallback.Lookup> lookups) {
+    return Objects.requireNonNull(fallback, "rows that need the brokers").resolveAll(lookups);
+  }
+
+  /** Returns false if the brokers cannot serve the partition. */
+  private boolean deferToBroker(QueryRows query, int partition) {
+    if (scope.caller().isPeer()) {
+      return false; // The entry node tries other replicas first, and holds the scan budget.
+    }
+    if (!reads.hasConfirmed()) {
+      return query.topic().deferWithoutResult(partition);
+    }
+    if (fallback == null) {
+      fallback =
+          new BrokerFallback(
+              new LogViews(
+                  reads,
+                  scanLimits,
+                  scope.brokerWait(),
+                  PeerReplicas.indexRequestsOnly(scope.peers())),
+              isolation,
+              scope.serverTimeMs());
+    } else if (fallback.isResolved()) {
+      return false;
+    }
+    fallback.add(new TopicPartition(query.query().getTopic(), partition));
+    return true;
+  }
+
+  private boolean takeFromBroker(BrokerFallback resolved, QueryRows query, int partition, int row) {
+    TopicPartition name = new TopicPartition(query.query().getTopic(), partition);
+    TimestampAnswer result = resolved.result(new BrokerFallback.Lookup(name, query.target()));
+    if (result != null) {
+      results.set(row, result);
+    }
+    return result != null;
+  }
+
+  /** Fails one partition. Only an expired deadline fails the whole call. */
+  private void fail(QueryRows query, int partition, int row, RuntimeException failure) {
+    if (failure instanceof WhenceException known
+        && known.reason() == ErrorReason.DEADLINE_EXCEEDED) {
+      throw failure;
+    }
+    PartitionError error =
+        PartitionGuard.error(scope, query.query().getTopic(), partition, failure);
+    results.set(row, TimestampAnswers.failed(partition, error));
+  }
+}

@@ -1,0 +1,47 @@
+package io.whence.source;
+
+import java.util.BitSet;
+
+/**
+ * The partitions of a topic whose results wait for a confirmation of the log end. A result computed
+ * in the meantime is provisional, and stands unless its partition is marked as outdated. Thread
+ * safety: single-writer.
+ */
+final class DeferredPartitions {
+  private final BitSet all = new BitSet();
+  private final BitSet outdated = new BitSet();
+
+  /** Returns whether the partition was not deferred before. */
+  boolean add(int partition) {
+    boolean isNew = !all.get(partition);
+    all.set(partition);
+    return isNew;
+  }
+
+  boolean contains(int partition) {
+    return all.get(partition);
+  }
+
+  void markOutdated(int partition) {
+    outdated.set(partition);
+  }
+
+  boolean isOutdated(int partition) {
+    return outdated.get(partition);
+  }
+
+  boolean hasOutdated() {
+    return !outdated.isEmpty();
+  }
+
+  /** Returns the partitions in ascending order. */
+  int[] toArray() {
+    int[] partitions = new int[all.cardinality()];
+    boolean dense = partitions.length == all.length();
+    for (int i = 0, next = 0; i < partitions.length; i++) {
+      partitions[i] = dense ? i : all.nextSetBit(next);
+      next = partitions[i] + 1;
+    }
+    return partitions;
+  }
+}

@@ -1,0 +1,59 @@
+package io.whence.source;
+
+import io.whence.model.TopicPartition;
+import java.util.AbstractCollection;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Distinct partitions, stored as one sorted array per topic instead of an object per partition.
+ * Thread safety: single-writer.
+ */
+public final class PartitionsByTopic extends AbstractCollection<TopicPartition> {
+  private final Map<String, int[]> topics = new HashMap<>();
+
+  /** Returns the collection itself if it is a partition set, and otherwise a copy. */
+  public static PartitionsByTopic of(Collection<TopicPartition> partitions) {
+    if (partitions instanceof PartitionsByTopic set) {
+      return set;
+    }
+    Map<String, IntStream.Builder> numbers = new HashMap<>();
+    for (TopicPartition partition : partitions) {
+      numbers
+          .computeIfAbsent(partition.topic(), topic -> IntStream.builder())
+          .add(partition.partition());
+    }
+    PartitionsByTopic set = new PartitionsByTopic();
+    numbers.forEach((topic, its) -> set.put(topic, its.build().sorted().distinct().toArray()));
+    return set;
+  }
+
+  /** Sets a topic's partitions, which must be sorted and distinct. Keeps the array. */
+  public void put(String topic, int[] partitions) {
+    topics.put(topic, partitions);
+  }
+
+  /** Visits each topic with its partitions, which must not be modified. */
+  public void forEachTopic(BiConsumer<String, int[]> action) {
+    topics.forEach(action);
+  }
+
+  @Override
+  public Iterator<TopicPartition> iterator() {
+    return topics.entrySet().stream()
+        .flatMap(
+            topic ->
+                IntStream.of(topic.getValue())
+                    .mapToObj(partition -> new TopicPartition(topic.getKey(), partition)))
+        .iterator();
+  }
+
+  @Override
+  public int size() {
+    return topics.values().stream().mapToInt(partitions -> partitions.length).sum();
+  }
+}

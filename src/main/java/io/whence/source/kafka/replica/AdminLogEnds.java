@@ -1,0 +1,98 @@
+package io.whence.source.kafka.replica;
+
+import io.whence.kafka.Deadline;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.Position;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.kafka.fetch.direct.LogEndBatch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Lists one call's declined log ends with the admin client. It does so on a worker, because
+ * replacing that client can block. Thread safety: thread-safe.
+ */
+final class AdminLogEnds {
+  private static final Position END = new Position.Latest();
+
+  private final Leaders leaders;
+  private final Deadline deadline;
+  private final Executor workers;
+
+  /** Entries that share the next request. Guarded by this. */
+  private List<Entry> queued = new ArrayList<>();
+
+  private record Entry(LogEndBatch batch, int index) {
+    TopicPartition partition() {
+      return new TopicPartition(batch.topic(), batch.partition(index));
+    }
+  }
+
+  AdminLogEnds(Leaders leaders, Deadline deadline, Executor workers) {
+    this.leaders = leaders;
+    this.deadline = deadline;
+    this.workers = workers;
+  }
+
+  /** Completes entries of a batch later. Does not block. */
+  void list(LogEndBatch batch, int[] entries) {
+    boolean isScheduled;
+    synchronized (this) {
+      isScheduled = !queued.isEmpty();
+      for (int index : entries) {
+        queued.add(new Entry(batch, index));
+      }
+    }
+    if (!isScheduled) {
+      try {
+        workers.execute(() -> send(take()));
+      } catch (RuntimeException e) {
+        fail(
+            take(),
+            WhenceException.of(
+                ErrorReason.OVERLOADED, "no worker is free to contact the leaders; retry later"));
+      }
+    }
+  }
+
+  private synchronized List<Entry> take() {
+    List<Entry> taken = queued;
+    queued = new ArrayList<>();
+    return taken;
+  }
+
+  private void send(List<Entry> entries) {
+    Map<TopicPartition, Position> positions = new HashMap<>();
+    entries.forEach(entry -> positions.put(entry.partition(), END));
+    Map<TopicPartition, CompletableFuture<LeaderOffset>> responses;
+    try {
+      responses = leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, deadline.remaining());
+    } catch (RuntimeException e) {
+      fail(entries, e);
+      return;
+    }
+    for (Entry entry : entries) {
+      var unused =
+          Objects.requireNonNull(responses.get(entry.partition()))
+              .whenComplete(
+                  (end, failure) -> {
+                    if (failure == null) {
+                      entry.batch.complete(entry.index, end.offset(), end.leaderEpoch());
+                    } else {
+                      entry.batch.fail(entry.index, failure);
+                    }
+                  });
+    }
+  }
+
+  private static void fail(List<Entry> entries, Throwable cause) {
+    entries.forEach(entry -> entry.batch.fail(entry.index, cause));
+  }
+}

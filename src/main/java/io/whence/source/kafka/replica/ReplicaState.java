@@ -1,0 +1,142 @@
+package io.whence.source.kafka.replica;
+
+import io.whence.log.LogSnapshot;
+import io.whence.source.kafka.fetch.FetchFault;
+import io.whence.source.kafka.fetch.FetchedBounds;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that a lookup reads about a replica, in one object so that it costs one cache miss.
+ *
+ * <p>Invariant: if a reader finds the replica too stale, either it later finds it confirmed, or the
+ * confirming thread learns that it was stale. Thread safety: thread-safe.
+ */
+final class ReplicaState {
+  private static final AtomicLongFieldUpdater<ReplicaState> AS_OF_NANOS =
+      AtomicLongFieldUpdater.newUpdater(ReplicaState.class, "asOfNanos");
+  private static final AtomicIntegerFieldUpdater<ReplicaState> CUTS =
+      AtomicIntegerFieldUpdater.newUpdater(ReplicaState.class, "cuts");
+  private static final long NANOS_PER_MS = 1_000_000;
+
+  private final long maxStalenessMs;
+  private volatile LogSnapshot snapshot;
+
+  /** When the replica last had all of the leader's records; valid once it has caught up. */
+  private volatile long asOfNanos;
+
+  private volatile boolean caughtUp;
+  private volatile int cuts;
+
+  /** Why the last fetch failed. */
+  volatile @Nullable FetchFault fault;
+
+  /** The leader's bounds in the last Fetch response. */
+  volatile @Nullable FetchedBounds bounds;
+
+  ReplicaState(LogSnapshot snapshot, Duration maxStaleness) {
+    this.snapshot = snapshot;
+    this.maxStalenessMs = maxStaleness.toMillis();
+  }
+
+  void publish(LogSnapshot newest) {
+    snapshot = newest;
+  }
+
+  /** Returns the newest snapshot, however stale, or null if the replica has not caught up. */
+  @Nullable LogSnapshot peek() {
+    return caughtUp ? snapshot : null;
+  }
+
+  /** Returns the newest snapshot, or null if the replica has not caught up or is too stale. */
+  @Nullable LogSnapshot usableSnapshot(long nowNanos) {
+    while (true) {
+      int before = cuts;
+      if (!caughtUp || stalenessMs(nowNanos) > maxStalenessMs) {
+        return null;
+      }
+      LogSnapshot newest = snapshot;
+      if (cuts == before) {
+        return newest; // Otherwise it may belong to a log that has just been restarted.
+      }
+    }
+  }
+
+  /** Returns whether the log reaches a leader's end. Offsets of an earlier epoch prove nothing. */
+  boolean hasReached(long endOffset, int leaderEpoch) {
+    FetchedBounds seen = bounds;
+    return seen != null
+        && seen.leaderEpoch() >= leaderEpoch
+        && snapshot.highWatermark() >= endOffset;
+  }
+
+  /** Counts the truncations and restarts of the log, including one that is about to happen. */
+  int cuts() {
+    return cuts;
+  }
+
+  void countCut() {
+    CUTS.incrementAndGet(this);
+  }
+
+  /** Returns whether the replica has reached the leader's end since startup or {@link #lost}. */
+  boolean isCaughtUp() {
+    return caughtUp;
+  }
+
+  long stalenessMs(long nowNanos) {
+    return ageMs(asOfNanos, nowNanos);
+  }
+
+  long maxStalenessMs() {
+    return maxStalenessMs;
+  }
+
+  private static long ageMs(long nanos, long nowNanos) {
+    return Math.max(0, (nowNanos - nanos) / NANOS_PER_MS);
+  }
+
+  /** Records that the replica has to catch up again. */
+  void lost() {
+    caughtUp = false;
+  }
+
+  /**
+   * Records that the replica had all of the leader's records at a {@link System#nanoTime}. Only the
+   * fetcher calls it.
+   *
+   * @return whether readers may have rejected the replica until now
+   */
+  boolean reached(long nanos) {
+    if (caughtUp) {
+      return wasTooStale(confirm(nanos), System.nanoTime());
+    }
+    asOfNanos = nanos;
+    caughtUp = true;
+    return true;
+  }
+
+  /**
+   * Like {@link #reached}, from any thread. It has no effect before the replica has caught up, or
+   * if a later time is known.
+   *
+   * @return the replaced time, or {@code nanos} if nothing changed
+   */
+  long confirm(long nanos) {
+    long before;
+    do {
+      before = asOfNanos;
+      if (!caughtUp || nanos - before <= 0) {
+        return nanos;
+      }
+    } while (!AS_OF_NANOS.compareAndSet(this, before, nanos));
+    return before;
+  }
+
+  /** Read {@code nowNanos} after {@link #confirm}, to cover every reader of the replaced time. */
+  boolean wasTooStale(long replacedNanos, long nowNanos) {
+    return ageMs(replacedNanos, nowNanos) > maxStalenessMs;
+  }
+}

@@ -1,0 +1,89 @@
+package io.whence.service.lookup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.whence.model.LogBounds;
+import io.whence.model.OffsetRange;
+import io.whence.model.Origin;
+import io.whence.model.Outcome;
+import io.whence.model.RecordStamp;
+import io.whence.model.TimeWindow;
+import io.whence.model.TimestampType;
+import io.whence.model.WindowResolution;
+import io.whence.remote.Bounded;
+import io.whence.v1.ResolveWindowResponse;
+import io.whence.v1.WindowQueryResult;
+import java.util.OptionalInt;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class WindowEncoderTest {
+  private final long seed = Long.getLong("whence.seed", System.nanoTime());
+  private final Random random = new Random(seed);
+  private boolean largest;
+
+  @Test
+  void randomResults_equalTheBytesOfTheGeneratedClasses() {
+    System.out.println("WindowEncoderTest seed " + seed);
+    for (int round = 0; round < 200; round++) {
+      largest = round % 10 == 0; // These answers need a two-byte length.
+      WindowEncoder encoder = new WindowEncoder("prod", round, 0);
+      var expected = ResolveWindowResponse.newBuilder().setSource("prod").setServerTimeMs(round);
+      for (int query = 0; query < 3; query++) {
+        expected.addResults(result(encoder, query));
+      }
+      assertThat(ByteString.copyFrom(encoder.response().buffer()))
+          .isEqualTo(expected.build().toByteString());
+    }
+  }
+
+  private WindowQueryResult result(WindowEncoder encoder, int query) {
+    int count = random.nextInt(100);
+    var result =
+        WindowQueryResult.newBuilder()
+            .setQueryIndex(query)
+            .setTopic("t")
+            .setFromMs(-1)
+            .setToMs(query)
+            .setPartitionCount(count);
+    encoder.beginResult(query, "t", new TimeWindow(-1, query), OptionalInt.of(count));
+    for (int partition = 0; partition < count; partition++) {
+      WindowResolution window = window();
+      long stalenessMs = number();
+      encoder.answer(partition, window, stalenessMs);
+      result.addAnswers(WindowAnswers.answer(partition, new Bounded<>(window, null), stalenessMs));
+    }
+    encoder.endResult();
+    return result.build();
+  }
+
+  private WindowResolution window() {
+    boolean found = largest || random.nextBoolean();
+    long start = number();
+    return new WindowResolution(
+        any(Outcome.values()),
+        found ? new OffsetRange(start, start + number()) : null,
+        number(),
+        number(),
+        found ? record() : null,
+        found ? record() : null,
+        new LogBounds(start, start + number()),
+        random.nextBoolean(),
+        any(Origin.values()));
+  }
+
+  private RecordStamp record() {
+    return new RecordStamp(
+        number(), number() - 1, any(TimestampType.values()), random.nextInt(300) - 1);
+  }
+
+  /** Returns a non-negative number of any varint length. */
+  private long number() {
+    return random.nextLong() >>> 2 >>> (largest ? 0 : random.nextInt(Long.SIZE));
+  }
+
+  private <T> T any(T[] values) {
+    return values[random.nextInt(values.length)];
+  }
+}
