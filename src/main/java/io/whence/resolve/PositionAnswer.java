@@ -39,7 +39,7 @@ public final class PositionAnswer {
     resolver.batch = batch;
   }
 
-  /** Selects the batch's result for the next lookup, which ignores it if it is for another. */
+  /** Selects the batch's result for the next lookup. It applies only to the same log and position. */
   public void setBatchIndex(int index) {
     resolver.batchIndex = index;
   }

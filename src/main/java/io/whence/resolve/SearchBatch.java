@@ -18,7 +18,6 @@ public final class SearchBatch {
   public static final int CAPACITY = 32;
 
   private final @Nullable LogSnapshot[] logs = new LogSnapshot[CAPACITY];
-
   private final TimelineBatch batch = new TimelineBatch(CAPACITY);
   private final TimelineHit scratch = new TimelineHit();
   private @Nullable Position position;

@@ -30,9 +30,6 @@ final class DeferredPartitions {
     return outdated.get(partition);
   }
 
-  boolean hasOutdated() {
-    return !outdated.isEmpty();
-  }
 
   /** Returns the partitions in ascending order. */
   int[] toArray() {

@@ -1,5 +1,6 @@
 package io.whence.source;
 
+import io.whence.log.UnfollowedHead;
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
 import io.whence.log.LogSnapshot;
@@ -44,7 +45,8 @@ public final class PartitionReads {
   private final Map<String, Topic> topics = new HashMap<>();
   private final Map<String, TopicInfo> infos = new HashMap<>();
   private @Nullable Topic lastTopic;
-  private boolean hasDeferred;
+  private int deferredCount;
+ private boolean hasOutdated;
 
   /** The running confirmation, if it covers every deferred partition. */
   private @Nullable CompletableFuture<Map<TopicPartition, WhenceException>> confirmation;
@@ -191,13 +193,25 @@ public final class PartitionReads {
    * Returns whether partitions were {@linkplain Topic#defer deferred} and are not yet confirmed.
    */
   public boolean awaitsConfirmation() {
-    return hasDeferred && unconfirmed == null;
+    return deferredCount > 0 && unconfirmed == null;
+  }
+
+  public int deferredCount() {
+    return deferredCount;
   }
 
   /** Returns whether every deferred partition has provisional results. */
   public boolean hasProvisionalResults() {
-    return topics.values().stream()
-        .noneMatch(topic -> topic.deferred != null && topic.deferred.hasOutdated());
+    return !hasOutdated;
+  }
+
+  /** Returns whether {@link #confirmDeferred} has been called for all deferred partitions. */
+  public boolean hasStartedConfirmation() {
+    return confirmation != null;
+  }
+
+  public boolean isConfirming() {
+    return confirmation != null && !confirmation.isDone();
   }
 
   /**
@@ -214,11 +228,17 @@ public final class PartitionReads {
       LogSnapshot log = always ? null : logs.peek(partitions[i]);
       if (log == null
           || !log.mayReach(targetMs, isolation)
+ || mayNeedHead(log, targetMs)
           || (maxStalenessMs != ANY_STALENESS
               && isTooStale(logs.stalenessMs(partitions[i], sourceStalenessMs)))) {
         topic.defer(partitions[i]);
       }
     }
+  }
+
+  private static boolean mayNeedHead(LogSnapshot log, long targetMs) {
+    UnfollowedHead head = log.head();
+    return head != null && targetMs != Long.MIN_VALUE && head.mayHave(targetMs);
   }
 
   /**
@@ -397,10 +417,11 @@ public final class PartitionReads {
       }
       if (deferred == null) {
         deferred = new DeferredPartitions();
-        hasDeferred = true;
+        
       }
       if (deferred.add(partition)) {
-        confirmation = null;
+        deferredCount++;
+ confirmation = null;
       }
       return true;
     }
@@ -410,6 +431,7 @@ public final class PartitionReads {
       boolean exists = defer(partition);
       if (exists) {
         Objects.requireNonNull(deferred).markOutdated(partition);
+ hasOutdated = true;
       }
       return exists;
     }

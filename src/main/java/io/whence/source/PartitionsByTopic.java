@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 public final class PartitionsByTopic extends AbstractCollection<TopicPartition> {
   private final Map<String, int[]> topics = new HashMap<>();
 
-  /** Returns the collection itself if it is a partition set, and otherwise a copy. */
+  /** Returns the collection itself if it has this type, and otherwise a copy. */
   public static PartitionsByTopic of(Collection<TopicPartition> partitions) {
     if (partitions instanceof PartitionsByTopic set) {
       return set;
@@ -28,7 +28,7 @@ public final class PartitionsByTopic extends AbstractCollection<TopicPartition> 
           .add(partition.partition());
     }
     PartitionsByTopic set = new PartitionsByTopic();
-    numbers.forEach((topic, its) -> set.put(topic, its.build().sorted().distinct().toArray()));
+    numbers.forEach((topic, listed) -> set.put(topic, listed.build().sorted().distinct().toArray()));
     return set;
   }
 

@@ -12,7 +12,6 @@ public final class TimelineBatch {
   private final @Nullable Steps[] steps;
   private final int[] parts;
   private final int[] frames;
-
   private final int[] rows;
   private boolean ascending;
 
@@ -21,7 +20,6 @@ public final class TimelineBatch {
     steps = new Steps[capacity];
     parts = new int[capacity];
     frames = new int[capacity];
-
     rows = new int[capacity];
   }
 
@@ -33,7 +31,6 @@ public final class TimelineBatch {
   /** Searches for the first record at or after a time of 0 or above. */
   public void firstAtOrAfter(int count, long timestampMs) {
     ascending = true;
-
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
       parts[i] = timeline == null ? -1 : timeline.firstPartReaching(timestampMs);
@@ -45,7 +42,6 @@ public final class TimelineBatch {
   /** Searches for the last record at or before a time in {@code [0, Long.MAX_VALUE)}. */
   public void lastAtOrBefore(int count, long timestampMs) {
     ascending = false;
-
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
       parts[i] = timeline == null ? -1 : timeline.lastPartReaching(timestampMs);

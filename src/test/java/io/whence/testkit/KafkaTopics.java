@@ -2,6 +2,7 @@ package io.whence.testkit;
 
 import static org.awaitility.Awaitility.await;
 
+import org.apache.kafka.clients.admin.NewPartitions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -58,6 +59,16 @@ public final class KafkaTopics {
     }
     await().atMost(LIMIT).until(() -> isLed(admin, ends));
     return Map.copyOf(ids);
+  }
+
+  /** Raises a topic's partition count, and waits until every partition has a leader. */
+  static void grow(Admin admin, String topic, int partitions) {
+    get(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions))).all());
+    Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+    for (int i = 0; i < partitions; i++) {
+      ends.put(new TopicPartition(topic, i), OffsetSpec.latest());
+    }
+    await().atMost(LIMIT).ignoreExceptions().until(() -> isLed(admin, ends));
   }
 
   private static boolean isLed(Admin admin, Map<TopicPartition, OffsetSpec> ends)

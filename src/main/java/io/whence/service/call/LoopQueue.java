@@ -8,8 +8,7 @@ import java.util.Optional;
  * Schedules one event loop's multi-slice tasks, one at a time and round-robin by connection. Other
  * loop work runs between slices.
  *
- * <p>A task that waits for a broker keeps its buffers and resumes on the loop, within {@link
- * #MAX_WAITING_BYTES}. Any other task that needs I/O moves to a worker: at most {@value
+ * <p>A task that waits for a broker keeps its buffers and queues for the loop again, within {@link #MAX_WAITING_BYTES}. Any other task that needs I/O moves to a worker: at most {@value
  * #MAX_AT_WORKERS} in total and {@value #MAX_AT_WORKERS_OF_ONE} per connection. Beyond that, it
  * releases its buffers and queues to restart on a worker. Thus buffers are bounded, and in-memory
  * lookups never wait for I/O. A queued task holds its request, which {@link HeldRequests} counts,
@@ -20,7 +19,7 @@ public final class LoopQueue {
 
   static final int MAX_AT_WORKERS_OF_ONE = 2;
 
-  /** About 32 lookups of 1,000 partitions. One connection may use half. */
+  /** About 32 lookups of 1,000 partitions; one more may exceed it. A connection may use half. */
   private static final long MAX_WAITING_BYTES = 8 << 20;
 
   private final CallThreads threads;
@@ -63,8 +62,11 @@ public final class LoopQueue {
 
   private void advance(PendingTask work) {
     SlicedTask.Step step;
-    try {
-      step = work.task().advance(new TimeSlice(threads.nanoClock()));
+    work.release();
+    boolean allowsWait =
+        allWaitingBytes < MAX_WAITING_BYTES
+            && waitingBytes.getOrDefault(work.owner(), 0L) < MAX_WAITING_BYTES / 2;
+    try { step = work.task().advance(new TimeSlice(threads.nanoClock(), allowsWait));
     } catch (RuntimeException | Error e) {
       leaveLoop(() -> work.end(e));
       return;
@@ -87,16 +89,18 @@ public final class LoopQueue {
     }
   }
 
+  /** The buffers count as waiting until the task has the loop again. */
   private void await(PendingTask work) {
     Connection owner = work.owner();
     long bytes = work.task().bufferBytes();
-    if (allWaitingBytes + bytes > MAX_WAITING_BYTES
-        || waitingBytes.getOrDefault(owner, 0L) + bytes > MAX_WAITING_BYTES / 2) {
-      needsIo(work);
-    } else if (work.unclaim()) {
-      countWaiting(owner, bytes);
-      work.finishOnLoop(threads, loop, () -> loop.runOrExecute(() -> countWaiting(owner, -bytes)));
-    }
+    countWaiting(owner, bytes);
+    work.onRelease(() -> loop.runOrExecute(() -> countWaiting(owner, -bytes)));
+    work.park(
+        loop,
+        () -> {
+          forLoop.add(work);
+          beginNext();
+        });
   }
 
   private void countWaiting(Connection owner, long bytes) {

@@ -1,5 +1,6 @@
 package io.whence.service.call;
 
+import java.util.concurrent.CompletableFuture;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
 import io.whence.model.WhenceException;
@@ -28,7 +29,10 @@ final class PendingTask {
     }
   }
 
-  private final RequestContext context;
+  private static final Runnable NOTHING = () -> {};
+
+ private final AtomicReference<Runnable> release = new AtomicReference<>(NOTHING);
+ private final RequestContext context;
   private final long bytes;
   private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
   private volatile @Nullable Payload<?> payload;
@@ -101,54 +105,26 @@ final class PendingTask {
     }
   }
 
-  /**
-   * Continues a queued, waiting task on the loop, and moves it to a worker only if it needs one.
-   *
-   * @param afterwards runs when the task has ended
-   */
-  void finishOnLoop(CallThreads threads, EventLoop loop, Runnable afterwards) {
-    if (claim()) {
-      proceed(SlicedTask.Step.WAITING, threads, loop, afterwards);
-    } else {
-      afterwards.run();
+  /** Queues a claimed, waiting task, and runs {@code resume} on the loop when its wait is over. */
+  void park(EventLoop loop, Runnable resume) {
+    CompletableFuture<?> awaited = task().awaited();
+    if (unclaim()) {
+      var unused = awaited.whenComplete((result, failure) -> loop.execute(resume));
     }
   }
 
-  private void proceed(
-      SlicedTask.Step step, CallThreads threads, EventLoop loop, Runnable afterwards) {
-    Runnable advance = () -> advance(threads, loop, afterwards);
-    switch (step) {
-      case DONE -> endThen(null, afterwards);
-      case YIELD -> loop.execute(advance);
-      case WAITING -> {
-        var unused = task().awaited().whenComplete((result, failure) -> loop.execute(advance));
-      }
-      case NEEDS_IO -> {
-        if (!unclaim() || !finishOnWorker(threads, afterwards)) {
-          afterwards.run();
-        }
-      }
-    }
+  /** Sets an action that {@link #release} runs, or else the end of the task. */
+  void onRelease(Runnable action) {
+    release.set(action);
   }
 
-  private void advance(CallThreads threads, EventLoop loop, Runnable afterwards) {
-    SlicedTask.Step step;
-    try {
-      step = task().advance(new TimeSlice(threads.nanoClock()));
-    } catch (RuntimeException | Error e) {
-      endThen(e, afterwards);
-      return;
-    }
-    proceed(step, threads, loop, afterwards);
+  void release() {
+    release.getAndSet(NOTHING).run();
   }
 
-  private void endThen(@Nullable Throwable failure, Runnable afterwards) {
-    try {
-      end(failure);
-    } finally {
-      afterwards.run();
-    }
-  }
+
+
+
 
   private void finish(Runnable afterwards) {
     if (claim()) {
@@ -184,6 +160,7 @@ final class PendingTask {
     state.set(State.ENDED);
     stopListening.run();
     stopTimer.run();
+ release();
     owner().held().leave(bytes);
     if (failure == null) {
       ended.complete();

@@ -25,14 +25,36 @@ final class SliceScheduler {
         .<R>emitter(
             done -> {
               EventLoop loop = threads.currentLoop().get();
-              PendingTask pending = PendingTask.start(task, context, done, loop);
-              if (step == SlicedTask.Step.YIELD) {
-                queues.computeIfAbsent(loop, key -> new LoopQueue(threads, key)).add(pending);
-              } else if (step == SlicedTask.Step.WAITING) {
-                pending.finishOnLoop(threads, loop, () -> {});
-              } else {
-                pending.finishOnWorker(threads, () -> {});
-              }
+              proceed(PendingTask.start(task, context, done, loop), step, loop);
             });
+  }
+
+  private void proceed(PendingTask queued, SlicedTask.Step step, EventLoop loop) {
+    if (step == SlicedTask.Step.YIELD) {
+      queues.computeIfAbsent(loop, key -> new LoopQueue(threads, key)).add(queued);
+    } else if (step == SlicedTask.Step.NEEDS_IO) {
+      queued.finishOnWorker(threads, () -> {});
+    } else if (queued.claim()) {
+      queued.park(loop, () -> resume(queued, loop));
+    }
+  }
+
+  /** A small task that has waited for a broker gets another immediate slice. */
+  private void resume(PendingTask work, EventLoop loop) {
+    if (!work.claim()) {
+      return;
+    }
+    SlicedTask.Step step;
+    try {
+      step = work.task().advance(new TimeSlice(threads.nanoClock()));
+    } catch (RuntimeException | Error e) {
+      work.end(e);
+      return;
+    }
+    if (step == SlicedTask.Step.DONE) {
+      work.end(null);
+    } else if (work.unclaim()) {
+      proceed(work, step, loop);
+    }
   }
 }

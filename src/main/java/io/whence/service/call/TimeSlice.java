@@ -12,9 +12,15 @@ public final class TimeSlice {
 
   private final LongSupplier nanoClock;
   private final long endNanos;
+ private final boolean allowsWait;
   private int unitsUntilCheck = UNITS_PER_CHECK;
 
   public TimeSlice(LongSupplier nanoClock) {
+    this(nanoClock, true);
+  }
+
+  TimeSlice(LongSupplier nanoClock, boolean allowsWait) {
+    this.allowsWait = allowsWait;
     this.nanoClock = nanoClock;
     this.endNanos = nanoClock.getAsLong() + LENGTH_NANOS;
   }
@@ -36,6 +42,11 @@ public final class TimeSlice {
   /** Forces a check before the next unit, after an expensive one. */
   public void checkNext() {
     unitsUntilCheck = 1;
+  }
+
+  /** Returns whether the task may start a request and then wait for it without a worker. */
+  public boolean allowsWait() {
+    return allowsWait;
   }
 
   public boolean isOver() {

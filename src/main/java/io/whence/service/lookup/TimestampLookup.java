@@ -38,6 +38,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
    */
   static final int LARGE = 256;
 
+ private static final int MAX_CONFIRMED_ON_LOOP = 2_048;
+
   /** The result, snapshot, encoded answer and confirmation of one partition. */
   private static final long BYTES_PER_ROW = 256;
 
@@ -107,36 +109,66 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     if (workspace == null && !prepare(slice)) {
       return Step.YIELD;
     }
-    while (true) {
-      for (; nextQuery < request.getQueriesCount(); nextQuery++, nextIndex = 0) {
-        Step step = visit(queries.rows(nextQuery, reads()), slice);
-        if (step != Step.DONE) {
-          return step;
-        }
+    Step step;
+    do {
+      step = runPass(slice);
+      if (step == Step.DONE) {
+        step = pass == Pass.ANTICIPATE ? endAnticipation(slice) : endResolution(slice);
       }
-      if (pass == Pass.ANTICIPATE) {
-        if (reads().awaitsConfirmation()) {
-          var unused = awaited();
-        }
-        beginPass(Pass.RESOLVE);
-        continue;
+    } while (step == Step.DONE && writer == null);
+    // The scheduler may reset a task that needs a worker, which would abandon its confirmation.
+    return step == Step.NEEDS_IO && !onWorker && reads().isConfirming() ? Step.WAITING : step;
+  }
+
+  private Step runPass(TimeSlice slice) {
+    for (; nextQuery < request.getQueriesCount(); nextQuery++, nextIndex = 0) {
+      Step step = visit(queries.rows(nextQuery, reads()), slice);
+      if (step != Step.DONE) {
+        return step;
       }
-      if ((router != null && router.hasPending()) || rows().needsBrokers()) {
+    }
+    return Step.DONE;
+  }
+
+  private Step endAnticipation(TimeSlice slice) {
+    if (reads().awaitsConfirmation()) {
+      if (!mayConfirm(slice)) {
         return Step.NEEDS_IO;
       }
-      boolean confirming = reads().awaitsConfirmation();
-      boolean waiting = confirming && !awaited().isDone();
-      // Provisional results usually stand, so they are encoded during the wait.
-      if ((!confirming || (waiting && reads().hasProvisionalResults())) && !write(slice)) {
-        return Step.YIELD;
+      var unused = awaited();
+    }
+    beginPass(Pass.RESOLVE);
+    return Step.DONE;
+  }
+
+  /** Starting and ending a confirmation is not sliced, so a very large one needs a worker. */
+  private boolean mayConfirm(TimeSlice slice) {
+    return onWorker
+        || reads().hasStartedConfirmation()
+        || (slice.allowsWait()
+            && reads().deferredCount() <= MAX_CONFIRMED_ON_LOOP
+            && (router == null || !router.hasPending()));
+  }
+
+  /** Completes the response, or begins another pass. */
+  private Step endResolution(TimeSlice slice) {
+    if ((router != null && router.hasPending()) || rows().needsBrokers()) {
+      return Step.NEEDS_IO;
+    }
+    if (reads().awaitsConfirmation()) {
+      if (!mayConfirm(slice)) {
+        return Step.NEEDS_IO;
       }
-      if (waiting || !confirming) {
-        return waiting ? Step.WAITING : Step.DONE;
+      if (!awaited().isDone()) {
+        // Provisional results usually stand, so they are encoded during the wait.
+        return !reads().hasProvisionalResults() || write(slice) ? Step.WAITING : Step.YIELD;
       }
       if (!reads().applyConfirmation()) {
         beginPass(Pass.REPEAT);
+        return Step.DONE;
       }
     }
+    return write(slice) ? Step.DONE : Step.YIELD;
   }
 
   /** Returns false if the slice ended before the response was complete. */
@@ -306,7 +338,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         if (!rows().resolve(query, nextIndex, onWorker, slice)) {
           return Step.NEEDS_IO;
         }
-      } else if (topic.isDeferred(partition)) {
+      } else if (topic.isDeferred(partition) && results.message(query.firstRow() + nextIndex) == null) {
         results.setStalenessMs(query.firstRow() + nextIndex, topic.stalenessMs(partition));
       }
     }

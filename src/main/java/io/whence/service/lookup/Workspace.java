@@ -45,7 +45,6 @@ public final class Workspace {
     snapshots.clear();
     results.reset(0);
     tally.clear();
-
     return encoder.capacityBytes() <= MAX_KEPT_BYTES && results.capacity() <= MAX_KEPT_ROWS;
   }
 }

@@ -527,7 +527,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
           .ifPresentOrElse(catchUp::add, () -> hosted.add(partition));
     }
     found.ifPresent(
-        its -> catchUp.add(its, hosted == null ? partitions : hosted.build().toArray()));
+        replicas -> catchUp.add(replicas, hosted == null ? partitions : hosted.build().toArray()));
   }
 
   /** Leaves a caller time for the answer, in which what did not come in time fails alone. */

@@ -2,6 +2,7 @@ package io.whence.service.lookup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.v1.EarliestPosition;
 import io.grpc.Context;
 import io.whence.grpc.GrpcCalls;
 import io.whence.grpc.KeptAnswers;
@@ -171,9 +172,8 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
     List<KeptAnswers> clients = Stream.generate(KeptAnswers::new).limit(40).toList();
     clients.forEach(client -> connection.run(() -> send(client, atOrBefore("wide"))));
 
-    roundTrip.complete(null);
-    loop.runTurns();
-    assertThat(clients).filteredOn(client -> client.completed).hasSize(16);
+    assertThat(logs.confirmations).as("the other calls have not contacted a leader").isEqualTo(17);
+    roundTrip.complete(null); loop.runTurns(); assertThat(clients).filteredOn(client -> client.completed).hasSize(17);
     loop.runAll();
 
     assertThat(clients).extracting(KeptAnswers::status).containsOnly("OK");
@@ -181,7 +181,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
         .extracting(client -> client.messages.get(0))
         .containsOnly(clients.get(0).messages.get(0));
     connection.run(() -> send(answers, atOrBefore("wide")));
-    assertThat(answers.status()).as("the budget is free again").isEqualTo("OK");
+ assertThat(answers.status()).as("the budget is free again").isEqualTo("OK");
   }
 
   @Test
@@ -194,6 +194,37 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
 
     assertThat(answers.status()).isEqualTo("DEADLINE_EXCEEDED");
     roundTrip.complete(null);
+  }
+
+  @Test
+  void lookupThatNeedsAFile_keepsItsConfirmation_andThenMovesToAWorker() {
+    logs.put("files", 1, partition -> onDisk);
+    TimestampQuery earliest =
+        query("files").toBuilder()
+            .setPosition(Position.newBuilder().setEarliest(EarliestPosition.getDefaultInstance()))
+            .build();
+    GrpcCalls.sliced(many, answers, scope -> call(request(atOrBefore("wide"), earliest), scope));
+    loop.runTurns();
+    assertThat(loop.work).isEmpty();
+
+    roundTrip.complete(null);
+    loop.runAll();
+
+    assertThat(partitions()).hasSize(1_001);
+    assertThat(resolver.fromFiles).isEqualTo(1);
+    assertThat(logs.confirmations).isEqualTo(1);
+  }
+
+  @Test
+  void veryLargeConfirmation_startsOnAWorker() {
+    logs.put("huge", 5_000, partition -> replicas[0]);
+    send(answers, atOrBefore("huge"));
+    assertThat(logs.confirmations).isZero();
+
+    roundTrip.complete(null);
+    loop.runAll();
+
+    assertThat(partitions()).hasSize(5_000);
   }
 
   @Test

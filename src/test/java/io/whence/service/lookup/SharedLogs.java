@@ -32,6 +32,7 @@ public final class SharedLogs extends GivenSource {
   private @Nullable Brokers brokers;
 
   int topicLookups;
+ int confirmations;
 
   /** If set, confirmations wait for it. */
   @Nullable CompletableFuture<Void> roundTrip;
@@ -79,7 +80,8 @@ public final class SharedLogs extends GivenSource {
   @Override
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
-    Leaders asked = Objects.requireNonNull(leaders);
+    confirmations++;
+ Leaders asked = Objects.requireNonNull(leaders);
     CompletableFuture<Void> response = roundTrip;
     return response == null
         ? Uni.createFrom().item(asked.follow(partitions))

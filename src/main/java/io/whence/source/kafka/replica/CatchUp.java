@@ -171,7 +171,7 @@ public final class CatchUp {
     }
   }
 
-  /** Otherwise, it records a failure or that the replica is behind. */
+  /** Returns whether a replica has reached its leader. If not, it has failed or is behind. */
   private boolean hasReached(Pending pending, int entry) {
     LogEndBatch batch = pending.batch;
     if (!batch.hasResult(entry)) {

@@ -213,7 +213,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Returns how often the log was begun anew or cut, or is about to be. */
   public int cuts() {
-    return state.cuts();
+    return state.truncations();
   }
 
   private String progress() {
@@ -253,7 +253,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   private void moveTo(Begin begin) {
     if (begin.offset() != log.firstOffset() || begin.offset() != log.position().nextOffset()) {
-      state.countCut();
+      state.countTruncation();
       run(() -> log.restartAt(begin.offset()));
     }
     begin.provenMs().ifPresent(ms -> log.proveHead(begin.offset(), ms));
@@ -265,7 +265,7 @@ public final class FollowedPartition implements PartitionFeed {
     if (change != null) {
       // What was confirmed since this was asked for says nothing of what is left.
       state.lost();
-      state.countCut();
+      state.countTruncation();
       run(change);
     }
     FollowPosition position = log.position();
@@ -342,7 +342,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void diverged(int leaderEpoch, long endOffset) {
-    state.countCut();
+    state.countTruncation();
     run(() -> log.truncateTo(Math.min(endOffset, log.endOffset(leaderEpoch))));
   }
 

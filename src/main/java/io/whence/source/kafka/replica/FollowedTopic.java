@@ -112,7 +112,6 @@ public final class FollowedTopic implements PartitionLogs {
   }
 
   private record AsOf(FollowedTopic topic, long nanos) implements PartitionLogs {
-
     @Override
     public int count() {
       return topic.count;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaState {
   private static final AtomicLongFieldUpdater<ReplicaState> AS_OF_NANOS =
       AtomicLongFieldUpdater.newUpdater(ReplicaState.class, "asOfNanos");
-  private static final AtomicIntegerFieldUpdater<ReplicaState> CUTS =
-      AtomicIntegerFieldUpdater.newUpdater(ReplicaState.class, "cuts");
+  private static final AtomicIntegerFieldUpdater<ReplicaState> TRUNCATIONS =
+      AtomicIntegerFieldUpdater.newUpdater(ReplicaState.class, "truncations");
   private static final long NANOS_PER_MS = 1_000_000;
 
   private final long maxStalenessMs;
@@ -28,7 +28,7 @@ final class ReplicaState {
   private volatile long asOfNanos;
 
   private volatile boolean caughtUp;
-  private volatile int cuts;
+  private volatile int truncations;
 
   /** Why the last fetch failed. */
   volatile @Nullable FetchFault fault;
@@ -53,12 +53,12 @@ final class ReplicaState {
   /** Returns the newest snapshot, or null if the replica has not caught up or is too stale. */
   @Nullable LogSnapshot usableSnapshot(long nowNanos) {
     while (true) {
-      int before = cuts;
+      int before = truncations;
       if (!caughtUp || stalenessMs(nowNanos) > maxStalenessMs) {
         return null;
       }
       LogSnapshot newest = snapshot;
-      if (cuts == before) {
+      if (truncations == before) {
         return newest; // Otherwise it may belong to a log that has just been restarted.
       }
     }
@@ -73,12 +73,12 @@ final class ReplicaState {
   }
 
   /** Counts the truncations and restarts of the log, including one that is about to happen. */
-  int cuts() {
-    return cuts;
+  int truncations() {
+    return truncations;
   }
 
-  void countCut() {
-    CUTS.incrementAndGet(this);
+  void countTruncation() {
+    TRUNCATIONS.incrementAndGet(this);
   }
 
   /** Returns whether the replica has reached the leader's end since startup or {@link #lost}. */

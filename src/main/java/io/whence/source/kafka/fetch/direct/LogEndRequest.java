@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogEndRequest {
   /** Makes every leader epoch positive, including -1 for none. */
-  private static final int LISTED = 2;
+  private static final int EPOCH_BIAS = 2;
 
   private final Map<String, Topic> topics = new HashMap<>();
   private @Nullable Share current;
 
   /**
-   * {@code epochs} holds each listed partition's leader epoch plus {@value #LISTED}, and 0 for the
+   * {@code epochs} holds each listed partition's leader epoch plus {@value #EPOCH_BIAS}, and 0 for the
    * others. Kafka rejects a partition that is listed twice.
    */
   private static final class Topic {
@@ -38,7 +38,7 @@ final class LogEndRequest {
         epochs = Arrays.copyOf(epochs, Integer.highestOneBit(partition | 0xf) << 1);
       }
       if (epochs[partition] == 0) {
-        epochs[partition] = leaderEpoch + LISTED;
+        epochs[partition] = leaderEpoch + EPOCH_BIAS;
       }
     }
 
@@ -51,7 +51,7 @@ final class LogEndRequest {
               .add(
                   new ListOffsetsPartition()
                       .setPartitionIndex(partition)
-                      .setCurrentLeaderEpoch(epochs[partition] - LISTED)
+                      .setCurrentLeaderEpoch(epochs[partition] - EPOCH_BIAS)
                       .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
         }
       }
@@ -112,7 +112,7 @@ final class LogEndRequest {
   }
 
   AbstractRequest.Builder<?> build(int timeoutMs, Cache cache) {
-    if (cache.request == null || !lists(cache.listed)) {
+    if (cache.request == null || !matches(cache.listed)) {
       List<ListOffsetsTopic> requests = new ArrayList<>(topics.size());
       cache.listed = new HashMap<>();
       topics.forEach(
@@ -129,7 +129,7 @@ final class LogEndRequest {
     return cache.request;
   }
 
-  private boolean lists(Map<String, int[]> epochs) {
+  private boolean matches(Map<String, int[]> epochs) {
     return epochs.size() == topics.size()
         && topics.entrySet().stream()
             .allMatch(topic -> Arrays.equals(topic.getValue().epochs, epochs.get(topic.getKey())));

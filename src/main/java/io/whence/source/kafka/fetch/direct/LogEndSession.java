@@ -33,7 +33,8 @@ final class LogEndSession {
   private final Map<Node, Broker> brokers = new HashMap<>();
   private int metadataVersion;
   private long nextExpiryMs = BrokerClient.nowMs() + TOPIC_IDLE_MS;
-  private boolean idle;
+  private boolean hasNewTopics;
+ private boolean idle;
 
   /** The leaders of a topic's partitions, by partition number. */
   private static final class Topic {
@@ -67,12 +68,11 @@ final class LogEndSession {
       }
     }
     int[] declined = unrouted.build().toArray();
-    if (isNew) {
-      client.metadata().follow(List.copyOf(topics.keySet()));
-    } else if (declined.length > 0) {
-      client.metadata().requestUpdate(false);
-    }
+    hasNewTopics |= isNew;
     if (declined.length > 0) {
+      if (!isNew) {
+        client.metadata().requestUpdate(false);
+      }
       batch.decline(declined);
     }
   }
@@ -96,6 +96,10 @@ final class LogEndSession {
 
   /** Sends what it can and handles responses. Throws if authentication fails. */
   void poll() {
+    if (hasNewTopics) {
+      hasNewTopics = false;
+      client.metadata().follow(List.copyOf(topics.keySet()));
+    }
     long nowMs = BrokerClient.nowMs();
     brokers.values().forEach(broker -> broker.send(nowMs));
     client.poll(SLOW_MS / 2);
