@@ -6,7 +6,7 @@ import io.whence.service.call.CallErrors;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.HeldRequests;
 import io.whence.service.call.RequestContext;
-import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.lookup.RequestBytes;
 import io.whence.v1.StreamResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampResponse;

@@ -10,7 +10,7 @@ import io.whence.service.call.EventLoop;
 import io.whence.service.call.RequestContext;
 import io.whence.service.call.TimeSlice;
 import io.whence.service.call.UnreadAnswers;
-import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.v1.StreamResolveTimestampRequest;
 import java.util.Optional;
 import java.util.Queue;

@@ -6,7 +6,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.Operation;
-import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.v1.StreamResolveTimestampRequest;
 import java.time.Duration;
 import java.util.Set;

@@ -8,7 +8,7 @@ import io.whence.service.call.Dispatcher;
 import io.whence.service.call.Operation;
 import io.whence.service.call.RequestContext;
 import io.whence.service.call.UnreadAnswers;
-import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.encoding.EncodedMessage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -7,7 +7,7 @@ import io.vertx.core.buffer.Buffer;
 import io.whence.service.Operations;
 import io.whence.service.call.Operation;
 import io.whence.service.call.WorkerPool;
-import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.v1.ClusterServiceGrpc;
 import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;

@@ -39,7 +39,9 @@ public final class PositionAnswer {
     resolver.batch = batch;
   }
 
-  /** Selects the batch's result for the next lookup. It applies only to the same log and position. */
+  /**
+   * Selects the batch's result for the next lookup. It applies only to the same log and position.
+   */
   public void setBatchIndex(int index) {
     resolver.batchIndex = index;
   }

@@ -37,6 +37,10 @@ public final class SearchBatch {
     position = null;
   }
 
+  public @Nullable LogSnapshot log(int index) {
+    return logs[index];
+  }
+
   /** Searches the first {@code count} logs for a {@linkplain #supports supported} position. */
   public void search(int count, Position wanted, IsolationLevel wantedIsolation) {
     isolation = wantedIsolation;

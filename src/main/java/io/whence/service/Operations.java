@@ -17,6 +17,7 @@ import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.Operation;
 import io.whence.service.call.WorkerPool;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.group.ApplyResetHandler;
 import io.whence.service.group.CommitHandler;
 import io.whence.service.group.FetchHandler;
@@ -25,7 +26,6 @@ import io.whence.service.group.GroupListing;
 import io.whence.service.group.LagHandler;
 import io.whence.service.group.PeerCommits;
 import io.whence.service.group.PlanResetHandler;
-import io.whence.service.lookup.EncodedMessage;
 import io.whence.service.lookup.ForwardedLookup;
 import io.whence.service.lookup.HistogramHandler;
 import io.whence.service.lookup.OffsetHandler;
@@ -49,7 +49,6 @@ import io.whence.v1.AppendResponse;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.CommitOffsetRequest;
-import io.whence.v1.CommitOffsetResponse;
 import io.whence.v1.CreateTopicRequest;
 import io.whence.v1.CreateTopicResponse;
 import io.whence.v1.DeleteGroupRequest;
@@ -115,8 +114,8 @@ public final class Operations {
       lookup("ListNodes", LOOKUP, NodeListing::list);
   public final Operation<ReadRequest, ReadResponse> read;
   public final Operation.Streaming<ExportRecordsRequest, ExportRecordsResponse> exportRecords;
-  public final Operation<CommitOffsetRequest, CommitOffsetResponse> commitOffset =
-      write("CommitOffset", COMMIT, CommitHandler::commit, CommitOffsetResponse::getResultsCount);
+  public final Operation<CommitOffsetRequest, EncodedMessage> commitOffset =
+      write("CommitOffset", COMMIT, CommitHandler::commit, encoded -> 0);
   public final Operation<ApplyResetRequest, ApplyResetResponse> applyReset;
   public final Operation<DeleteOffsetRequest, DeleteOffsetResponse> deleteOffset =
       write(

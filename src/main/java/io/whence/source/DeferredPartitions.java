@@ -30,7 +30,6 @@ final class DeferredPartitions {
     return outdated.get(partition);
   }
 
-
   /** Returns the partitions in ascending order. */
   int[] toArray() {
     int[] partitions = new int[all.cardinality()];

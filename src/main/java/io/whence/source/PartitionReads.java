@@ -1,9 +1,9 @@
 package io.whence.source;
 
-import io.whence.log.UnfollowedHead;
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
 import io.whence.log.LogSnapshot;
+import io.whence.log.UnfollowedHead;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetResolution;
@@ -46,7 +46,7 @@ public final class PartitionReads {
   private final Map<String, TopicInfo> infos = new HashMap<>();
   private @Nullable Topic lastTopic;
   private int deferredCount;
- private boolean hasOutdated;
+  private boolean hasOutdated;
 
   /** The running confirmation, if it covers every deferred partition. */
   private @Nullable CompletableFuture<Map<TopicPartition, WhenceException>> confirmation;
@@ -104,6 +104,11 @@ public final class PartitionReads {
       lastTopic = found;
     }
     return found;
+  }
+
+  /** Counts the distinct names passed to {@link #topic}. */
+  public int topicCount() {
+    return topics.size();
   }
 
   /** Returns a log that may lack its leader's newest records. */
@@ -228,7 +233,7 @@ public final class PartitionReads {
       LogSnapshot log = always ? null : logs.peek(partitions[i]);
       if (log == null
           || !log.mayReach(targetMs, isolation)
- || mayNeedHead(log, targetMs)
+          || mayNeedHead(log, targetMs)
           || (maxStalenessMs != ANY_STALENESS
               && isTooStale(logs.stalenessMs(partitions[i], sourceStalenessMs)))) {
         topic.defer(partitions[i]);
@@ -417,11 +422,10 @@ public final class PartitionReads {
       }
       if (deferred == null) {
         deferred = new DeferredPartitions();
-        
       }
       if (deferred.add(partition)) {
         deferredCount++;
- confirmation = null;
+        confirmation = null;
       }
       return true;
     }
@@ -431,7 +435,7 @@ public final class PartitionReads {
       boolean exists = defer(partition);
       if (exists) {
         Objects.requireNonNull(deferred).markOutdated(partition);
- hasOutdated = true;
+        hasOutdated = true;
       }
       return exists;
     }
@@ -502,8 +506,8 @@ public final class PartitionReads {
     @SuppressWarnings("ReferenceEquality")
     private boolean isCurrent(SnapshotTable table, int slot, int partition) {
       try {
-        table.setStalenessMs(slot, logs().stalenessMs(partition, sourceStalenessMs));
-        return logs().snapshot(partition) == table.get(slot);
+        table.setStalenessMs(slot, currentStalenessMs(partition));
+        return currentSnapshot(partition) == table.get(slot);
       } catch (RuntimeException e) {
         return false; // The repeated lookup reports the failure.
       }
@@ -514,12 +518,24 @@ public final class PartitionReads {
       int slot = table.slot(number, partition);
       LogSnapshot snapshot = table.get(slot);
       if (snapshot == null) {
-        // Read first, so that the snapshot is at least as fresh as reported.
-        table.setStalenessMs(slot, logs().stalenessMs(partition, sourceStalenessMs));
-        snapshot = logs().snapshot(partition);
+
+        table.setStalenessMs(slot, currentStalenessMs(partition));
+        snapshot = currentSnapshot(partition);
         table.set(slot, number, partition, snapshot);
       }
       return snapshot;
+    }
+
+    /**
+     * Takes a snapshot without storing it, for a request's only lookup of a partition. Read {@link
+     * #currentStalenessMs} first, so that the snapshot is at least as fresh as reported.
+     */
+    public LogSnapshot currentSnapshot(int partition) {
+      return logs().snapshot(partition);
+    }
+
+    public long currentStalenessMs(int partition) {
+      return logs().stalenessMs(partition, sourceStalenessMs);
     }
 
     /** Returns the staleness of the partition's {@link #snapshot}. */

@@ -28,7 +28,8 @@ public final class PartitionsByTopic extends AbstractCollection<TopicPartition> 
           .add(partition.partition());
     }
     PartitionsByTopic set = new PartitionsByTopic();
-    numbers.forEach((topic, listed) -> set.put(topic, listed.build().sorted().distinct().toArray()));
+    numbers.forEach(
+        (topic, listed) -> set.put(topic, listed.build().sorted().distinct().toArray()));
     return set;
   }
 

@@ -71,7 +71,8 @@ class LayersTest {
       service.access: auth commit.format
       service.peer: source v1.peer
       service.call: service.access service.peer
-      service.request: service.call resolve
+      service.encoding:
+      service.request: service.call service.encoding resolve
       service.routing: service.request
       service.lookup: service.routing
       service.watch: service.lookup

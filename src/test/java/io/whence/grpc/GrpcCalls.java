@@ -20,7 +20,7 @@ import io.whence.service.call.OpenSources;
 import io.whence.service.call.Operation;
 import io.whence.service.call.RequestContext;
 import io.whence.service.call.SlicedTask;
-import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.peer.Peers;
 import io.whence.service.watch.WatchHarness;
 import io.whence.service.watch.WatchLimits;

@@ -2,7 +2,7 @@ package io.whence.grpc;
 
 import io.grpc.Drainable;
 import io.grpc.Status;
-import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.encoding.EncodedMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -18,7 +18,7 @@ import io.whence.service.call.HandLoop;
 import io.whence.service.call.OpenSources;
 import io.whence.service.call.Operation;
 import io.whence.service.call.RequestContext;
-import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.source.BrokerWait;
 import io.whence.source.PartitionLogs;
 import io.whence.source.SourceCatalog;

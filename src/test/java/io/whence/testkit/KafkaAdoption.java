@@ -24,10 +24,11 @@ import org.apache.kafka.clients.admin.NewTopic;
  */
 public final class KafkaAdoption {
   private static final Pattern PARTITION = Pattern.compile("([a-zA-Z0-9._-]+)-(\\d+)");
-  /** The controller rejects a request that needs more than 10,000 metadata records. */
- private static final int MAX_NEW_PARTITIONS = 5_000;
 
- private static final String OFFSETS_TOPIC = "__consumer_offsets";
+  /** The controller rejects a request that needs more than 10,000 metadata records. */
+  private static final int MAX_NEW_PARTITIONS = 5_000;
+
+  private static final String OFFSETS_TOPIC = "__consumer_offsets";
   private static final String TOPIC_ID_FILE = "partition.metadata";
   private static final List<String> STATE_FILES =
       List.of(
@@ -136,7 +137,10 @@ public final class KafkaAdoption {
         topics.entrySet().stream()
             .map(
                 topic ->
-                    new NewTopic(topic.getKey(), Math.min(topic.getValue(), MAX_NEW_PARTITIONS), (short) 1)
+                    new NewTopic(
+                            topic.getKey(),
+                            Math.min(topic.getValue(), MAX_NEW_PARTITIONS),
+                            (short) 1)
                         .configs(
                             topic.getKey().equals(OFFSETS_TOPIC)
                                 ? Map.of("cleanup.policy", "compact")

@@ -19,7 +19,7 @@ import io.whence.service.call.Connection;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.Operation;
 import io.whence.service.call.RequestContext;
-import io.whence.service.lookup.EncodedMessage;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.watch.WatchLimits;
 import io.whence.service.watch.Watches;
 import java.nio.file.Path;

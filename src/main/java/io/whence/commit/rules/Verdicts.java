@@ -78,7 +78,7 @@ public final class Verdicts {
 
   private boolean judge(CommitEntry entry, EntryFacts facts, long basePosition) {
     Optional<CommittedOffset> stored = before.offset(facts.partition());
-    long storedOffset = stored.map(CommittedOffset::nextOffset).orElse(-1L);
+    long storedOffset = stored.isPresent() ? stored.get().nextOffset() : -1;
     WhenceException refusal = CommitGuards.refusal(entry, facts, stored);
     if (refusal != null) {
       results.add(new CommitResult(CommitOutcome.FAILED, storedOffset, storedOffset, refusal));
@@ -125,8 +125,8 @@ public final class Verdicts {
     return new ChangeNote(
         request.cause(),
         renewal,
-        stored.map(CommittedOffset::nextOffset).orElse(-1L),
-        stored.map(CommittedOffset::changePosition).orElse(-1L),
+        stored.isPresent() ? stored.get().nextOffset() : -1,
+        stored.isPresent() ? stored.get().changePosition() : -1,
         after.fence(),
         request.writer(),
         request.requestId());

@@ -8,7 +8,8 @@ import java.util.Optional;
  * Schedules one event loop's multi-slice tasks, one at a time and round-robin by connection. Other
  * loop work runs between slices.
  *
- * <p>A task that waits for a broker keeps its buffers and queues for the loop again, within {@link #MAX_WAITING_BYTES}. Any other task that needs I/O moves to a worker: at most {@value
+ * <p>A task that waits for a broker keeps its buffers and queues for the loop again, within {@link
+ * #MAX_WAITING_BYTES}. Any other task that needs I/O moves to a worker: at most {@value
  * #MAX_AT_WORKERS} in total and {@value #MAX_AT_WORKERS_OF_ONE} per connection. Beyond that, it
  * releases its buffers and queues to restart on a worker. Thus buffers are bounded, and in-memory
  * lookups never wait for I/O. A queued task holds its request, which {@link HeldRequests} counts,
@@ -66,7 +67,8 @@ public final class LoopQueue {
     boolean allowsWait =
         allWaitingBytes < MAX_WAITING_BYTES
             && waitingBytes.getOrDefault(work.owner(), 0L) < MAX_WAITING_BYTES / 2;
-    try { step = work.task().advance(new TimeSlice(threads.nanoClock(), allowsWait));
+    try {
+      step = work.task().advance(new TimeSlice(threads.nanoClock(), allowsWait));
     } catch (RuntimeException | Error e) {
       leaveLoop(() -> work.end(e));
       return;

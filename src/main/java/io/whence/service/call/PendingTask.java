@@ -1,12 +1,12 @@
 package io.whence.service.call;
 
-import java.util.concurrent.CompletableFuture;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
 import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +31,8 @@ final class PendingTask {
 
   private static final Runnable NOTHING = () -> {};
 
- private final AtomicReference<Runnable> release = new AtomicReference<>(NOTHING);
- private final RequestContext context;
+  private final AtomicReference<Runnable> release = new AtomicReference<>(NOTHING);
+  private final RequestContext context;
   private final long bytes;
   private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
   private volatile @Nullable Payload<?> payload;
@@ -122,10 +122,6 @@ final class PendingTask {
     release.getAndSet(NOTHING).run();
   }
 
-
-
-
-
   private void finish(Runnable afterwards) {
     if (claim()) {
       Uni.createFrom()
@@ -160,7 +156,7 @@ final class PendingTask {
     state.set(State.ENDED);
     stopListening.run();
     stopTimer.run();
- release();
+    release();
     owner().held().leave(bytes);
     if (failure == null) {
       ended.complete();

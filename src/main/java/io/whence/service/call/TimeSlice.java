@@ -12,7 +12,7 @@ public final class TimeSlice {
 
   private final LongSupplier nanoClock;
   private final long endNanos;
- private final boolean allowsWait;
+  private final boolean allowsWait;
   private int unitsUntilCheck = UNITS_PER_CHECK;
 
   public TimeSlice(LongSupplier nanoClock) {

@@ -1,12 +1,19 @@
 package io.whence.service.group;
 
-import com.google.protobuf.ByteString;
+import static io.whence.v1.CommitResult.ERROR_FIELD_NUMBER;
+import static io.whence.v1.CommitResult.OFFSET_BEFORE_FIELD_NUMBER;
+import static io.whence.v1.CommitResult.OFFSET_NOW_FIELD_NUMBER;
+import static io.whence.v1.CommitResult.OUTCOME_FIELD_NUMBER;
+import static io.whence.v1.CommitResult.PARTITION_FIELD_NUMBER;
+
 import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitResult;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
+import io.whence.service.encoding.EncodedMessage;
+import io.whence.service.encoding.MessageBytes;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.CommitOffsetResponse;
 import io.whence.v1.CommitOutcome;
@@ -16,6 +23,7 @@ import java.util.Locale;
 
 /** Restores request order to per-group commit results. Thread safety: immutable. */
 final class CommitAnswers {
+  private static final int TYPICAL_RESULT_BYTES = 48;
   private static final List<io.whence.commit.CommitOutcome> OUTCOMES =
       List.of(io.whence.commit.CommitOutcome.values());
 
@@ -32,25 +40,26 @@ final class CommitAnswers {
     this.batches = batches;
   }
 
-  /** {@code groups} has one element per batch, in order. */
-  CommitOffsetResponse response(List<GroupAnswer> groups) {
-    CommitOffsetResponse.Builder response =
-        CommitOffsetResponse.newBuilder()
-            .setSource(source)
-            .addAllWarnings(scope.groupOffsets(scope.source(source)).commitWarnings())
-            .setServerTimeMs(scope.serverTimeMs())
-            .setReplayed(groups.stream().anyMatch(GroupAnswer::replayed));
+  /** Encodes a {@link CommitOffsetResponse}. {@code groups} has one element per batch, in order. */
+  EncodedMessage response(List<GroupAnswer> groups) {
+    MessageBytes out = new MessageBytes();
+    out.text(CommitOffsetResponse.SOURCE_FIELD_NUMBER, source);
+    out.ensure(request.getEntriesCount() * TYPICAL_RESULT_BYTES);
     int[] next = new int[groups.size()];
-    ResultBuilder results = new ResultBuilder();
+    ResultWriter results = new ResultWriter(out);
     for (int i = 0; i < request.getEntriesCount(); i++) {
       int number = batches.batchOf(i);
       CommitBatches.Batch batch = batches.all().get(number);
       int at = next[number]++;
-      response.addResults(
-          results.build(
-              batch.group(), batch.entries().get(at), groups.get(number).results().get(at)));
+      results.write(batch.group(), batch.entries().get(at), groups.get(number).results().get(at));
     }
-    return response.build();
+    out.fields(
+        CommitOffsetResponse.newBuilder()
+            .setServerTimeMs(scope.serverTimeMs())
+            .setReplayed(groups.stream().anyMatch(GroupAnswer::replayed))
+            .addAllWarnings(scope.groupOffsets(scope.source(source)).commitWarnings())
+            .build());
+    return out.toMessage();
   }
 
   /** Records commit outcomes in metrics, except for a dry run. */
@@ -88,34 +97,46 @@ final class CommitAnswers {
     scope.listener().onCommits(result.name().toLowerCase(Locale.ROOT), count);
   }
 
-  /** Encodes a group or topic name once for a run of results, instead of twice per result. */
-  private static final class ResultBuilder {
-    private final io.whence.v1.CommitResult.Builder answer = io.whence.v1.CommitResult.newBuilder();
+  /** Encodes the group and topic names once for a run of results. */
+  private static final class ResultWriter {
+    private final MessageBytes out;
     private String group = "";
     private String topic = "";
+    private byte[] names = {};
 
-    io.whence.v1.CommitResult build(String groupName, CommitEntry entry, CommitResult result) {
-      if (!groupName.equals(group)) {
+    ResultWriter(MessageBytes out) {
+      this.out = out;
+    }
+
+    void write(String groupName, CommitEntry entry, CommitResult result) {
+      if (!groupName.equals(group) || !entry.partition().topic().equals(topic)) {
         group = groupName;
-        answer.setGroupBytes(ByteString.copyFromUtf8(group));
-      }
-      if (!entry.partition().topic().equals(topic)) {
         topic = entry.partition().topic();
-        answer.setTopicBytes(ByteString.copyFromUtf8(topic));
+        names =
+            io.whence.v1.CommitResult.newBuilder()
+                .setGroup(group)
+                .setTopic(topic)
+                .build()
+                .toByteArray();
       }
-      answer.setPartition(entry.partition().partition()).setOutcome(outcome(result.outcome()));
-      answer.clearOffsetBefore().clearOffsetNow().clearError();
+      int begun =
+          out.beginMessage(
+              CommitOffsetResponse.RESULTS_FIELD_NUMBER,
+              names.length + 4 * MessageBytes.MAX_NUMBER_BYTES);
+      out.copy(names);
+      out.numberUnlessZero(PARTITION_FIELD_NUMBER, entry.partition().partition());
+      out.number(OUTCOME_FIELD_NUMBER, outcome(result.outcome()).getNumber());
       if (result.before() >= 0) {
-        answer.setOffsetBefore(result.before());
+        out.number(OFFSET_BEFORE_FIELD_NUMBER, result.before());
       }
       if (result.now() >= 0) {
-        answer.setOffsetNow(result.now());
+        out.number(OFFSET_NOW_FIELD_NUMBER, result.now());
       }
       WhenceException error = result.error();
       if (error != null) {
-        answer.setError(CallErrors.partitionError(error));
+        out.message(ERROR_FIELD_NUMBER, CallErrors.partitionError(error));
       }
-      return answer.build();
+      out.endMessage(begun);
     }
   }
 

@@ -10,9 +10,9 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.source.LogSource;
 import io.whence.v1.CommitOffsetRequest;
-import io.whence.v1.CommitOffsetResponse;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -54,14 +54,15 @@ public final class CommitHandler {
     writer = request.getWriter().isEmpty() ? scope.caller().name() : request.getWriter();
   }
 
-  public static Uni<CommitOffsetResponse> commit(CommitOffsetRequest request, CallScope scope) {
+  /** Emits an encoded {@code CommitOffsetResponse}. */
+  public static Uni<EncodedMessage> commit(CommitOffsetRequest request, CallScope scope) {
     CommitBatches batches = CommitBatches.of(request, scope.limits());
     CommitHandler call = new CommitHandler(request, scope, batches);
     scope.listener().onPartitions(scope.rpc(), request.getEntriesCount());
     return call.result();
   }
 
-  private Uni<CommitOffsetResponse> result() {
+  private Uni<EncodedMessage> result() {
     List<GroupAnswer> predicted = new ArrayList<>(batches.all().size());
     List<CompletableFuture<GroupAnswer>> durable = new ArrayList<>(batches.all().size());
     boolean predictable = true;
@@ -86,7 +87,7 @@ public final class CommitHandler {
     }
     failIfAllRejected(predicted);
     // Build the response during the fsync, because the prediction usually holds.
-    CommitOffsetResponse response = answers.response(predicted);
+    EncodedMessage response = answers.response(predicted);
     return allOf(durable).map(done -> confirmedResponse(response, predicted, durable));
   }
 
@@ -96,15 +97,15 @@ public final class CommitHandler {
   }
 
   /** Builds the response when the results could not be predicted. */
-  private CommitOffsetResponse actualResponse(List<CompletableFuture<GroupAnswer>> durable) {
+  private EncodedMessage actualResponse(List<CompletableFuture<GroupAnswer>> durable) {
     List<GroupAnswer> actual = durable.stream().map(CompletableFuture::join).toList();
     failIfAllRejected(actual);
     answers.count(actual);
     return answers.response(actual);
   }
 
-  private CommitOffsetResponse confirmedResponse(
-      CommitOffsetResponse response,
+  private EncodedMessage confirmedResponse(
+      EncodedMessage response,
       List<GroupAnswer> predicted,
       List<CompletableFuture<GroupAnswer>> durable) {
     List<GroupAnswer> actual = new ArrayList<>(durable.size());

@@ -1,9 +1,9 @@
 package io.whence.service.lookup;
 
-import static io.whence.service.lookup.MessageBytes.beginShort;
-import static io.whence.service.lookup.MessageBytes.endShort;
-import static io.whence.service.lookup.MessageBytes.number;
-import static io.whence.service.lookup.MessageBytes.numberUnlessZero;
+import static io.whence.service.encoding.MessageBytes.beginShort;
+import static io.whence.service.encoding.MessageBytes.endShort;
+import static io.whence.service.encoding.MessageBytes.number;
+import static io.whence.service.encoding.MessageBytes.numberUnlessZero;
 
 import io.whence.v1.LogBounds;
 import io.whence.v1.RecordInfo;

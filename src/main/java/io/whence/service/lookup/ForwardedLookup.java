@@ -7,6 +7,7 @@ import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.SlicedTask;
 import io.whence.service.call.TimeSlice;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.routing.PeerProtos;
 import io.whence.source.LogSource;
 import io.whence.v1.peer.ForwardedTimestamps;

@@ -37,16 +37,26 @@ final class RowResolver {
   private final IsolationLevel isolation;
   private final ScanLimits scanLimits;
   private final PositionAnswer answer = new PositionAnswer();
+  private final boolean distinct;
   private @Nullable SearchBatch batch;
+  private long[] batchStalenessMs = {};
+
+  /** The rows {@code [batchStart, batchEnd)} are in the batch. */
+  private int batchStart;
+
+  private int batchEnd;
   private @Nullable BrokerFallback fallback;
 
+  /** {@code distinct} promises that no partition has two rows. */
   RowResolver(
       PartitionResolver resolver,
       CallScope scope,
       PartitionReads reads,
       TimestampResults results,
       IsolationLevel isolation,
-      ScanLimits scanLimits) {
+      ScanLimits scanLimits,
+      boolean distinct) {
+    this.distinct = distinct;
     this.resolver = resolver;
     this.scope = scope;
     this.reads = reads;
@@ -58,25 +68,44 @@ final class RowResolver {
   /** Searches the timelines of the batch of rows that starts at {@code first}. */
   void searchAhead(QueryRows query, int first, @Nullable TimestampRouter router) {
     int count = Math.min(SearchBatch.CAPACITY, query.count() - first);
+    clearBatch();
     if (count < 2 || !SearchBatch.supports(query.target().position())) {
       return;
     }
     if (batch == null) {
       batch = new SearchBatch();
+      batchStalenessMs = new long[SearchBatch.CAPACITY];
       answer.useBatch(batch);
     }
-    PartitionReads.Topic topic = query.topic();
-    for (int i = 0; i < count; i++) {
-      int partition = query.partition(first + i);
-      boolean skip =
-          topic.isOutdated(partition) || (router != null && router.forwards(query, partition));
-      try {
-        batch.set(i, skip ? null : topic.snapshot(partition));
-      } catch (RuntimeException e) {
-        return; // The lookup itself reports the failure.
+    try {
+      for (int i = 0; i < count; i++) {
+        int partition = query.partition(first + i);
+        boolean isLocal = router == null || !router.forwards(query, partition);
+        batch.set(i, isLocal ? snapshot(query.topic(), partition, i) : null);
       }
+    } catch (RuntimeException e) {
+      return; // The lookup itself reports the failure.
     }
     batch.search(count, query.target().position(), isolation);
+    batchStart = query.firstRow() + first;
+    batchEnd = batchStart + count;
+  }
+
+  /** Stores a snapshot only if the request will need it again. */
+  private @Nullable LogSnapshot snapshot(PartitionReads.Topic topic, int partition, int index) {
+    if (distinct && !topic.isDeferred(partition)) {
+      batchStalenessMs[index] = topic.currentStalenessMs(partition);
+      return topic.currentSnapshot(partition);
+    }
+    if (topic.isOutdated(partition)) {
+      return null;
+    }
+    batchStalenessMs[index] = topic.stalenessMs(partition);
+    return topic.snapshot(partition);
+  }
+
+  void clearBatch() {
+    batchEnd = batchStart;
   }
 
   /**
@@ -92,8 +121,11 @@ final class RowResolver {
       if (fallback != null && takeFromBroker(fallback, query, partition, row)) {
         return true;
       }
-      LogSnapshot log = topic.snapshot(partition);
-      answer.setBatchIndex(index % SearchBatch.CAPACITY);
+      int inBatch = index % SearchBatch.CAPACITY;
+      LogSnapshot searched =
+          batch != null && row >= batchStart && row < batchEnd ? batch.log(inBatch) : null;
+      LogSnapshot log = searched == null ? topic.snapshot(partition) : searched;
+      answer.setBatchIndex(inBatch);
       if (!resolver.resolveFromMemory(log, position, isolation, answer)) {
         if (postpone(topic, partition)) {
           return true;
@@ -104,13 +136,11 @@ final class RowResolver {
         scope.cancellation().check();
         answer.set(resolver.resolveFromLog(log, position, isolation, scope.cancellation()));
       }
-      long stalenessMs = topic.stalenessMs(partition);
-      if (!reads.isFresh(topic, partition, position, answer.outcome(), stalenessMs)
-          && !topic.defer(partition)) {
-        throw new IllegalStateException("a snapshot of a partition that does not exist");
-      }
-      // A provisional result has the staleness that a successful confirmation will give it.
-      results.set(row, partition, answer, isProvisional(topic, partition) ? 0 : stalenessMs);
+      store(
+          query,
+          partition,
+          row,
+          searched == null ? topic.stalenessMs(partition) : batchStalenessMs[inBatch]);
     } catch (RuntimeException e) {
       if (!postpone(topic, partition)
           && (!reads.canFallBack(e) || !deferToBroker(query, partition))) {
@@ -119,6 +149,16 @@ final class RowResolver {
       slice.checkNext();
     }
     return true;
+  }
+
+  private void store(QueryRows query, int partition, int row, long stalenessMs) {
+    PartitionReads.Topic topic = query.topic();
+    if (!reads.isFresh(topic, partition, query.target().position(), answer.outcome(), stalenessMs)
+        && !topic.defer(partition)) {
+      throw new IllegalStateException("a snapshot of a partition that does not exist");
+    }
+    // A provisional result has the staleness that a successful confirmation will give it.
+    results.set(row, partition, answer, isProvisional(topic, partition) ? 0 : stalenessMs);
   }
 
   /** A provisional result is not worth reading a file or reporting a failure. */

@@ -1,9 +1,9 @@
 package io.whence.service.lookup;
 
-import static io.whence.service.lookup.MessageBytes.beginShort;
-import static io.whence.service.lookup.MessageBytes.endShort;
-import static io.whence.service.lookup.MessageBytes.number;
-import static io.whence.service.lookup.MessageBytes.numberUnlessZero;
+import static io.whence.service.encoding.MessageBytes.beginShort;
+import static io.whence.service.encoding.MessageBytes.endShort;
+import static io.whence.service.encoding.MessageBytes.number;
+import static io.whence.service.encoding.MessageBytes.numberUnlessZero;
 import static io.whence.service.lookup.TimestampResults.BOUNDARY_OFFSET;
 import static io.whence.service.lookup.TimestampResults.END_OFFSET;
 import static io.whence.service.lookup.TimestampResults.LEADER_EPOCH;
@@ -20,6 +20,8 @@ import static io.whence.service.lookup.TimestampResults.TIMESTAMP_TYPE;
 import static io.whence.service.lookup.TimestampResults.WIDTH;
 
 import io.whence.model.Position;
+import io.whence.service.encoding.EncodedMessage;
+import io.whence.service.encoding.MessageBytes;
 import io.whence.service.request.Target;
 import io.whence.v1.IndexedBound;
 import io.whence.v1.IndexedError;

@@ -10,6 +10,7 @@ import io.whence.service.call.CallScope;
 import io.whence.service.call.Overload;
 import io.whence.service.call.SlicedTask;
 import io.whence.service.call.TimeSlice;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.Protos;
@@ -38,7 +39,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
    */
   static final int LARGE = 256;
 
- private static final int MAX_CONFIRMED_ON_LOOP = 2_048;
+  private static final int MAX_CONFIRMED_ON_LOOP = 2_048;
 
   /** The result, snapshot, encoded answer and confirmation of one partition. */
   private static final long BYTES_PER_ROW = 256;
@@ -257,7 +258,15 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     reads().useTable(space().snapshots(), queries.partitionCount());
     Cluster cluster = scope.peers().cluster(reads().source()).orElse(null);
     router = cluster == null ? null : new TimestampRouter(cluster, reads());
-    rows = new RowResolver(resolver, scope, reads(), space().results(), isolation, scanLimits);
+    rows =
+        new RowResolver(
+            resolver,
+            scope,
+            reads(),
+            space().results(),
+            isolation,
+            scanLimits,
+            queries.areDistinct(reads()));
     beginPass(reads().usesBrokers() ? Pass.ANTICIPATE : Pass.RESOLVE);
     return true;
   }
@@ -270,6 +279,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
 
   private void beginPass(Pass next) {
     pass = next;
+    rows().clearBatch();
     writer = null;
     nextQuery = 0;
     nextIndex = 0;
@@ -338,7 +348,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         if (!rows().resolve(query, nextIndex, onWorker, slice)) {
           return Step.NEEDS_IO;
         }
-      } else if (topic.isDeferred(partition) && results.message(query.firstRow() + nextIndex) == null) {
+      } else if (topic.isDeferred(partition)
+          && results.message(query.firstRow() + nextIndex) == null) {
         results.setStalenessMs(query.firstRow() + nextIndex, topic.stalenessMs(partition));
       }
     }

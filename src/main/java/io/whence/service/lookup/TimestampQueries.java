@@ -35,6 +35,7 @@ final class TimestampQueries {
   private int rowCount;
   private int validated;
   private int counted;
+  private boolean ascending = true;
 
   TimestampQueries(ResolveTimestampRequest request, CallScope scope) {
     this.scope = scope;
@@ -87,6 +88,11 @@ final class TimestampQueries {
     return budget.taken();
   }
 
+  /** Returns true only if no partition occurs twice. Call it after {@link #countPartitions}. */
+  boolean areDistinct(PartitionReads reads) {
+    return ascending && reads.topicCount() == queries.size();
+  }
+
   /** Returns a query's rows. The first call for each query must be in request order. */
   QueryRows rows(int index, PartitionReads reads) {
     if (index == planned.size()) {
@@ -116,8 +122,9 @@ final class TimestampQueries {
   }
 
   /** Reads by index, because the list accessor boxes every number. */
-  private static void requirePartitions(TimestampQuery query, FieldPath field) {
+  private void requirePartitions(TimestampQuery query, FieldPath field) {
     for (int i = 0; i < query.getPartitionsCount(); i++) {
+      ascending &= i == 0 || query.getPartitions(i - 1) < query.getPartitions(i);
       if (query.getPartitions(i) < 0) {
         QueryChecks.requirePartition(query.getPartitions(i), field.child("partitions", i));
       }

@@ -1,13 +1,15 @@
 package io.whence.service.lookup;
 
-import static io.whence.service.lookup.MessageBytes.beginShort;
-import static io.whence.service.lookup.MessageBytes.endShort;
-import static io.whence.service.lookup.MessageBytes.number;
-import static io.whence.service.lookup.MessageBytes.numberUnlessZero;
+import static io.whence.service.encoding.MessageBytes.beginShort;
+import static io.whence.service.encoding.MessageBytes.endShort;
+import static io.whence.service.encoding.MessageBytes.number;
+import static io.whence.service.encoding.MessageBytes.numberUnlessZero;
 
 import io.whence.model.RecordStamp;
 import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
+import io.whence.service.encoding.EncodedMessage;
+import io.whence.service.encoding.MessageBytes;
 import io.whence.service.request.Protos;
 import io.whence.v1.OffsetRange;
 import io.whence.v1.PartitionError;
@@ -118,6 +120,6 @@ final class WindowEncoder {
   }
 
   EncodedMessage response() {
-    return new EncodedMessage(out.array(), 0, out.position());
+    return out.toMessage();
   }
 }

@@ -5,6 +5,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TimeWindow;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.Protos;

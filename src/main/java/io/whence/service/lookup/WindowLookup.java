@@ -10,6 +10,7 @@ import io.whence.model.WindowResolution;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.request.AnswerTally;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;

@@ -3,6 +3,7 @@ package io.whence.service.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.smallrye.mutiny.unchecked.Unchecked;
 import io.whence.commit.CommitReply;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
@@ -182,7 +183,7 @@ class CommitHandlerTest {
   @Test
   void request_handedOnWhole() {
     ScriptedGroups groups = new ScriptedGroups(Map.of(), this::taken);
-    CompletableFuture<CommitOffsetResponse> unused =
+    var unused =
         CommitHandler.commit(
                 twoGroups().toBuilder().setRequestId("r").setWriter("w").build(),
                 groups.scope("CommitOffset", CallListener.NOOP))
@@ -214,6 +215,7 @@ class CommitHandlerTest {
           }
         };
     return CommitHandler.commit(request, groups.scope("CommitOffset", counting))
+        .map(Unchecked.function(encoded -> CommitOffsetResponse.parseFrom(encoded.buffer())))
         .subscribeAsCompletionStage();
   }
 

@@ -2,7 +2,6 @@ package io.whence.service.lookup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.v1.EarliestPosition;
 import io.grpc.Context;
 import io.whence.grpc.GrpcCalls;
 import io.whence.grpc.KeptAnswers;
@@ -13,7 +12,9 @@ import io.whence.model.WhenceException;
 import io.whence.resolve.LogResolver;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.testkit.ProbedSource;
+import io.whence.v1.EarliestPosition;
 import io.whence.v1.Outcome;
 import io.whence.v1.Position;
 import io.whence.v1.ResolveTimestampRequest;
@@ -173,7 +174,9 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
     clients.forEach(client -> connection.run(() -> send(client, atOrBefore("wide"))));
 
     assertThat(logs.confirmations).as("the other calls have not contacted a leader").isEqualTo(17);
-    roundTrip.complete(null); loop.runTurns(); assertThat(clients).filteredOn(client -> client.completed).hasSize(17);
+    roundTrip.complete(null);
+    loop.runTurns();
+    assertThat(clients).filteredOn(client -> client.completed).hasSize(17);
     loop.runAll();
 
     assertThat(clients).extracting(KeptAnswers::status).containsOnly("OK");
@@ -181,7 +184,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
         .extracting(client -> client.messages.get(0))
         .containsOnly(clients.get(0).messages.get(0));
     connection.run(() -> send(answers, atOrBefore("wide")));
- assertThat(answers.status()).as("the budget is free again").isEqualTo("OK");
+    assertThat(answers.status()).as("the budget is free again").isEqualTo("OK");
   }
 
   @Test

@@ -32,7 +32,7 @@ public final class SharedLogs extends GivenSource {
   private @Nullable Brokers brokers;
 
   int topicLookups;
- int confirmations;
+  int confirmations;
 
   /** If set, confirmations wait for it. */
   @Nullable CompletableFuture<Void> roundTrip;
@@ -81,7 +81,7 @@ public final class SharedLogs extends GivenSource {
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
     confirmations++;
- Leaders asked = Objects.requireNonNull(leaders);
+    Leaders asked = Objects.requireNonNull(leaders);
     CompletableFuture<Void> response = roundTrip;
     return response == null
         ? Uni.createFrom().item(asked.follow(partitions))

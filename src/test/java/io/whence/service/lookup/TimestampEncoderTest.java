@@ -15,6 +15,7 @@ import io.whence.model.TimestampType;
 import io.whence.model.WhenceException;
 import io.whence.resolve.PositionAnswer;
 import io.whence.service.call.CallErrors;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.request.Target;
 import io.whence.v1.BoundedResult;
 import io.whence.v1.PartitionError;

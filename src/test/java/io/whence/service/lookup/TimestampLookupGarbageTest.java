@@ -11,6 +11,7 @@ import io.whence.service.call.CallListener;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.HandLoop;
 import io.whence.service.call.OpenSources;
+import io.whence.service.encoding.EncodedMessage;
 import io.whence.source.SourceCatalog;
 import io.whence.testkit.ProbedSource;
 import io.whence.v1.Position;

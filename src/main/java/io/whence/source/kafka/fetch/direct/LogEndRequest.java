@@ -26,8 +26,8 @@ final class LogEndRequest {
   private @Nullable Share current;
 
   /**
-   * {@code epochs} holds each listed partition's leader epoch plus {@value #EPOCH_BIAS}, and 0 for the
-   * others. Kafka rejects a partition that is listed twice.
+   * {@code epochs} holds each listed partition's leader epoch plus {@value #EPOCH_BIAS}, and 0 for
+   * the others. Kafka rejects a partition that is listed twice.
    */
   private static final class Topic {
     private final List<Share> shares = new ArrayList<>(1);

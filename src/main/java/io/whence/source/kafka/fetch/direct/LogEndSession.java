@@ -34,7 +34,7 @@ final class LogEndSession {
   private int metadataVersion;
   private long nextExpiryMs = BrokerClient.nowMs() + TOPIC_IDLE_MS;
   private boolean hasNewTopics;
- private boolean idle;
+  private boolean idle;
 
   /** The leaders of a topic's partitions, by partition number. */
   private static final class Topic {

@@ -1,4 +1,4 @@
-package io.whence.service.lookup;
+package io.whence.service.encoding;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
@@ -15,9 +15,9 @@ import java.util.Arrays;
  * Writes protobuf fields to a reusable, growing buffer. Numeric writes do not check capacity, so
  * call {@link #ensure} first. Thread safety: single-writer.
  */
-final class MessageBytes {
+public final class MessageBytes {
   /** The maximum size of a tag and a varint, for field numbers below 16. */
-  static final int MAX_NUMBER_BYTES = 1 + 10;
+  public static final int MAX_NUMBER_BYTES = 1 + 10;
 
   private static final int INITIAL_BYTES = 4096;
   private static final int LENGTH_BYTES = 5;
@@ -31,19 +31,24 @@ final class MessageBytes {
   private byte[] bytes = new byte[INITIAL_BYTES];
   private int position;
 
-  byte[] array() {
+  public byte[] array() {
     return bytes;
   }
 
-  int position() {
+  public int position() {
     return position;
   }
 
-  void moveTo(int newPosition) {
+  public void moveTo(int newPosition) {
     position = newPosition;
   }
 
-  void ensure(int extraBytes) {
+  /** Wraps everything written so far, without a copy. */
+  public EncodedMessage toMessage() {
+    return new EncodedMessage(bytes, 0, position);
+  }
+
+  public void ensure(int extraBytes) {
     if (bytes.length - position < extraBytes) {
       int needed = Math.addExact(position, extraBytes);
       // Double, up to the maximum array size.
@@ -53,29 +58,29 @@ final class MessageBytes {
   }
 
   /** Writes a field with explicit presence. */
-  void number(int field, long value) {
+  public void number(int field, long value) {
     position = number(bytes, position, field, value);
   }
 
   /** Writes a field with implicit presence. */
-  void numberUnlessZero(int field, long value) {
+  public void numberUnlessZero(int field, long value) {
     if (value != 0) {
       number(field, value);
     }
   }
 
   /** Writes a field at a position that the caller keeps in a register, and returns the next one. */
-  static int number(byte[] to, int at, int field, long value) {
+  public static int number(byte[] to, int at, int field, long value) {
     to[at] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
     return varint(to, at + 1, value);
   }
 
-  static int numberUnlessZero(byte[] to, int at, int field, long value) {
+  public static int numberUnlessZero(byte[] to, int at, int field, long value) {
     return value == 0 ? at : number(to, at, field, value);
   }
 
   /** Like {@link #numberUnlessZero}, but preserves the bytes after the field. */
-  void insertNumberUnlessZero(int field, long value) {
+  public void insertNumberUnlessZero(int field, long value) {
     if (value != 0) {
       bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_VARINT);
       position = exactVarint(bytes, position, value);
@@ -83,7 +88,7 @@ final class MessageBytes {
   }
 
   /** Writes a string unless it is empty. Grows the buffer. */
-  void text(int field, String text) {
+  public void text(int field, String text) {
     if (!text.isEmpty()) {
       byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
       ensure(1 + LENGTH_BYTES + utf8.length);
@@ -94,14 +99,14 @@ final class MessageBytes {
   }
 
   /** Writes a message. Grows the buffer. */
-  void message(int field, MessageLite message) {
+  public void message(int field, MessageLite message) {
     ensure(1 + LENGTH_BYTES);
     lengthDelimited(field, message.getSerializedSize());
     fields(message);
   }
 
   /** Writes the content of a message. Grows the buffer. */
-  void fields(MessageLite message) {
+  public void fields(MessageLite message) {
     int size = message.getSerializedSize();
     ensure(size);
     try {
@@ -112,17 +117,24 @@ final class MessageBytes {
     position += size;
   }
 
+  /** Writes fields that are already encoded. */
+  public void copy(byte[] fields) {
+    System.arraycopy(fields, 0, bytes, position, fields.length);
+    position += fields.length;
+  }
+
   /** Begins a nested message that is usually shorter than 128 bytes. Grows the buffer. */
-  int beginMessage(int field, int maxBytes) {
+  public int beginMessage(int field, int maxBytes) {
     ensure(1 + LENGTH_BYTES + maxBytes);
     position = beginShort(bytes, position, field);
     return position;
   }
 
-  void endMessage(int begun) {
+  public void endMessage(int begun) {
     int length = position - begun;
     int extra = varintBytes(length) - 1;
     if (extra > 0) {
+      ensure(extra);
       System.arraycopy(bytes, begun, bytes, begun + extra, length);
       position += extra;
     }
@@ -130,23 +142,23 @@ final class MessageBytes {
   }
 
   /** Writes a tag and a length prefix. */
-  void lengthDelimited(int field, int length) {
+  public void lengthDelimited(int field, int length) {
     bytes[position++] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
     position = exactVarint(bytes, position, length);
   }
 
   /** Begins a nested message of less than 128 bytes, and returns the position of its content. */
-  static int beginShort(byte[] to, int at, int field) {
+  public static int beginShort(byte[] to, int at, int field) {
     to[at] = (byte) ((field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED);
     return at + 2;
   }
 
-  static void endShort(byte[] to, int begun, int end) {
+  public static void endShort(byte[] to, int begun, int end) {
     to[begun - 1] = (byte) (end - begun);
   }
 
   /** Begins a length-delimited field of any size. Grows the buffer. */
-  int beginLong(int field) {
+  public int beginLong(int field) {
     ensure(1 + LENGTH_BYTES);
     lengthDelimited(field, 0);
     position += LENGTH_BYTES - 1;
@@ -154,7 +166,7 @@ final class MessageBytes {
   }
 
   /** Writes the length, and moves the content over the reserved bytes that it did not need. */
-  void endLong(int begun) {
+  public void endLong(int begun) {
     int length = position - begun;
     position = exactVarint(bytes, begun - LENGTH_BYTES, length);
     System.arraycopy(bytes, begun, bytes, position, length);
@@ -162,7 +174,7 @@ final class MessageBytes {
   }
 
   /** Writes {@code count} values, {@code stride} apart, as a packed field. Grows the buffer. */
-  void packed(int field, long[] values, int first, int stride, int count, boolean zigZag) {
+  public void packed(int field, long[] values, int first, int stride, int count, boolean zigZag) {
     int begun = beginLong(field);
     ensure(count * MAX_NUMBER_BYTES);
     // Most columns hold one small value throughout.
@@ -222,7 +234,7 @@ final class MessageBytes {
   }
 
   /** Returns how many bytes a number takes without its tag. */
-  static int varintBytes(long value) {
+  public static int varintBytes(long value) {
     return CodedOutputStream.computeUInt64SizeNoTag(value);
   }
 }

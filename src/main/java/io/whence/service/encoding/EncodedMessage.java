@@ -1,4 +1,4 @@
-package io.whence.service.lookup;
+package io.whence.service.encoding;
 
 import java.nio.ByteBuffer;
 
@@ -9,7 +9,7 @@ public final class EncodedMessage implements AutoCloseable {
   private final int length;
   private Runnable release = () -> {};
 
-  EncodedMessage(byte[] bytes, int offset, int length) {
+  public EncodedMessage(byte[] bytes, int offset, int length) {
     this.bytes = bytes;
     this.offset = offset;
     this.length = length;
@@ -28,7 +28,7 @@ public final class EncodedMessage implements AutoCloseable {
     return ByteBuffer.wrap(bytes, offset, length);
   }
 
-  EncodedMessage onClose(Runnable action) {
+  public EncodedMessage onClose(Runnable action) {
     release = action;
     return this;
   }
