@@ -200,6 +200,30 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   }
 
   @Test
+  void repeatedPartition_usesOneSnapshot_evenAcrossBatches() {
+    List<LogSnapshot> growing = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      replicate(0, T + 1);
+      growing.add(replicas[0]);
+    }
+    logs.put("growing", 2, partition -> growing.remove(0));
+
+    send(answers, query("growing", new int[40]));
+    KeptAnswers twoQueries = new KeptAnswers();
+    send(twoQueries, query("growing"), query("growing"));
+
+    assertThat(endOffsets(0)).hasSize(40).containsOnly(endOffsets(0).get(0));
+    answers.messages.set(0, twoQueries.messages.get(0));
+    assertThat(endOffsets(0)).isEqualTo(endOffsets(1));
+  }
+
+  private List<Long> endOffsets(int query) {
+    return response().getResults(query).getAnswersList().stream()
+        .map(answer -> answer.getBounds().getEndOffset())
+        .toList();
+  }
+
+  @Test
   void lookupThatNeedsAFile_keepsItsConfirmation_andThenMovesToAWorker() {
     logs.put("files", 1, partition -> onDisk);
     TimestampQuery earliest =

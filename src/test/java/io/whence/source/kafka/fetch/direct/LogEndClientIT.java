@@ -48,7 +48,7 @@ class LogEndClientIT {
         assertThat(list(id, 1, 0)).as("a newer leader is known").containsExactly(DECLINED);
         assertThat(list(new TopicId(new UUID(1, 2)), 0, 0)).containsExactly(DECLINED);
         seesEveryAcknowledgedRecord(producer);
-        // A serialized request is reused only for the same partitions.
+        // Each entry gets the end of its own partition, in any order.
         await()
             .atMost(LIMIT)
             .until(
