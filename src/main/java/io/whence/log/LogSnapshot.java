@@ -209,8 +209,7 @@ public final class LogSnapshot {
   /** Returns false if the summaries in memory show that no record is at or after a time. */
   public boolean mayReach(long timestampMs, IsolationLevel isolation) {
     TimelineSearch search = timelines(isolation);
-    return timestampMs == Long.MIN_VALUE
-        || (logStartOffset < highWatermark && (search == null || search.mayReach(timestampMs)));
+    return logStartOffset < highWatermark && (search == null || search.mayReach(timestampMs));
   }
 
   /** Returns the damage that was found, by offset. */

@@ -227,13 +227,12 @@ public final class PartitionReads {
       Topic topic, int[] partitions, int count, Position position, IsolationLevel isolation) {
     PartitionLogs logs = topic.logs;
     boolean always = alwaysConfirms(position);
-    long targetMs =
-        position instanceof Position.AtOrAfter after ? after.targetTimestampMs() : Long.MIN_VALUE;
+
     for (int i = 0; logs != null && i < count; i++) {
       LogSnapshot log = always ? null : logs.peek(partitions[i]);
       if (log == null
-          || !log.mayReach(targetMs, isolation)
-          || mayNeedHead(log, targetMs)
+          || (position instanceof Position.AtOrAfter after
+              && mayMiss(log, after.targetTimestampMs(), isolation))
           || (maxStalenessMs != ANY_STALENESS
               && isTooStale(logs.stalenessMs(partitions[i], sourceStalenessMs)))) {
         topic.defer(partitions[i]);
@@ -241,9 +240,10 @@ public final class PartitionReads {
     }
   }
 
-  private static boolean mayNeedHead(LogSnapshot log, long targetMs) {
+  /** Returns whether the first record at or after a time may be outside the replica. */
+  private static boolean mayMiss(LogSnapshot log, long targetMs, IsolationLevel isolation) {
     UnfollowedHead head = log.head();
-    return head != null && targetMs != Long.MIN_VALUE && head.mayHave(targetMs);
+    return !log.mayReach(targetMs, isolation) || (head != null && head.mayHave(targetMs));
   }
 
   /**
@@ -518,7 +518,6 @@ public final class PartitionReads {
       int slot = table.slot(number, partition);
       LogSnapshot snapshot = table.get(slot);
       if (snapshot == null) {
-
         table.setStalenessMs(slot, currentStalenessMs(partition));
         snapshot = currentSnapshot(partition);
         table.set(slot, number, partition, snapshot);

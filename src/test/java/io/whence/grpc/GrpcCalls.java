@@ -104,7 +104,7 @@ public final class GrpcCalls {
         listener,
         AccessControl.NONE.authorize(request).join(),
         Peers.NONE,
-        Runnable::run);
+        HandLoop::new);
   }
 
   public static InputStream bytes(EncodedMessage message) {

@@ -13,14 +13,14 @@ import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
 import io.whence.source.SourceWriter;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * What the dispatcher gives an operation's handler. Thread safety: immutable.
  *
  * @param rpc the method name
  * @param serverTimeMs the server's clock when the request arrived, in epoch milliseconds
- * @param loop the event loop on which the request arrived
+ * @param currentLoop see {@link CallThreads}
  */
 public record CallScope(
     String rpc,
@@ -32,7 +32,7 @@ public record CallScope(
     CallListener listener,
     CallAccess access,
     Peers peers,
-    Executor loop) {
+    Supplier<EventLoop> currentLoop) {
   public Caller caller() {
     return context.caller();
   }

@@ -237,7 +237,7 @@ public final class Dispatcher {
         peer == null ? context.caller().trace().decorate(listener) : listener.faultsOnly(),
         access,
         peer == null ? peers : Peers.NONE,
-        threads.currentLoop().get());
+        threads.currentLoop());
   }
 
   private static <Q, R> Uni<R> runOnWorker(

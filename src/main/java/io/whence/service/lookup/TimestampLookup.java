@@ -185,7 +185,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   @Override
   public CompletableFuture<?> awaited() {
     BrokerWait wait = scope.brokerWait();
-    return reads().confirmDeferred(onWorker ? wait : wait.resumingOn(scope.loop()));
+    return reads().confirmDeferred(onWorker ? wait : wait.resumingOn(scope.currentLoop().get()));
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,9 @@ public final class LeaderResponses {
   }
 
   static WhenceException failed(ClusterPartition partition, String api, Throwable cause) {
+    if (cause instanceof TimeoutException || cause.getCause() instanceof TimeoutException) {
+      return timedOut(partition, api);
+    }
     FetchFault fault = LeaderFailures.of(cause);
     return partition.failure(
         fault.reason(), "could not be queried with " + api + ": " + fault.message());
