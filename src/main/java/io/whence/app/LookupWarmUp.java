@@ -27,7 +27,10 @@ import io.whence.source.SourceHealth;
 import io.whence.source.TopicInfo;
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -51,6 +54,7 @@ final class LookupWarmUp {
 
   private static final int MAX_PARTITIONS = 500;
   private static final int CALLS = 3_000;
+  private static final Duration COMPILER_IDLE = Duration.ofMillis(400);
 
   private final PreloadConfig config;
   private final Sources sources;
@@ -172,6 +176,7 @@ final class LookupWarmUp {
       for (; calls < CALLS && sources.isServing() && !deadline().isOver(); calls++) {
         server.resolve(topic.source.name(), topic.name, topic.partitions, newestMs, calls);
       }
+      awaitCompiler();
       LOG.infof(
           "lookup warm-up finished: calls=%d ms=%d",
           calls, (System.nanoTime() - began) / 1_000_000);
@@ -179,6 +184,21 @@ final class LookupWarmUp {
       LOG.infof("lookup warm-up skipped: %s", e);
     } finally {
       done = true;
+    }
+  }
+
+  /** The calls leave methods in the JIT compiler's queue, which would compete with the clients. */
+  private void awaitCompiler() {
+    CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+    if (compiler == null || !compiler.isCompilationTimeMonitoringSupported()) {
+      return;
+    }
+    long beforeMs = -1;
+    while (compiler.getTotalCompilationTime() != beforeMs
+        && sources.isServing()
+        && !deadline().isOver()) {
+      beforeMs = compiler.getTotalCompilationTime();
+      deadline().pause(COMPILER_IDLE.toNanos());
     }
   }
 }

@@ -32,6 +32,14 @@ record RecordTail(
     return record;
   }
 
+  /** Returns a time that no record precedes. */
+  long lowerBoundMs() {
+    if (count == 0) {
+      return Long.MAX_VALUE;
+    }
+    return ordered ? timestampMs[0] : Long.MIN_VALUE;
+  }
+
   /** Returns the last record at or before a time; -1 if there is none. */
   int lastAtOrBefore(long ms) {
     if (ordered && ms < Long.MAX_VALUE) {

@@ -40,6 +40,9 @@ public final class SegmentTimeline {
 
   private final boolean ordered;
 
+  /** No record of the tail is earlier, so that most searches need not touch it. */
+  private final long tailFromMs;
+
   SegmentTimeline(List<Timeline> parts, RecordTail tail) {
     this.parts = parts.stream().filter(part -> !part.isEmpty()).toArray(Timeline[]::new);
     this.tail = tail;
@@ -58,6 +61,7 @@ public final class SegmentTimeline {
     this.commonEpoch = uniform ? first.leaderEpoch(0) : -1;
     this.countsBefore = countParts();
     this.ordered = tailContinuesOrder();
+    this.tailFromMs = tail.lowerBoundMs();
   }
 
   private SegmentTimeline(SegmentTimeline grown, RecordTail tail) {
@@ -70,6 +74,7 @@ public final class SegmentTimeline {
     this.commonEpoch = grown.commonEpoch;
     this.countsBefore = grown.countsBefore;
     this.ordered = tailContinuesOrder();
+    this.tailFromMs = tail.lowerBoundMs();
   }
 
   private long[] countParts() {
@@ -183,7 +188,8 @@ public final class SegmentTimeline {
 
   /** Returns the part that holds the last record at or before a time, or -1 if no part does. */
   int lastPartReaching(long timestampMs) {
-    int i = tail.lastAtOrBefore(timestampMs) >= 0 ? -1 : minMs.length - 1;
+    int i =
+        timestampMs >= tailFromMs && tail.lastAtOrBefore(timestampMs) >= 0 ? -1 : minMs.length - 1;
     while (i >= 0 && minMs[i] > timestampMs) {
       i--;
     }
@@ -195,7 +201,7 @@ public final class SegmentTimeline {
   }
 
   Steps descending(int part) {
-    return parts[part].descending();
+    return ordered ? ascending[part] : parts[part].descending();
   }
 
   /** Reads a row of a part's ascending staircase. */
@@ -205,7 +211,11 @@ public final class SegmentTimeline {
   }
 
   boolean readDescending(int part, int row, TimelineHit hit) {
-    hit.set(parts[part].descendingOffset(row), parts[part].descendingMs(row));
+    Steps steps = descending(part);
+    boolean isInnerRun = ordered && row + 1 < steps.rowCount();
+    hit.set(
+        isInnerRun ? Timeline.lastOffsetOfRun(steps, row) : parts[part].descendingOffset(row),
+        steps.value(row, Steps.TIMESTAMP));
     return setMarks(part, hit);
   }
 

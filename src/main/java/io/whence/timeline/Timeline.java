@@ -248,9 +248,12 @@ final class Timeline {
     if (descending != null) {
       return descending.value(row, Steps.OFFSET);
     }
-    return row == ascending.rowCount() - 1
-        ? figures.lastOffset()
-        : ascending.value(row + 1, Steps.OFFSET) - 1 - ascending.value(row, Columns.GAP);
+    return row == ascending.rowCount() - 1 ? figures.lastOffset() : lastOffsetOfRun(ascending, row);
+  }
+
+  /** Applies to every run of an ordered timeline but the last. */
+  static long lastOffsetOfRun(Steps runs, int row) {
+    return runs.value(row + 1, Steps.OFFSET) - 1 - runs.value(row, Columns.GAP);
   }
 
   /** Returns whether a record of this timeline follows the one of a row of the descending one. */

@@ -109,7 +109,7 @@ public final class CatchUp {
     if (fault != null) {
       fail(pending.replicas.apply(partition), fault.reason(), NOT_NOW + fault.message());
     } else if (state.isCaughtUp()) {
-      FetchedBounds bounds = Objects.requireNonNull(state.bounds, "a Fetch response");
+      FetchedBounds bounds = Objects.requireNonNull(state.bounds(), "a Fetch response");
       int entry = pending.batch.add(partition, bounds.leaderEpoch());
       pending.states[entry] = state;
       pending.knownEnds[entry] = bounds.highWatermark();

@@ -137,7 +137,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Returns what its leader has told last; empty if it has told nothing since the start. */
   public Optional<FetchedBounds> bounds() {
-    return Optional.ofNullable(state.bounds);
+    return Optional.ofNullable(state.bounds());
   }
 
   public Fetched fetchedSoFar() {
@@ -217,7 +217,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   private String progress() {
-    FetchedBounds known = state.bounds;
+    FetchedBounds known = state.bounds();
     FetchFault now = state.fault;
     if (now != null) {
       return ": " + now.message();
@@ -312,7 +312,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   private void confirmed(FetchedBounds seen) {
-    state.bounds = seen;
+    state.setBounds(seen);
     backlogEnd = Math.min(backlogEnd, seen.highWatermark());
     throttled = false;
     state.fault = null;
@@ -360,7 +360,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void failed(FetchFault newFault) {
-    if (state.bounds == null && newFault.reason() == ErrorReason.UNKNOWN_PARTITION) {
+    if (state.bounds() == null && newFault.reason() == ErrorReason.UNKNOWN_PARTITION) {
       return; // The partition is newer than the fetcher's metadata, so it is merely not ready.
     }
     if (state.fault == null) {

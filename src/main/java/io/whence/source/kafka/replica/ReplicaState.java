@@ -34,15 +34,33 @@ final class ReplicaState {
   volatile @Nullable FetchFault fault;
 
   /** The leader's bounds in the last Fetch response. */
-  volatile @Nullable FetchedBounds bounds;
+  private volatile @Nullable FetchedBounds bounds;
+
+  // Copies from the snapshot and the bounds, which save a confirmation two cache misses.
+  private volatile long endOffset;
+  private volatile int leaderEpoch = Integer.MIN_VALUE;
 
   ReplicaState(LogSnapshot snapshot, Duration maxStaleness) {
     this.snapshot = snapshot;
+    this.endOffset = snapshot.highWatermark();
     this.maxStalenessMs = maxStaleness.toMillis();
   }
 
+  /** {@code endOffset} never exceeds the end of {@code snapshot}. */
   void publish(LogSnapshot newest) {
+    long end = Math.min(endOffset, newest.highWatermark());
+    endOffset = end;
     snapshot = newest;
+    endOffset = newest.highWatermark();
+  }
+
+  @Nullable FetchedBounds bounds() {
+    return bounds;
+  }
+
+  void setBounds(FetchedBounds newest) {
+    bounds = newest;
+    leaderEpoch = newest.leaderEpoch();
   }
 
   /** Returns the newest snapshot, however stale, or null if the replica has not caught up. */
@@ -65,11 +83,8 @@ final class ReplicaState {
   }
 
   /** Returns whether the log reaches a leader's end. Offsets of an earlier epoch prove nothing. */
-  boolean hasReached(long endOffset, int leaderEpoch) {
-    FetchedBounds seen = bounds;
-    return seen != null
-        && seen.leaderEpoch() >= leaderEpoch
-        && snapshot.highWatermark() >= endOffset;
+  boolean hasReached(long leaderEnd, int epoch) {
+    return leaderEpoch >= epoch && endOffset >= leaderEnd;
   }
 
   /** Counts the truncations and restarts of the log, including one that is about to happen. */

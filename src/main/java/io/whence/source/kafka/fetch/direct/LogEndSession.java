@@ -126,6 +126,7 @@ final class LogEndSession {
 
   private final class Broker {
     private final Node node;
+    private final LogEndRequest.Cache cache = new LogEndRequest.Cache();
     private @Nullable LogEndRequest next;
     private @Nullable LogEndRequest inFlight;
     private long sentMs;
@@ -154,7 +155,10 @@ final class LogEndSession {
           inFlight = request;
           sentMs = nowMs;
           client.send(
-              node, request.build(timeoutMs), timeoutMs, response -> received(request, response));
+              node,
+              request.build(timeoutMs, cache),
+              timeoutMs,
+              response -> received(request, response));
         } else {
           declineAll();
         }
