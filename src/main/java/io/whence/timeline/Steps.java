@@ -200,11 +200,7 @@ final class Steps {
    */
   int lastFrameBefore(long timestampMs) {
     if (frameCount <= FEW_FRAMES) {
-      int last = -1;
-      for (int frame = 0; frame < frameCount; frame++) {
-        last += (int) ((frameMs(frame) - Math.max(timestampMs, 0)) >>> (Long.SIZE - 1));
-      }
-      return last;
+      return countFramesBefore(timestampMs) - 1;
     }
     if (frameMs(0) >= timestampMs) {
       return -1;
@@ -238,6 +234,15 @@ final class Steps {
       }
     }
     return low;
+  }
+
+  /** Scans the directory without branching on a timestamp. */
+  private int countFramesBefore(long timestampMs) {
+    int count = 0;
+    for (int frame = 0; frame < frameCount; frame++) {
+      count += (int) ((frameMs(frame) - Math.max(timestampMs, 0)) >>> (Long.SIZE - 1));
+    }
+    return count;
   }
 
   long value(int row, int column) {
