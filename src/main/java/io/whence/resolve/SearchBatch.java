@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * wherever this finds none. Thread safety: single-writer.
  */
 public final class SearchBatch {
-  /** More would evict each other from the L1 cache. */
+  /** Small, so that the logs of a batch stay in the CPU cache until they are resolved. */
   public static final int CAPACITY = 32;
 
   private final @Nullable LogSnapshot[] logs = new LogSnapshot[CAPACITY];
