@@ -10,6 +10,8 @@ import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
+import io.whence.timeline.SegmentTimeline;
+import io.whence.timeline.TimelineHit;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,13 @@ import org.jspecify.annotations.Nullable;
  * together, and the log start is never above the end (I3). Thread safety: immutable.
  */
 public final class LogSnapshot {
+  // A batch lookup in the active segment reads only the bounds and these copies from the timelines,
+  // which saves it three cache misses per partition.
+  private final @Nullable SegmentTimeline active;
+  private final long maxMs;
+  private final long activeAfterMs;
+  private final long activeMinMs;
+
   /** All segments but the last. */
   private final SegmentTable sealed;
 
@@ -32,6 +41,7 @@ public final class LogSnapshot {
   private final long lastStableOffset;
   private final AbortedTransactions transactions;
   private final List<Damage> damages;
+
   private final @Nullable TimelineSearch timelines;
   private final @Nullable TimelineSearch committedTimelines;
   private final @Nullable UnfollowedHead head;
@@ -79,6 +89,7 @@ public final class LogSnapshot {
     this.last = last;
     this.transactions = transactions;
     this.damages = List.copyOf(damages);
+
     this.logStartOffset = extent.logStartOffset();
     this.highWatermark = extent.highWatermark();
     this.head = extent.head();
@@ -89,6 +100,14 @@ public final class LogSnapshot {
     this.timelines = timelines(sealed, last, firstOffset(), highWatermark);
     this.committedTimelines =
         transactions == AbortedTransactions.NONE ? timelines : committedTimelines;
+    TimelineSearch search = timelines;
+    this.active = search == null || !damages.isEmpty() ? null : search.activeTimeline();
+    this.maxMs = search == null ? Long.MAX_VALUE : search.maxMs();
+    this.activeMinMs = search == null ? Long.MAX_VALUE : search.lastMinMs();
+    this.activeAfterMs =
+        Math.max(
+            search == null ? Long.MAX_VALUE : search.maxMsBeforeLast(),
+            head == null ? Long.MIN_VALUE : head.belowMs());
   }
 
   /** Describes a Kafka partition that has no local records: all offsets are an unfollowed head. */
@@ -206,10 +225,45 @@ public final class LogSnapshot {
     return largestMs;
   }
 
-  /** Returns false if the summaries in memory show that no record is at or after a time. */
-  public boolean mayReach(long timestampMs, IsolationLevel isolation) {
+  /**
+   * Returns whether the summaries in memory suggest that the first record at or after a time is
+   * outside the indexed offsets.
+   */
+  public boolean mayMiss(long timestampMs, IsolationLevel isolation) {
+    TimelineSearch committed = hasOwnTimelines(isolation) ? committedTimelines : null;
+    return logStartOffset == highWatermark
+        || timestampMs > (committed == null ? maxMs : committed.maxMs())
+        || (timestampMs <= activeAfterMs && headMayHave(timestampMs));
+  }
+
+  /**
+   * Returns a timeline whose first record at or after a time of 0 or above, if it has one, is also
+   * the log's. Returns null if that timeline is not loaded, or if deleted, corrupt or unindexed
+   * records could change the result.
+   */
+  public @Nullable SegmentTimeline firstTimeline(
+      long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
+    if (active != null && timestampMs > activeAfterMs && !hasOwnTimelines(isolation)) {
+      return active;
+    }
     TimelineSearch search = timelines(isolation);
-    return logStartOffset < highWatermark && (search == null || search.mayReach(timestampMs));
+    return search != null && isIntact(isolation) && !headMayHave(timestampMs)
+        ? search.firstTimeline(timestampMs, scratch)
+        : null;
+  }
+
+  /** Like {@link #firstTimeline}, for the last record at or before a time. */
+  public @Nullable SegmentTimeline lastTimeline(
+      long timestampMs, IsolationLevel isolation, TimelineHit scratch) {
+    if (active != null && timestampMs >= activeMinMs && !hasOwnTimelines(isolation)) {
+      return active;
+    }
+    TimelineSearch search = timelines(isolation);
+    return search != null && isIntact(isolation) ? search.lastTimeline(timestampMs, scratch) : null;
+  }
+
+  private boolean hasOwnTimelines(IsolationLevel isolation) {
+    return isolation == IsolationLevel.READ_COMMITTED && hasTransactions();
   }
 
   /** Returns the damage that was found, by offset. */
@@ -392,9 +446,18 @@ public final class LogSnapshot {
 
   /** Returns whether everything that could be visible is known. */
   public boolean isWhole(IsolationLevel isolation) {
+    return head == null && isIntact(isolation);
+  }
+
+  /** Returns whether corruption hides no record or transaction outcome. */
+  private boolean isIntact(IsolationLevel isolation) {
     return damages.isEmpty()
-        && head == null
         && (isolation == IsolationLevel.READ_UNCOMMITTED || transactions.unknownFates().isEmpty());
+  }
+
+  /** Returns whether a record at or after a time may precede the indexed offsets. */
+  private boolean headMayHave(long timestampMs) {
+    return head != null && head.mayHave(timestampMs);
   }
 
   /**

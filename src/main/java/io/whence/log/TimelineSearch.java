@@ -1,5 +1,6 @@
 package io.whence.log;
 
+import io.whence.log.index.StoredBlocks;
 import io.whence.log.index.TimelineSlot;
 import io.whence.log.index.TimestampHealth;
 import io.whence.timeline.SegmentTimeline;
@@ -149,18 +150,37 @@ public final class TimelineSearch {
     return timeline.firstAtOrAfter(timestampMs, hit) ? Result.FOUND : Result.NONE;
   }
 
-  /** Returns false if no record is at or after a time. */
-  boolean mayReach(long timestampMs) {
-    return lastMaxMs >= timestampMs
-        || firstMaxMs >= timestampMs
-        || sealed.maxMsBehindFirst() >= timestampMs;
+  /** Returns a time that no record exceeds. */
+  long maxMs() {
+    return Math.max(lastMaxMs, maxMsBeforeLast());
+  }
+
+  /** Returns a time that no record before the last segment exceeds. */
+  long maxMsBeforeLast() {
+    return last > 0 ? Math.max(firstMaxMs, sealed.maxMsBehindFirst()) : Long.MIN_VALUE;
+  }
+
+  long lastMinMs() {
+    return lastMinMs;
+  }
+
+  /**
+   * Returns the last segment's timeline if the memory budget never evicts it and it has no deleted
+   * records, and otherwise null.
+   */
+  @Nullable SegmentTimeline activeTimeline() {
+    return lastSegment == null
+            || lastSegment.index().blocks() instanceof StoredBlocks
+            || (last == 0 && isHeadCut)
+        ? null
+        : lastSegment.slot().timeline();
   }
 
   /**
    * Returns the timeline that {@link #firstAtOrAfter} searches first, so that a record found in it
    * is the result. Returns null if that timeline is not loaded or has deleted records.
    */
-  public @Nullable SegmentTimeline firstTimeline(long timestampMs, TimelineHit scratch) {
+  @Nullable SegmentTimeline firstTimeline(long timestampMs, TimelineHit scratch) {
     if (last < 0) {
       return null;
     }
@@ -172,7 +192,7 @@ public final class TimelineSearch {
   }
 
   /** Like {@link #firstTimeline}, for {@link #lastAtOrBefore}. */
-  public @Nullable SegmentTimeline lastTimeline(long timestampMs, TimelineHit scratch) {
+  @Nullable SegmentTimeline lastTimeline(long timestampMs, TimelineHit scratch) {
     int at = lastSegmentReaching(timestampMs);
     SegmentTimeline timeline = at < 0 ? null : slot(at).timeline();
     return timeline == null || (at == 0 && isHeadCut && !beginsAtStart(timeline, scratch))

@@ -47,6 +47,12 @@ public final class LogResolver implements PartitionResolver {
   }
 
   @Override
+  public long resolveBatch(
+      SearchBatch batch, int count, Position position, IsolationLevel isolation) {
+    return batch.resolve(count, position, isolation);
+  }
+
+  @Override
   public WindowResolution resolveWindow(
       LogSnapshot log, TimeWindow window, IsolationLevel isolation, Cancellation cancellation) {
     return new WindowResolver(search(log, isolation, cancellation), window).resolve();

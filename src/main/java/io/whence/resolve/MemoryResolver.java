@@ -9,7 +9,6 @@ import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.WhenceException;
 import io.whence.timeline.TimelineHit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers positions from timelines, as {@link PositionResolver} does from the log, or says that it
@@ -19,8 +18,6 @@ final class MemoryResolver {
   private final TimelineHit hit = new TimelineHit();
   private final TimelineHit next = new TimelineHit();
   private final TimelineHit scratch = new TimelineHit();
-  @Nullable SearchBatch batch;
-  int batchIndex;
 
   /** Returns whether there is an answer. */
   boolean resolve(
@@ -39,11 +36,11 @@ final class MemoryResolver {
     if (search == null) {
       return false;
     }
-    boolean hasHit = batch != null && batch.result(batchIndex, log, position, isolation, hit);
+
     if (position instanceof Position.AtOrAfter p) {
-      return atOrAfter(log, search, hasHit, Math.max(p.targetTimestampMs(), 0), isolation, answer);
+      return atOrAfter(log, search, Math.max(p.targetTimestampMs(), 0), isolation, answer);
     } else if (position instanceof Position.AtOrBefore p) {
-      return atOrBefore(log, search, hasHit, p.targetTimestampMs(), isolation, answer);
+      return atOrBefore(log, search, p.targetTimestampMs(), isolation, answer);
     } else if (position instanceof Position.AllAfter p) {
       return allAfter(log, search, p.targetTimestampMs(), isolation, answer);
     } else if (position instanceof Position.Earliest) {
@@ -52,15 +49,13 @@ final class MemoryResolver {
     return maxTimestamp(log, search, isolation, answer);
   }
 
-  /** {@code hasHit} indicates that a batch has already done the search. */
   private boolean atOrAfter(
       LogSnapshot log,
       TimelineSearch search,
-      boolean hasHit,
       long targetMs,
       IsolationLevel isolation,
       PositionAnswer answer) {
-    Result result = hasHit ? Result.FOUND : search.firstAtOrAfter(targetMs, hit);
+    Result result = search.firstAtOrAfter(targetMs, hit);
     if (result == Result.NOT_LOADED) {
       return false;
     }
@@ -85,11 +80,10 @@ final class MemoryResolver {
   private boolean atOrBefore(
       LogSnapshot log,
       TimelineSearch search,
-      boolean hasHit,
       long targetMs,
       IsolationLevel isolation,
       PositionAnswer answer) {
-    Result result = hasHit ? Result.FOUND : search.lastAtOrBefore(targetMs, hit, next);
+    Result result = search.lastAtOrBefore(targetMs, hit, next);
     if (result == Result.NOT_LOADED) {
       return false;
     }

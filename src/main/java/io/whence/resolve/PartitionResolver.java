@@ -20,6 +20,14 @@ public interface PartitionResolver {
   boolean resolveFromMemory(
       LogSnapshot log, Position position, IsolationLevel isolation, PositionAnswer answer);
 
+  /**
+   * Resolves the common case of a {@linkplain SearchBatch#supports supported} position for the
+   * first {@code count} logs of a batch, without blocking.
+   *
+   * @return the resolved indexes as a bit mask; the others need {@link #resolveFromMemory}
+   */
+  long resolveBatch(SearchBatch batch, int count, Position position, IsolationLevel isolation);
+
   /** Resolves a position by reading files. */
   Resolution resolveFromLog(
       LogSnapshot log, Position position, IsolationLevel isolation, Cancellation cancellation);

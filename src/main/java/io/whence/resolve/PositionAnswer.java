@@ -34,18 +34,6 @@ public final class PositionAnswer {
     return resolver;
   }
 
-  /** Lets lookups from memory start from the results of a batch. */
-  public void useBatch(SearchBatch batch) {
-    resolver.batch = batch;
-  }
-
-  /**
-   * Selects the batch's result for the next lookup. It applies only to the same log and position.
-   */
-  public void setBatchIndex(int index) {
-    resolver.batchIndex = index;
-  }
-
   /** Begins an answer about a log: all else is as for an answer without a record. */
   void begin(LogSnapshot log, IsolationLevel isolation) {
     logStartOffset = log.logStartOffset();

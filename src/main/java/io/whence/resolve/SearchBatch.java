@@ -1,7 +1,6 @@
 package io.whence.resolve;
 
 import io.whence.log.LogSnapshot;
-import io.whence.log.TimelineSearch;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.timeline.TimelineBatch;
@@ -9,23 +8,24 @@ import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the timeline search of one position for several logs at once, which is faster than searching
- * them one by one. The resolver then starts from the record found here, and searches by itself
- * wherever this finds none. Thread safety: single-writer.
+ * Resolves one position for several logs at once, which is several times faster than one by one. It
+ * covers only the common case: the outcome is FOUND, from memory, and no deleted, corrupt or
+ * unindexed record could change it. {@link MemoryResolver} handles the rest. Thread safety:
+ * single-writer.
  */
 public final class SearchBatch {
-  /** Small, so that the logs of a batch stay in the CPU cache until they are resolved. */
-  public static final int CAPACITY = 32;
+  public static final int CAPACITY = TimelineBatch.CAPACITY;
 
   private final @Nullable LogSnapshot[] logs = new LogSnapshot[CAPACITY];
-  private final TimelineBatch batch = new TimelineBatch(CAPACITY);
+  private final long[] logStartOffsets = new long[CAPACITY];
+  private final long[] endOffsets = new long[CAPACITY];
+  private final TimelineBatch records = new TimelineBatch();
   private final TimelineHit scratch = new TimelineHit();
-  private @Nullable Position position;
-  private IsolationLevel isolation = IsolationLevel.READ_UNCOMMITTED;
 
-  /** Returns whether {@link #search} helps with a position. */
+  /** Returns whether a batch can resolve a position. */
   public static boolean supports(Position position) {
     return position instanceof Position.AtOrAfter
+        || position instanceof Position.Latest
         || (position instanceof Position.AtOrBefore before
             && before.targetTimestampMs() >= 0
             && before.targetTimestampMs() < Long.MAX_VALUE);
@@ -34,49 +34,66 @@ public final class SearchBatch {
   /** Sets the log at an index below {@link #CAPACITY}; null skips it. */
   public void set(int index, @Nullable LogSnapshot log) {
     logs[index] = log;
-    position = null;
   }
 
   public @Nullable LogSnapshot log(int index) {
     return logs[index];
   }
 
-  /** Searches the first {@code count} logs for a {@linkplain #supports supported} position. */
-  public void search(int count, Position wanted, IsolationLevel wantedIsolation) {
-    isolation = wantedIsolation;
-    if (wanted instanceof Position.AtOrAfter after) {
-      long targetMs = Math.max(after.targetTimestampMs(), 0);
-      for (int i = 0; i < count; i++) {
-        TimelineSearch search = timelines(i);
-        batch.set(i, search == null ? null : search.firstTimeline(targetMs, scratch));
+  /** Returns the resolved indexes among the first {@code count}, as a bit mask. */
+  long resolve(int count, Position position, IsolationLevel isolation) {
+    long present = 0;
+    for (int i = 0; i < count; i++) {
+      LogSnapshot log = logs[i];
+      if (log != null) {
+        logStartOffsets[i] = log.logStartOffset();
+        endOffsets[i] = log.endOffset(isolation);
+        present |= 1L << i;
       }
-      batch.firstAtOrAfter(count, targetMs);
-    } else {
-      long targetMs = ((Position.AtOrBefore) wanted).targetTimestampMs();
-      for (int i = 0; i < count; i++) {
-        TimelineSearch search = timelines(i);
-        batch.set(i, search == null ? null : search.lastTimeline(targetMs, scratch));
-      }
-      batch.lastAtOrBefore(count, targetMs);
     }
-    for (int i = count; i < CAPACITY; i++) {
-      logs[i] = null;
+    if (position instanceof Position.AtOrAfter after) {
+      return atOrAfter(count, Math.max(after.targetTimestampMs(), 0), isolation);
     }
-    position = wanted;
+    return position instanceof Position.AtOrBefore before
+        ? atOrBefore(count, before.targetTimestampMs(), isolation)
+        : present;
   }
 
-  private @Nullable TimelineSearch timelines(int index) {
-    LogSnapshot log = logs[index];
-    return log == null ? null : log.timelines(isolation);
+  private long atOrAfter(int count, long targetMs, IsolationLevel isolation) {
+    for (int i = 0; i < count; i++) {
+      LogSnapshot log = logs[i];
+      records.set(i, log == null ? null : log.firstTimeline(targetMs, isolation, scratch));
+    }
+    long found = records.firstAtOrAfter(count, targetMs);
+    for (int i = 0; i < count; i++) {
+      // The first remaining record of a log may need the start_cut flag.
+      if (logStartOffsets[i] > 0 && !records.hasPredecessor(i)) {
+        found &= ~(1L << i);
+      }
+    }
+    return found;
   }
 
-  /** Reads the record found at an index, provided that it was searched for this very lookup. */
-  @SuppressWarnings("ReferenceEquality")
-  boolean result(
-      int index, LogSnapshot log, Position wanted, IsolationLevel level, TimelineHit hit) {
-    return logs[index] == log
-        && position == wanted
-        && isolation == level
-        && batch.result(index, hit);
+  private long atOrBefore(int count, long targetMs, IsolationLevel isolation) {
+    for (int i = 0; i < count; i++) {
+      LogSnapshot log = logs[i];
+      records.set(i, log == null ? null : log.lastTimeline(targetMs, isolation, scratch));
+    }
+    return records.lastAtOrBefore(count, targetMs);
+  }
+
+  /** Returns the log start offsets. As in the other results, only resolved indexes are defined. */
+  public long[] logStartOffsets() {
+    return logStartOffsets;
+  }
+
+  /** Returns the ends for the isolation level, which are the result of {@code Latest}. */
+  public long[] endOffsets() {
+    return endOffsets;
+  }
+
+  /** Returns the records found for the other positions. */
+  public TimelineBatch records() {
+    return records;
   }
 }

@@ -87,7 +87,7 @@ public final class LogViews {
    * Returns the local snapshot that a partition's view would try first. Returns null if it prefers
    * a peer or the confirmation has failed, and throws if there is no usable replica.
    */
-  public @Nullable LogSnapshot localSnapshot(PartitionReads.Topic topic, int partition) {
+  public @Nullable LogSnapshot localSnapshot(TopicReads topic, int partition) {
     TopicPartition name = new TopicPartition(topic.name(), partition);
     return reads.hasFailed(name) || preferredPeer(name, IsolationLevel.READ_UNCOMMITTED).isPresent()
         ? null

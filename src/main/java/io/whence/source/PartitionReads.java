@@ -3,9 +3,7 @@ package io.whence.source;
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
 import io.whence.log.LogSnapshot;
-import io.whence.log.UnfollowedHead;
 import io.whence.model.ErrorReason;
-import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetResolution;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
@@ -13,38 +11,29 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's view of a source, and the only class that decides whether a replica is fresh
- * enough.
+ * One request's view of a source. All results for a partition come from the same snapshot (I4).
  *
- * <p>All results for a partition come from the same snapshot (I4). A record found by searching
- * forward remains the result whatever is appended later, so it needs no broker. Every other result
- * depends on the log end: "not found", the last or largest timestamp, windows, lag and reset
- * targets. These are valid only after {@link #confirm} has brought the replica up to its leader's
- * high watermark. Thread safety: one thread at a time.
+ * <p>Results that depend on the log end, such as "not found", windows, lag and reset targets, are
+ * valid only after {@link #confirm} has brought the replica up to its leader's high watermark. See
+ * {@link Freshness}. Thread safety: one thread at a time.
  */
 public final class PartitionReads {
   /** A staleness limit that accepts any replica. */
   public static final long ANY_STALENESS = Long.MAX_VALUE;
 
   private final LogSource source;
-  private final boolean usesBrokers;
-  private final long maxStalenessMs;
-  private final long sourceStalenessMs;
-  private final Map<String, Topic> topics = new HashMap<>();
+  private final Freshness freshness;
+  private final Map<String, TopicReads> topics = new HashMap<>();
   private final Map<String, TopicInfo> infos = new HashMap<>();
-  private @Nullable Topic lastTopic;
+  private @Nullable TopicReads lastTopic;
   private int deferredCount;
   private boolean hasOutdated;
 
@@ -63,9 +52,7 @@ public final class PartitionReads {
 
   public PartitionReads(LogSource source, boolean localOnly, long maxStalenessMs) {
     this.source = source;
-    this.sourceStalenessMs = source.stalenessMs();
-    this.usesBrokers = source.isFollower() && !localOnly;
-    this.maxStalenessMs = maxStalenessMs;
+    this.freshness = Freshness.of(source, localOnly, maxStalenessMs);
   }
 
   public LogSource source() {
@@ -74,7 +61,7 @@ public final class PartitionReads {
 
   /** Returns whether the source is a replica and the request allows contacting its brokers. */
   public boolean usesBrokers() {
-    return usesBrokers;
+    return freshness.usesBrokers();
   }
 
   /** Discards all snapshots and stores up to {@code count} new ones in a reused table. */
@@ -83,7 +70,7 @@ public final class PartitionReads {
     snapshots = table;
   }
 
-  private SnapshotTable table() {
+  SnapshotTable table() {
     if (snapshots == null) {
       snapshots = new SnapshotTable();
       snapshots.reset(1);
@@ -97,10 +84,11 @@ public final class PartitionReads {
   }
 
   /** Returns a topic's logs. A missing topic fails only when it is read. */
-  public Topic topic(String name) {
-    Topic found = lastTopic;
-    if (found == null || !found.name.equals(name)) {
-      found = topics.computeIfAbsent(name, Topic::new);
+  public TopicReads topic(String name) {
+    TopicReads found = lastTopic;
+    if (found == null || !found.name().equals(name)) {
+      found =
+          topics.computeIfAbsent(name, key -> new TopicReads(this, freshness, key, topics.size()));
       lastTopic = found;
     }
     return found;
@@ -118,7 +106,7 @@ public final class PartitionReads {
 
   /** Returns whether unindexed offsets can be read from the brokers. */
   boolean canFallBack() {
-    return usesBrokers && source.brokers().isPresent();
+    return usesBrokers() && source.brokers().isPresent();
   }
 
   /** Returns whether {@link LogViews} can serve a read that failed on the replica. */
@@ -154,7 +142,7 @@ public final class PartitionReads {
    */
   public Uni<Void> confirm(
       Supplier<? extends Collection<TopicPartition>> partitions, BrokerWait wait) {
-    if (!usesBrokers) {
+    if (!usesBrokers()) {
       return Uni.createFrom().voidItem();
     }
     Collection<TopicPartition> wanted = partitions.get();
@@ -169,10 +157,9 @@ public final class PartitionReads {
 
   /** Makes the next read of a partition take a new snapshot. */
   public void discard(TopicPartition partition) {
-    Topic topic = topics.get(partition.topic());
+    TopicReads topic = topics.get(partition.topic());
     if (topic != null && snapshots != null) {
-      int slot = snapshots.slot(topic.number, partition.partition());
-      snapshots.set(slot, topic.number, partition.partition(), null);
+      topic.discard(partition.partition());
     }
   }
 
@@ -180,7 +167,7 @@ public final class PartitionReads {
    * Throws why {@link #confirm} failed for a partition, unless its view will not use the replica.
    */
   public void requireConfirmed(TopicPartition partition) {
-    if (usesBrokers) {
+    if (usesBrokers()) {
       WhenceException failure =
           Objects.requireNonNull(unconfirmed, "confirm() has not completed").get(partition);
       if (failure != null && !canFallBack(failure)) {
@@ -189,13 +176,31 @@ public final class PartitionReads {
     }
   }
 
-  /** Returns whether every result for this position requires {@link #confirm}. */
-  private boolean alwaysConfirms(Position position) {
-    return usesBrokers && (maxStalenessMs == 0 || dependsOnEnd(position, Outcome.FOUND));
+  /** Returns the staleness up to which a FOUND result may be served unconfirmed, or else -1. */
+  public long maxFreshMs(Position position) {
+    return freshness.maxFreshMs(position);
+  }
+
+  /** Returns whether this node is still loading its share of a cluster's replicas. */
+  boolean isWarming() {
+    if (warming == null) {
+      warming = source.cluster().filter(Cluster::isWarming).isPresent();
+    }
+    return warming;
+  }
+
+  void countDeferred() {
+    deferredCount++;
+    confirmation = null;
+  }
+
+  void noteOutdated() {
+    hasOutdated = true;
   }
 
   /**
-   * Returns whether partitions were {@linkplain Topic#defer deferred} and are not yet confirmed.
+   * Returns whether partitions were {@linkplain TopicReads#defer deferred} and are not yet
+   * confirmed.
    */
   public boolean awaitsConfirmation() {
     return deferredCount > 0 && unconfirmed == null;
@@ -217,33 +222,6 @@ public final class PartitionReads {
 
   public boolean isConfirming() {
     return confirmation != null && !confirmation.isDone();
-  }
-
-  /**
-   * Defers the partitions whose lookup is likely to need a confirmation. The loop is kept short, so
-   * that the cache misses of consecutive partitions overlap.
-   */
-  public void anticipate(
-      Topic topic, int[] partitions, int count, Position position, IsolationLevel isolation) {
-    PartitionLogs logs = topic.logs;
-    boolean always = alwaysConfirms(position);
-
-    for (int i = 0; logs != null && i < count; i++) {
-      LogSnapshot log = always ? null : logs.peek(partitions[i]);
-      if (log == null
-          || (position instanceof Position.AtOrAfter after
-              && mayMiss(log, after.targetTimestampMs(), isolation))
-          || (maxStalenessMs != ANY_STALENESS
-              && isTooStale(logs.stalenessMs(partitions[i], sourceStalenessMs)))) {
-        topic.defer(partitions[i]);
-      }
-    }
-  }
-
-  /** Returns whether the first record at or after a time may be outside the replica. */
-  private static boolean mayMiss(LogSnapshot log, long targetMs, IsolationLevel isolation) {
-    UnfollowedHead head = log.head();
-    return !log.mayReach(targetMs, isolation) || (head != null && head.mayHave(targetMs));
   }
 
   /**
@@ -275,7 +253,7 @@ public final class PartitionReads {
       topic(failed.topic()).deferWithoutResult(failed.partition());
     }
     boolean unchanged = true;
-    for (Topic topic : topics.values()) {
+    for (TopicReads topic : topics.values()) {
       unchanged &= topic.refreshDeferred();
     }
     return unchanged;
@@ -296,7 +274,7 @@ public final class PartitionReads {
   /** Throws if a timestamp lookup needed a confirmation that failed. */
   public void requireFresh(
       TopicPartition partition, Position position, Outcome outcome, long stalenessMs) {
-    if (isTooStale(stalenessMs) || dependsOnEnd(position, outcome)) {
+    if (freshness.needsConfirmation(position, outcome, stalenessMs)) {
       requireConfirmed(partition);
     }
   }
@@ -308,251 +286,16 @@ public final class PartitionReads {
    * @throws WhenceException if the result is not fresh and confirmation failed or is not allowed
    */
   public boolean isFresh(
-      Topic topic, int partition, Position position, Outcome outcome, long stalenessMs) {
-    boolean tooStale = isTooStale(stalenessMs);
-    if (!usesBrokers) {
-      if (tooStale) {
-        throw tooStale(topic.name, partition, stalenessMs);
-      }
-      return true;
-    }
-    if (!tooStale && !dependsOnEnd(position, outcome)) {
+      TopicReads topic, int partition, Position position, Outcome outcome, long stalenessMs) {
+    if (!freshness.needsConfirmation(position, outcome, stalenessMs)) {
+      freshness.requireWithinLimit(topic.name(), partition, stalenessMs);
       return true;
     }
     if (unconfirmed != null && !unconfirmed.isEmpty()) {
-      TopicPartition name = new TopicPartition(topic.name, partition);
+      TopicPartition name = new TopicPartition(topic.name(), partition);
       requireReplica(name);
       requireConfirmed(name);
     }
     return unconfirmed != null;
-  }
-
-  /** Staleness is rounded down, so a limit of 0 needs the leader even if the staleness is 0. */
-  private boolean isTooStale(long stalenessMs) {
-    return stalenessMs > maxStalenessMs || (usesBrokers && maxStalenessMs == 0);
-  }
-
-  private static boolean dependsOnEnd(Position position, Outcome outcome) {
-    return !(position instanceof Position.Earliest)
-        && !(position instanceof Position.AtOrAfter && outcome == Outcome.FOUND);
-  }
-
-  private WhenceException tooStale(String topic, int partition, long stalenessMs) {
-    String remedy =
-        source.isFollower()
-            ? "omit local_only to confirm it with the leader"
-            : "source '" + source.name() + "' receives no updates, so raise or omit the limit";
-    return WhenceException.of(
-        source.isFollower() ? ErrorReason.LEADER_UNAVAILABLE : ErrorReason.UNSUPPORTED,
-        "partition %s of topic '%s' was last confirmed %s ms ago, which exceeds max_staleness_ms %s; %s"
-            .formatted(partition, topic, stalenessMs, maxStalenessMs, remedy),
-        "topic",
-        topic,
-        "partition",
-        partition);
-  }
-
-  /** A topic's logs, read by partition number without allocating. */
-  public final class Topic {
-    private final String name;
-    private final int number = topics.size();
-    private @Nullable PartitionLogs logs;
-    private @Nullable WhenceException failure;
-    private int count;
-    private @Nullable DeferredPartitions deferred;
-
-    private Topic(String name) {
-      this.name = name;
-      try {
-        logs = source.logs(name).asOfNow();
-        count = logs.count();
-      } catch (WhenceException e) {
-        failure = e;
-      }
-    }
-
-    /** Returns a query's cost against the partition limit. An unknown topic costs one error. */
-    public int cost(int listedPartitions) {
-      if (listedPartitions > 0) {
-        return listedPartitions;
-      }
-      return failure == null ? count : 1;
-    }
-
-    /** Returns the listed partitions, or all of them if none are listed. */
-    public List<TopicPartition> select(List<Integer> listed) {
-      Stream<Integer> numbers =
-          listed.isEmpty() ? IntStream.range(0, count).boxed() : listed.stream();
-      return numbers.map(partition -> new TopicPartition(name, partition)).toList();
-    }
-
-    /**
-     * Checks a query against the topic, and throws if the query fails as a whole.
-     *
-     * @return the partition count; empty if the topic is unavailable and each listed partition
-     *     reports that itself
-     */
-    public OptionalInt check(int listedPartitions, boolean expectsCount, int expected) {
-      if (failure != null) {
-        if (listedPartitions == 0) {
-          throw failure;
-        }
-        return OptionalInt.empty();
-      }
-      if (expectsCount && count != expected) {
-        throw WhenceException.of(
-            ErrorReason.PARTITION_COUNT_CHANGED,
-            "topic '" + name + "' has " + count + " partitions, not " + expected,
-            "topic",
-            name,
-            "expected",
-            expected,
-            "partition_count",
-            count);
-      }
-      return OptionalInt.of(count);
-    }
-
-    /**
-     * Marks a partition for {@link #confirmDeferred}. Returns false if it is not known to exist.
-     */
-    public boolean defer(int partition) {
-      if (partition >= count) {
-        return false;
-      }
-      if (deferred == null) {
-        deferred = new DeferredPartitions();
-      }
-      if (deferred.add(partition)) {
-        deferredCount++;
-        confirmation = null;
-      }
-      return true;
-    }
-
-    /** Like {@link #defer}, for a partition whose lookups have no provisional result. */
-    public boolean deferWithoutResult(int partition) {
-      boolean exists = defer(partition);
-      if (exists) {
-        Objects.requireNonNull(deferred).markOutdated(partition);
-        hasOutdated = true;
-      }
-      return exists;
-    }
-
-    /** Returns the partition count, or 0 if the topic is unavailable. */
-    public int count() {
-      return count;
-    }
-
-    public String name() {
-      return name;
-    }
-
-    /**
-     * Returns whether peers should be tried before a local replica that is failing or incomplete.
-     */
-    public boolean prefersPeers(int partition) {
-      if (warming == null) {
-        warming = source.cluster().filter(Cluster::isWarming).isPresent();
-      }
-      return usesBrokers
-          && partition < count
-          && isLocal(partition)
-          && (warming || !logs().isHealthy(partition));
-    }
-
-    /** See {@link PartitionLogs#isLocal}. */
-    public boolean isLocal(int partition) {
-      return logs().isLocal(partition);
-    }
-
-    public boolean isDeferred(int partition) {
-      return deferred != null && deferred.contains(partition);
-    }
-
-    /** Returns whether a deferred partition's lookups must run after the confirmation. */
-    public boolean isOutdated(int partition) {
-      return deferred != null && deferred.isOutdated(partition);
-    }
-
-    private void listDeferred(PartitionsByTopic partitions) {
-      if (deferred != null) {
-        partitions.put(name, deferred.toArray());
-      }
-    }
-
-    private boolean refreshDeferred() {
-      DeferredPartitions partitions = deferred;
-      if (partitions == null) {
-        return true;
-      }
-      SnapshotTable table = table();
-      boolean unchanged = true;
-      for (int partition : partitions.toArray()) {
-        int slot = table.slot(number, partition);
-        if (partitions.isOutdated(partition) || !isCurrent(table, slot, partition)) {
-          partitions.markOutdated(partition);
-          table.set(slot, number, partition, null);
-          unchanged = false;
-        } else {
-          unchanged &= table.stalenessMs(slot) == 0;
-        }
-      }
-      return unchanged;
-    }
-
-    /** Updates the staleness of a stored snapshot, and returns whether it is still the newest. */
-    @SuppressWarnings("ReferenceEquality")
-    private boolean isCurrent(SnapshotTable table, int slot, int partition) {
-      try {
-        table.setStalenessMs(slot, currentStalenessMs(partition));
-        return currentSnapshot(partition) == table.get(slot);
-      } catch (RuntimeException e) {
-        return false; // The repeated lookup reports the failure.
-      }
-    }
-
-    public LogSnapshot snapshot(int partition) {
-      SnapshotTable table = table();
-      int slot = table.slot(number, partition);
-      LogSnapshot snapshot = table.get(slot);
-      if (snapshot == null) {
-        table.setStalenessMs(slot, currentStalenessMs(partition));
-        snapshot = currentSnapshot(partition);
-        table.set(slot, number, partition, snapshot);
-      }
-      return snapshot;
-    }
-
-    /**
-     * Takes a snapshot without storing it, for a request's only lookup of a partition. Read {@link
-     * #currentStalenessMs} first, so that the snapshot is at least as fresh as reported.
-     */
-    public LogSnapshot currentSnapshot(int partition) {
-      return logs().snapshot(partition);
-    }
-
-    public long currentStalenessMs(int partition) {
-      return logs().stalenessMs(partition, sourceStalenessMs);
-    }
-
-    /** Returns the staleness of the partition's {@link #snapshot}. */
-    public long stalenessMs(int partition) {
-      SnapshotTable table = table();
-      int slot = table.slot(number, partition);
-      if (table.get(slot) == null) {
-        snapshot(partition);
-        slot = table.slot(number, partition);
-      }
-      return table.stalenessMs(slot);
-    }
-
-    private PartitionLogs logs() {
-      if (failure != null) {
-        throw failure;
-      }
-      return Objects.requireNonNull(logs, name);
-    }
   }
 }

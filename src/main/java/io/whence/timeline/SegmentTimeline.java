@@ -229,8 +229,17 @@ public final class SegmentTimeline {
   public boolean firstAtOrAfter(long timestampMs, TimelineHit hit) {
     int part = firstPartReaching(timestampMs);
     return part < 0
-        ? setTail(tail.firstAtOrAfter(timestampMs), hit)
+        ? firstInTail(timestampMs, hit)
         : readAscending(part, ascending[part].firstAtOrAfter(timestampMs), hit);
+  }
+
+  boolean firstInTail(long timestampMs, TimelineHit hit) {
+    return setTail(tail.firstAtOrAfter(timestampMs), hit);
+  }
+
+  boolean lastInTail(long timestampMs, TimelineHit hit) {
+    int record = tail.lastAtOrBefore(timestampMs);
+    return record < 0 ? hit.clear() : setTail(record, hit);
   }
 
   /**

@@ -38,6 +38,7 @@ final class Steps {
   private static final int OVERHEAD_BYTES = 96;
   private static final int WORD_BITS_LOG2 = 6;
   private static final int FEW_FRAMES = 4;
+  private static final int LINE_WORDS = 8;
   private static final int LENGTH_SHIFT = 8;
   private static final int ROW_MASK = (1 << LENGTH_SHIFT) - 1;
 
@@ -152,6 +153,18 @@ final class Steps {
       low = (int) Math.min(high, (surelyBefore << SLOPE_BITS) / slope + 1);
     }
     return (high - low) << LENGTH_SHIFT | low;
+  }
+
+  /**
+   * Reads the first cache lines of a frame, which usually are all of it. Returns no useful value.
+   */
+  long prefetch(int frame) {
+    int at = frameAt(frame);
+    int last = words.length - 1;
+    return words[at]
+        + words[Math.min(at + LINE_WORDS, last)]
+        + words[Math.min(at + 2 * LINE_WORDS, last)]
+        + words[Math.min(at + 3 * LINE_WORDS - 1, last)];
   }
 
   /** Completes a search among a frame's {@link #candidates}, without branching on a timestamp. */

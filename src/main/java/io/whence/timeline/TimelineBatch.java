@@ -1,53 +1,82 @@
 package io.whence.timeline;
 
+import io.whence.model.TimestampType;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Searches many timelines for the same time. A single search is a chain of dependent cache misses
  * and comparisons. Here each loop performs one link of that chain for all timelines, so the
- * processor overlaps them. Thread safety: single-writer.
+ * processor overlaps them. Sets of indexes are bit masks. Thread safety: single-writer.
  */
 public final class TimelineBatch {
-  private final @Nullable SegmentTimeline[] timelines;
-  private final @Nullable Steps[] steps;
-  private final int[] parts;
-  private final int[] frames;
-  private final int[] rows;
-  private boolean ascending;
+  public static final int CAPACITY = Long.SIZE;
 
-  public TimelineBatch(int capacity) {
-    timelines = new SegmentTimeline[capacity];
-    steps = new Steps[capacity];
-    parts = new int[capacity];
-    frames = new int[capacity];
-    rows = new int[capacity];
-  }
+  private final @Nullable SegmentTimeline[] timelines = new SegmentTimeline[CAPACITY];
+  private final @Nullable Steps[] steps = new Steps[CAPACITY];
+  private final int[] parts = new int[CAPACITY];
+  private final int[] frames = new int[CAPACITY];
+  private final int[] rows = new int[CAPACITY];
+  private final long[] offsets = new long[CAPACITY];
+  private final long[] timestampsMs = new long[CAPACITY];
+  private final int[] leaderEpochs = new int[CAPACITY];
+  private final TimelineHit hit = new TimelineHit();
+  private long appendTimes;
+
+  /** Keeps the compiler from removing the prefetching reads. */
+  @SuppressWarnings("UnusedVariable")
+  private long prefetched;
 
   /** Sets the timeline at an index; null skips it. */
   public void set(int index, @Nullable SegmentTimeline timeline) {
     timelines[index] = timeline;
   }
 
-  /** Searches for the first record at or after a time of 0 or above. */
-  public void firstAtOrAfter(int count, long timestampMs) {
-    ascending = true;
+  /**
+   * Searches for the first record at or after a time of 0 or above, and returns where it found one.
+   */
+  public long firstAtOrAfter(int count, long timestampMs) {
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
-      parts[i] = timeline == null ? -1 : timeline.firstPartReaching(timestampMs);
-      steps[i] = timeline == null || parts[i] < 0 ? null : timeline.ascending(parts[i]);
+      int part = timeline == null ? -1 : timeline.firstPartReaching(timestampMs);
+      parts[i] = part;
+      steps[i] = timeline == null || part < 0 ? null : timeline.ascending(part);
     }
     search(count, timestampMs);
-  }
-
-  /** Searches for the last record at or before a time in {@code [0, Long.MAX_VALUE)}. */
-  public void lastAtOrBefore(int count, long timestampMs) {
-    ascending = false;
+    long found = 0;
+    appendTimes = 0;
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
-      parts[i] = timeline == null ? -1 : timeline.lastPartReaching(timestampMs);
-      steps[i] = timeline == null || parts[i] < 0 ? null : timeline.descending(parts[i]);
+      if (timeline != null
+          && (parts[i] < 0
+              ? timeline.firstInTail(timestampMs, hit)
+              : timeline.readAscending(parts[i], rows[i], hit))) {
+        found |= store(i);
+      }
+    }
+    return found;
+  }
+
+  /** Like {@link #firstAtOrAfter}, for the last record at or before a time below the maximum. */
+  public long lastAtOrBefore(int count, long timestampMs) {
+    for (int i = 0; i < count; i++) {
+      SegmentTimeline timeline = timelines[i];
+      int part = timeline == null ? -1 : timeline.lastPartReaching(timestampMs);
+      parts[i] = part;
+      steps[i] = timeline == null || part < 0 ? null : timeline.descending(part);
     }
     search(count, timestampMs + 1);
+    long found = 0;
+    appendTimes = 0;
+    for (int i = 0; i < count; i++) {
+      SegmentTimeline timeline = timelines[i];
+      if (timeline != null
+          && (parts[i] < 0
+              ? timeline.lastInTail(timestampMs, hit)
+              : timeline.readDescending(parts[i], rows[i] - 1, hit))) {
+        found |= store(i);
+      }
+    }
+    return found;
   }
 
   /** Performs {@link Steps#firstAtOrAfter} on every staircase. */
@@ -56,6 +85,12 @@ public final class TimelineBatch {
       Steps searched = steps[i];
       frames[i] = searched == null ? -1 : searched.lastFrameBefore(timestampMs);
     }
+    long sum = 0;
+    for (int i = 0; i < count; i++) {
+      Steps searched = steps[i];
+      sum += searched == null || frames[i] < 0 ? 0 : searched.prefetch(frames[i]);
+    }
+    prefetched = sum;
     for (int i = 0; i < count; i++) {
       Steps searched = steps[i];
       rows[i] = searched == null || frames[i] < 0 ? 0 : searched.candidates(frames[i], timestampMs);
@@ -68,17 +103,38 @@ public final class TimelineBatch {
     }
   }
 
-  /**
-   * Reads the result for one timeline. Returns false if there is none, or if it is among the
-   * records that are not packed yet.
-   */
-  public boolean result(int index, TimelineHit hit) {
+  private long store(int index) {
+    offsets[index] = hit.offset();
+    timestampsMs[index] = hit.timestampMs();
+    leaderEpochs[index] = Math.max(-1, hit.leaderEpoch());
+    appendTimes |= hit.timestampType() == TimestampType.LOG_APPEND_TIME ? 1L << index : 0;
+    return 1L << index;
+  }
+
+  /** Returns whether an earlier record precedes the one that {@link #firstAtOrAfter} found. */
+  public boolean hasPredecessor(int index) {
     SegmentTimeline timeline = timelines[index];
-    if (timeline == null || parts[index] < 0) {
-      return hit.clear();
-    }
-    return ascending
-        ? timeline.readAscending(parts[index], rows[index], hit)
-        : timeline.readDescending(parts[index], rows[index] - 1, hit);
+    return parts[index] > 0
+        || rows[index] > 0
+        || (timeline != null && timeline.first(hit) && hit.offset() < offsets[index]);
+  }
+
+  /** Returns the offsets of the records found. Elements at other indexes are undefined. */
+  public long[] offsets() {
+    return offsets;
+  }
+
+  public long[] timestampsMs() {
+    return timestampsMs;
+  }
+
+  /** An unknown epoch is -1. */
+  public int[] leaderEpochs() {
+    return leaderEpochs;
+  }
+
+  /** Returns where the record found has a log append time instead of a create time. */
+  public long appendTimes() {
+    return appendTimes;
   }
 }

@@ -274,6 +274,7 @@ class FollowedHeadOracleTest {
     }
 
     private void ask(Position position, IsolationLevel isolation) {
+      Batches.requireConsistent(log, position, isolation);
       Resolution expected = oracle.resolve(position, isolation);
       PositionAnswer fromMemory = new PositionAnswer();
       Optional<Resolution> memory =

@@ -61,7 +61,7 @@ public record RandomLog(
   }
 
   /** Replaces the contents of a directory by the .log files. */
-  void write(Path directory) {
+  public void write(Path directory) {
     try {
       try (Stream<Path> old = Files.list(directory)) {
         for (Path file : old.sorted(Comparator.reverseOrder()).toList()) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * Makes up one log, with all that Kafka may leave in one. What it knows about a record comes from
  * what it meant to write, never from reading it. Thread safety: single-writer; one a log.
  */
-final class RandomLogGenerator {
+public final class RandomLogGenerator {
   private static final long[] FIRST_OFFSETS = {0, 0, 0, 1, 1000, (1L << 31) - 3, 1L << 40};
   private static final int[] INTERVALS = {0, 1, 60, 100, 150, 300, 700, 4096};
 
@@ -47,7 +47,7 @@ final class RandomLogGenerator {
   private long nextOffset;
   private int leaderEpoch;
 
-  RandomLogGenerator(long seed) {
+  public RandomLogGenerator(long seed) {
     this.random = new Random(seed);
     this.times = new RandomTimes(random);
     this.dense = random.nextInt(40) == 0;
@@ -69,7 +69,7 @@ final class RandomLogGenerator {
     return random.nextInt(size < 850 ? 40 : size < 970 ? 150 : size < 995 ? 500 : 2001);
   }
 
-  RandomLog generate() {
+  public RandomLog generate() {
     segments.add(new RandomLog.Segment(nextOffset));
     if (compacted && recordLimit > 0) {
       nextOffset += random.nextInt(3);

@@ -33,7 +33,7 @@ final class RandomQuestions {
   private final Random random;
   private final TreeSet<Long> targets = new TreeSet<>();
   private final PositionAnswer fromMemory = new PositionAnswer();
-  private final SearchBatch batch = new SearchBatch();
+
   private long asked;
 
   RandomQuestions(LogSnapshot snapshot, BruteForce oracle, RandomLog log, long seed) {
@@ -108,14 +108,6 @@ final class RandomQuestions {
     asked++;
     Resolution answer = resolver.resolveFromLog(snapshot, position, isolation, Cancellation.NONE);
     Resolution expected = oracle.resolve(position, isolation);
-    // Every other lookup finds an earlier lookup's batch, which it must ignore.
-    if (SearchBatch.supports(position) && random.nextBoolean()) {
-      batch.set(0, null);
-      batch.set(1, snapshot);
-      batch.search(2, position, isolation);
-      fromMemory.useBatch(batch);
-      fromMemory.setBatchIndex(1);
-    }
     boolean inMemory = resolver.resolveFromMemory(snapshot, position, isolation, fromMemory);
     boolean all = snapshot.timelines(isolation) != null || position instanceof Position.Latest;
     assertThat(inMemory)
@@ -124,6 +116,7 @@ final class RandomQuestions {
     if (inMemory) {
       Resolution known = fromMemory.toResolution();
       assertThat(known.origin()).isEqualTo(Origin.MEMORY);
+      Batches.requireConsistent(snapshot, position, isolation);
       if (!BruteForce.comparable(known).equals(expected)) {
         throw new AssertionError(
             different("memory: " + position + " " + isolation, expected, known));

@@ -11,6 +11,7 @@ import io.whence.model.WindowResolution;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.SearchBatch;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,17 @@ class FakeResolver implements PartitionResolver {
   public boolean resolveFromMemory(
       LogSnapshot log, Position position, IsolationLevel isolation, PositionAnswer answer) {
     return !FakeSource.isGated(log) && real.resolveFromMemory(log, position, isolation, answer);
+  }
+
+  @Override
+  public long resolveBatch(
+      SearchBatch batch, int count, Position position, IsolationLevel isolation) {
+    long resolved = real.resolveBatch(batch, count, position, isolation);
+    for (int i = 0; i < count; i++) {
+      LogSnapshot log = batch.log(i);
+      resolved &= log != null && FakeSource.isGated(log) ? ~(1L << i) : -1;
+    }
+    return resolved;
   }
 
   private void await(Cancellation cancellation) {

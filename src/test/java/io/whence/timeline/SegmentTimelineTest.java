@@ -58,36 +58,44 @@ class SegmentTimelineTest {
   void batchOfRandomTimelines_findsWhatAScanFinds() {
     System.out.println("SegmentTimelineTest seed " + SEED);
     Random random = new Random(SEED);
-    List<List<Rec>> logs = Stream.generate(() -> records(random)).limit(LOGS / 4).toList();
-    TimelineBatch batch = new TimelineBatch(logs.size() + 1);
-    for (int index = 0; index < logs.size(); index++) {
+    int count = TimelineBatch.CAPACITY;
+    List<List<Rec>> logs = Stream.generate(() -> records(random)).limit(count).toList();
+    TimelineBatch batch = new TimelineBatch();
+    for (int index = 0; index < count; index++) {
       SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
       for (int i = 0; i < logs.get(index).size(); i++) {
         add(builder, logs.get(index), i);
       }
-      // Even indexes have no tail, so the batch must find every result.
       batch.set(index, index % 2 == 0 ? builder.build().compacted() : builder.build());
     }
     for (int round = 0; round < 300; round++) {
-      long ms = Math.min(time(logs.get(random.nextInt(logs.size())), random), Long.MAX_VALUE - 1);
-      batch.firstAtOrAfter(logs.size() + 1, ms);
-      checkBatch(batch, logs, records -> records.filter(r -> r.ms() >= ms).findFirst());
-      batch.lastAtOrBefore(logs.size() + 1, ms);
+      long ms = Math.min(time(logs.get(random.nextInt(count)), random), Long.MAX_VALUE - 1);
+      long after = batch.firstAtOrAfter(count, ms);
+      checkBatch(batch, after, logs, records -> records.filter(r -> r.ms() >= ms).findFirst());
+      long before = batch.lastAtOrBefore(count, ms);
       checkBatch(
           batch,
+          before,
           logs,
           records -> records.filter(r -> r.ms() >= 0 && r.ms() <= ms).reduce((a, b) -> b));
     }
   }
 
   private static void checkBatch(
-      TimelineBatch batch, List<List<Rec>> logs, Function<Stream<Rec>, Optional<Rec>> scan) {
-    TimelineHit hit = new TimelineHit();
-    assertThat(batch.result(logs.size(), hit)).as("no timeline").isFalse();
-    for (int index = 0; index < logs.size(); index++) {
-      if (batch.result(index, hit) || index % 2 == 0) {
-        assertHit(hit.isFound(), hit, scan.apply(logs.get(index).stream()).orElse(null));
-      }
+      TimelineBatch batch,
+      long found,
+      List<List<Rec>> logs,
+      Function<Stream<Rec>, Optional<Rec>> scan) {
+    for (int i = 0; i < logs.size(); i++) {
+      boolean appendTime = (batch.appendTimes() >>> i & 1) == 1;
+      Rec actual =
+          new Rec(
+              batch.offsets()[i],
+              batch.timestampsMs()[i],
+              appendTime ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
+              batch.leaderEpochs()[i]);
+      assertThat((found >>> i & 1) == 1 ? Optional.of(actual) : Optional.<Rec>empty())
+          .isEqualTo(scan.apply(logs.get(i).stream()));
     }
   }
 

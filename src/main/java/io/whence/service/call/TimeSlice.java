@@ -39,6 +39,11 @@ public final class TimeSlice {
     return true;
   }
 
+  /** Counts units of work that were done without {@link #isCheckDue}. */
+  public void count(int units) {
+    unitsUntilCheck -= units;
+  }
+
   /** Forces a check before the next unit, after an expensive one. */
   public void checkNext() {
     unitsUntilCheck = 1;

@@ -173,34 +173,8 @@ public final class MessageBytes {
     position += length;
   }
 
-  /** Writes {@code count} values, {@code stride} apart, as a packed field. Grows the buffer. */
-  public void packed(int field, long[] values, int first, int stride, int count, boolean zigZag) {
-    int begun = beginLong(field);
-    ensure(count * MAX_NUMBER_BYTES);
-    // Most columns hold one small value throughout.
-    long common = zigZag ? CodedOutputStream.encodeZigZag64(values[first]) : values[first];
-    int equal = common >>> 7 == 0 ? countEqual(values, first, stride, count) : 0;
-    byte[] to = bytes;
-    int at = position + equal;
-    Arrays.fill(to, position, at, (byte) common);
-    for (int i = equal, cell = first + equal * stride; i < count; i++, cell += stride) {
-      at = varint(to, at, zigZag ? CodedOutputStream.encodeZigZag64(values[cell]) : values[cell]);
-    }
-    position = at;
-    endLong(begun);
-  }
-
-  private static int countEqual(long[] values, int first, int stride, int count) {
-    long value = values[first];
-    int equal = 1;
-    for (int cell = first + stride; equal < count && values[cell] == value; cell += stride) {
-      equal++;
-    }
-    return equal;
-  }
-
   /** May overwrite bytes after the value, up to {@code start + 8}. */
-  private static int varint(byte[] to, int start, long value) {
+  static int varint(byte[] to, int start, long value) {
     if (value >>> 7 == 0) {
       to[start] = (byte) value;
       return start + 1;

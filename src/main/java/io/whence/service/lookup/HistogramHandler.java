@@ -17,6 +17,7 @@ import io.whence.service.request.Protos;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
+import io.whence.source.TopicReads;
 import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.Outcome;
@@ -52,7 +53,7 @@ public final class HistogramHandler {
             scope.source(request.getSource()),
             request.getLocalOnly(),
             PartitionReads.ANY_STALENESS);
-    PartitionReads.Topic topic = reads.topic(request.getTopic());
+    TopicReads topic = reads.topic(request.getTopic());
     int partitionCount = topic.check(0, false, 0).orElseThrow();
     if (request.getPartitionsCount() == 0) {
       budget.take(partitionCount, FieldPath.of("partitions"));

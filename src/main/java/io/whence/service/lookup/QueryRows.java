@@ -3,7 +3,7 @@ package io.whence.service.lookup;
 import io.whence.model.WhenceException;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Target;
-import io.whence.source.PartitionReads;
+import io.whence.source.TopicReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampQuery;
 import java.util.OptionalInt;
@@ -18,13 +18,12 @@ import org.jspecify.annotations.Nullable;
 record QueryRows(
     TimestampQuery query,
     Target target,
-    PartitionReads.Topic topic,
+    TopicReads topic,
     int firstRow,
     int count,
     OptionalInt partitionCount,
     @Nullable PartitionError error) {
-  static QueryRows of(
-      TimestampQuery query, Target target, PartitionReads.Topic topic, int firstRow) {
+  static QueryRows of(TimestampQuery query, Target target, TopicReads topic, int firstRow) {
     int listed = query.getPartitionsCount();
     try {
       OptionalInt partitions =

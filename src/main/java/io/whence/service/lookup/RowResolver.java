@@ -10,13 +10,13 @@ import io.whence.model.WhenceException;
 import io.whence.remote.ScanLimits;
 import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.PositionAnswer;
-import io.whence.resolve.SearchBatch;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.TimeSlice;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
+import io.whence.source.TopicReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampAnswer;
 import java.util.Objects;
@@ -37,17 +37,9 @@ final class RowResolver {
   private final IsolationLevel isolation;
   private final ScanLimits scanLimits;
   private final PositionAnswer answer = new PositionAnswer();
-  private final boolean distinct;
-  private @Nullable SearchBatch batch;
-  private long[] batchStalenessMs = {};
-
-  /** The rows {@code [batchStart, batchEnd)} are in the batch. */
-  private int batchStart;
-
-  private int batchEnd;
+  private final RowBatch batch;
   private @Nullable BrokerFallback fallback;
 
-  /** {@code distinct} promises that no partition has two rows. */
   RowResolver(
       PartitionResolver resolver,
       CallScope scope,
@@ -55,8 +47,8 @@ final class RowResolver {
       TimestampResults results,
       IsolationLevel isolation,
       ScanLimits scanLimits,
-      boolean distinct) {
-    this.distinct = distinct;
+      RowBatch batch) {
+    this.batch = batch;
     this.resolver = resolver;
     this.scope = scope;
     this.reads = reads;
@@ -65,55 +57,12 @@ final class RowResolver {
     this.scanLimits = scanLimits;
   }
 
-  /** Searches the timelines of the batch of rows that starts at {@code first}. */
-  void searchAhead(QueryRows query, int first, @Nullable TimestampRouter router) {
-    int count = Math.min(SearchBatch.CAPACITY, query.count() - first);
-    clearBatch();
-    if (count < 2 || !SearchBatch.supports(query.target().position())) {
-      return;
-    }
-    if (batch == null) {
-      batch = new SearchBatch();
-      batchStalenessMs = new long[SearchBatch.CAPACITY];
-      answer.useBatch(batch);
-    }
-    try {
-      for (int i = 0; i < count; i++) {
-        int partition = query.partition(first + i);
-        boolean isLocal = router == null || !router.forwards(query, partition);
-        batch.set(i, isLocal ? snapshot(query.topic(), partition, i) : null);
-      }
-    } catch (RuntimeException e) {
-      return; // The lookup itself reports the failure.
-    }
-    batch.search(count, query.target().position(), isolation);
-    batchStart = query.firstRow() + first;
-    batchEnd = batchStart + count;
-  }
-
-  /** Stores a snapshot only if the request will need it again. */
-  private @Nullable LogSnapshot snapshot(PartitionReads.Topic topic, int partition, int index) {
-    if (distinct && !topic.isDeferred(partition)) {
-      batchStalenessMs[index] = topic.currentStalenessMs(partition);
-      return topic.currentSnapshot(partition);
-    }
-    if (topic.isOutdated(partition)) {
-      return null;
-    }
-    batchStalenessMs[index] = topic.stalenessMs(partition);
-    return topic.snapshot(partition);
-  }
-
-  void clearBatch() {
-    batchEnd = batchStart;
-  }
-
   /**
    * Stores a row's result, which is provisional if the partition is deferred. Returns false if it
    * needs a file and {@code mayBlock} is false.
    */
   boolean resolve(QueryRows query, int index, boolean mayBlock, TimeSlice slice) {
-    PartitionReads.Topic topic = query.topic();
+    TopicReads topic = query.topic();
     Position position = query.target().position();
     int partition = query.partition(index);
     int row = query.firstRow() + index;
@@ -121,11 +70,9 @@ final class RowResolver {
       if (fallback != null && takeFromBroker(fallback, query, partition, row)) {
         return true;
       }
-      int inBatch = index % SearchBatch.CAPACITY;
-      LogSnapshot searched =
-          batch != null && row >= batchStart && row < batchEnd ? batch.log(inBatch) : null;
+      LogSnapshot searched = batch.snapshot(row);
       LogSnapshot log = searched == null ? topic.snapshot(partition) : searched;
-      answer.setBatchIndex(inBatch);
+
       if (!resolver.resolveFromMemory(log, position, isolation, answer)) {
         if (postpone(topic, partition)) {
           return true;
@@ -140,7 +87,7 @@ final class RowResolver {
           query,
           partition,
           row,
-          searched == null ? topic.stalenessMs(partition) : batchStalenessMs[inBatch]);
+          searched == null ? topic.stalenessMs(partition) : results.stalenessMs[row]);
     } catch (RuntimeException e) {
       if (!postpone(topic, partition)
           && (!reads.canFallBack(e) || !deferToBroker(query, partition))) {
@@ -152,7 +99,7 @@ final class RowResolver {
   }
 
   private void store(QueryRows query, int partition, int row, long stalenessMs) {
-    PartitionReads.Topic topic = query.topic();
+    TopicReads topic = query.topic();
     if (!reads.isFresh(topic, partition, query.target().position(), answer.outcome(), stalenessMs)
         && !topic.defer(partition)) {
       throw new IllegalStateException("a snapshot of a partition that does not exist");
@@ -162,11 +109,11 @@ final class RowResolver {
   }
 
   /** A provisional result is not worth reading a file or reporting a failure. */
-  private boolean postpone(PartitionReads.Topic topic, int partition) {
+  private boolean postpone(TopicReads topic, int partition) {
     return isProvisional(topic, partition) && topic.deferWithoutResult(partition);
   }
 
-  private boolean isProvisional(PartitionReads.Topic topic, int partition) {
+  private boolean isProvisional(TopicReads topic, int partition) {
     return topic.isDeferred(partition) && !reads.hasConfirmed();
   }
 

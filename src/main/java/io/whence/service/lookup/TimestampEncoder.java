@@ -4,24 +4,11 @@ import static io.whence.service.encoding.MessageBytes.beginShort;
 import static io.whence.service.encoding.MessageBytes.endShort;
 import static io.whence.service.encoding.MessageBytes.number;
 import static io.whence.service.encoding.MessageBytes.numberUnlessZero;
-import static io.whence.service.lookup.TimestampResults.BOUNDARY_OFFSET;
-import static io.whence.service.lookup.TimestampResults.END_OFFSET;
-import static io.whence.service.lookup.TimestampResults.LEADER_EPOCH;
-import static io.whence.service.lookup.TimestampResults.LOG_START_OFFSET;
-import static io.whence.service.lookup.TimestampResults.OFFSET;
-import static io.whence.service.lookup.TimestampResults.ORIGIN;
-import static io.whence.service.lookup.TimestampResults.OUTCOME;
-import static io.whence.service.lookup.TimestampResults.PARTITION;
-import static io.whence.service.lookup.TimestampResults.RECORD_OFFSET;
-import static io.whence.service.lookup.TimestampResults.STALENESS_MS;
-import static io.whence.service.lookup.TimestampResults.START_CUT;
-import static io.whence.service.lookup.TimestampResults.TIMESTAMP_MS;
-import static io.whence.service.lookup.TimestampResults.TIMESTAMP_TYPE;
-import static io.whence.service.lookup.TimestampResults.WIDTH;
 
 import io.whence.model.Position;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.encoding.MessageBytes;
+import io.whence.service.encoding.PackedFields;
 import io.whence.service.request.Target;
 import io.whence.v1.IndexedBound;
 import io.whence.v1.IndexedError;
@@ -96,73 +83,88 @@ public final class TimestampEncoder {
     }
     out.ensure(MAX_ANSWER_BYTES + Long.BYTES);
     byte[] to = out.array();
-    long[] cells = rows.cells();
-    int first = row * WIDTH;
-    boolean found = cells[first + OUTCOME] == Outcome.OUTCOME_FOUND_VALUE;
-    long recordMs = cells[first + TIMESTAMP_MS];
+
+    boolean found = rows.outcome[row] == Outcome.OUTCOME_FOUND_VALUE;
+    long recordMs = rows.timestampMs[row];
     int begun = beginShort(to, out.position(), TimestampQueryResult.ANSWERS_FIELD_NUMBER);
     int at =
-        numberUnlessZero(
-            to, begun, TimestampAnswer.PARTITION_FIELD_NUMBER, cells[first + PARTITION]);
-    at = number(to, at, TimestampAnswer.OUTCOME_FIELD_NUMBER, cells[first + OUTCOME]);
+        numberUnlessZero(to, begun, TimestampAnswer.PARTITION_FIELD_NUMBER, rows.partition[row]);
+    at = number(to, at, TimestampAnswer.OUTCOME_FIELD_NUMBER, rows.outcome[row]);
     if (found) {
-      at = number(to, at, TimestampAnswer.OFFSET_FIELD_NUMBER, cells[first + OFFSET]);
+      at = number(to, at, TimestampAnswer.OFFSET_FIELD_NUMBER, rows.offset[row]);
     }
     if (rows.hasRecord(row)) {
-      at = record(to, at, cells, first);
+      at = record(to, at, rows, row);
     }
     at =
         CommonFields.bounds(
             to,
             at,
             TimestampAnswer.BOUNDS_FIELD_NUMBER,
-            cells[first + LOG_START_OFFSET],
-            cells[first + END_OFFSET]);
+            rows.logStartOffset[row],
+            rows.endOffset[row]);
     if (found && target.timed() && recordMs >= 0) {
       long distanceMs = TimestampAnswers.distance(recordMs, target.timestampMs());
       at = number(to, at, TimestampAnswer.DISTANCE_MS_FIELD_NUMBER, distanceMs);
     }
-    at = flags(to, at, cells, first, target);
+    at = flags(to, at, rows, row, target);
     endShort(to, begun, at);
     out.moveTo(at);
   }
 
-  private static int record(byte[] to, int at, long[] cells, int first) {
+  private static int record(byte[] to, int at, TimestampResults rows, int row) {
     return CommonFields.record(
         to,
         at,
         TimestampAnswer.RECORD_FIELD_NUMBER,
-        cells[first + RECORD_OFFSET],
-        cells[first + TIMESTAMP_MS],
-        cells[first + TIMESTAMP_TYPE],
-        cells[first + LEADER_EPOCH]);
+        rows.recordOffset[row],
+        rows.timestampMs[row],
+        rows.timestampType[row],
+        rows.leaderEpoch[row]);
   }
 
-  private int flags(byte[] to, int start, long[] cells, int first, Target target) {
+  private int flags(byte[] to, int start, TimestampResults rows, int row, Target target) {
     int at =
-        numberUnlessZero(
-            to, start, TimestampAnswer.START_CUT_FIELD_NUMBER, cells[first + START_CUT]);
-    if (cells[first + TIMESTAMP_MS] > Math.max(serverTimeMs, -1)) {
+        numberUnlessZero(to, start, TimestampAnswer.START_CUT_FIELD_NUMBER, rows.startCut[row]);
+    if (rows.timestampMs[row] > Math.max(serverTimeMs, -1)) {
       at = number(to, at, TimestampAnswer.FUTURE_TIMESTAMP_FIELD_NUMBER, 1);
     }
     if (target.position() instanceof Position.AllAfter) {
-      at =
-          number(
-              to, at, TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, cells[first + BOUNDARY_OFFSET]);
+      at = number(to, at, TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, rows.boundaryOffset[row]);
     }
-    at = number(to, at, TimestampAnswer.ORIGIN_FIELD_NUMBER, cells[first + ORIGIN]);
-    return number(to, at, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, cells[first + STALENESS_MS]);
+    at = number(to, at, TimestampAnswer.ORIGIN_FIELD_NUMBER, rows.origin[row]);
+    return number(to, at, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs[row]);
   }
 
-  /** Writes the rows {@code [first, first + count)} as packed arrays. */
-  void columns(TimestampResults rows, int first, int count, Target target) {
+  /** Writes the rows {@code [first, end)} as packed arrays. */
+  void columns(TimestampResults rows, int first, int end, Target target) {
     int begun = out.beginLong(TimestampQueryResult.COLUMNS_FIELD_NUMBER);
-    for (int column = PARTITION; column < WIDTH && count > 0; column++) {
-      if (column != BOUNDARY_OFFSET || target.position() instanceof Position.AllAfter) {
-        out.packed(column, rows.cells(), first * WIDTH + column, WIDTH, count, isZigZag(column));
+    if (first < end) {
+      PackedFields packed = new PackedFields(out, first, end);
+      packed.int32(TimestampColumns.PARTITION_FIELD_NUMBER, rows.partition);
+      packed.small(TimestampColumns.OUTCOME_FIELD_NUMBER, rows.outcome);
+      packed.sint64(TimestampColumns.OFFSET_FIELD_NUMBER, rows.offset);
+      packed.sint64(TimestampColumns.RECORD_OFFSET_FIELD_NUMBER, rows.recordOffset);
+      packed.sint64(TimestampColumns.TIMESTAMP_MS_FIELD_NUMBER, rows.timestampMs);
+      packed.small(TimestampColumns.TIMESTAMP_TYPE_FIELD_NUMBER, rows.timestampType);
+      packed.sint32(TimestampColumns.LEADER_EPOCH_FIELD_NUMBER, rows.leaderEpoch);
+      packed.sint64(TimestampColumns.LOG_START_OFFSET_FIELD_NUMBER, rows.logStartOffset);
+      packed.sint64(TimestampColumns.END_OFFSET_FIELD_NUMBER, rows.endOffset);
+      packed.small(TimestampColumns.START_CUT_FIELD_NUMBER, rows.startCut);
+      if (target.position() instanceof Position.AllAfter) {
+        packed.sint64(TimestampColumns.BOUNDARY_OFFSET_FIELD_NUMBER, rows.boundaryOffset);
       }
+      packed.small(TimestampColumns.ORIGIN_FIELD_NUMBER, rows.origin);
+      packed.sint64(TimestampColumns.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs);
     }
-    for (int i = 0; i < count; i++) {
+    if (rows.hasMessages()) {
+      errorsAndBounds(rows, first, end);
+    }
+    out.endLong(begun);
+  }
+
+  private void errorsAndBounds(TimestampResults rows, int first, int end) {
+    for (int i = 0; i < end - first; i++) {
       TimestampAnswer message = rows.message(first + i);
       if (message != null && message.hasError()) {
         out.message(
@@ -174,14 +176,6 @@ public final class TimestampEncoder {
             IndexedBound.newBuilder().setIndex(i).setBounded(message.getBounded()).build());
       }
     }
-    out.endLong(begun);
-  }
-
-  private static boolean isZigZag(int column) {
-    return switch (column) {
-      case PARTITION, OUTCOME, TIMESTAMP_TYPE, START_CUT, ORIGIN -> false;
-      default -> true;
-    };
   }
 
   /** Writes the error of a whole query. */

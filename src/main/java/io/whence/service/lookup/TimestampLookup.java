@@ -5,7 +5,6 @@ import io.whence.cluster.Cluster;
 import io.whence.model.IsolationLevel;
 import io.whence.remote.ScanLimits;
 import io.whence.resolve.PartitionResolver;
-import io.whence.resolve.SearchBatch;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.Overload;
 import io.whence.service.call.SlicedTask;
@@ -18,6 +17,7 @@ import io.whence.service.request.QueryChecks;
 import io.whence.service.request.ScanProtos;
 import io.whence.source.BrokerWait;
 import io.whence.source.PartitionReads;
+import io.whence.source.TopicReads;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampRequest;
 import java.util.Objects;
@@ -59,6 +59,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private final IsolationLevel isolation;
   private final long maxStalenessMs;
   private final ScanLimits scanLimits;
+  private @Nullable RowBatch batch;
   private @Nullable RowResolver rows;
   private @Nullable TimestampRouter router;
   private OptionalLong streamTag = OptionalLong.empty();
@@ -225,6 +226,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     reads = null;
     router = null;
     rows = null;
+    batch = null;
     writer = null;
     queries = new TimestampQueries(request, scope);
   }
@@ -258,15 +260,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     reads().useTable(space().snapshots(), queries.partitionCount());
     Cluster cluster = scope.peers().cluster(reads().source()).orElse(null);
     router = cluster == null ? null : new TimestampRouter(cluster, reads());
+    batch =
+        new RowBatch(resolver, reads(), space().results(), isolation, queries.areDistinct(reads()));
     rows =
-        new RowResolver(
-            resolver,
-            scope,
-            reads(),
-            space().results(),
-            isolation,
-            scanLimits,
-            queries.areDistinct(reads()));
+        new RowResolver(resolver, scope, reads(), space().results(), isolation, scanLimits, batch);
     beginPass(reads().usesBrokers() ? Pass.ANTICIPATE : Pass.RESOLVE);
     return true;
   }
@@ -279,7 +276,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
 
   private void beginPass(Pass next) {
     pass = next;
-    rows().clearBatch();
+    batch().clear();
     writer = null;
     nextQuery = 0;
     nextIndex = 0;
@@ -306,7 +303,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         local[count] = query.partition(nextIndex);
         count += router != null && router.forwards(query, local[count]) ? 0 : 1;
       }
-      reads().anticipate(query.topic(), local, count, query.target().position(), isolation);
+      query.topic().anticipate(local, count, query.target().position(), isolation);
       if (nextIndex < query.count()) {
         slice.checkNext();
         if (scope.shouldYield(slice)) {
@@ -318,26 +315,33 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   }
 
   private Step resolve(QueryRows query, TimeSlice slice) {
-    RowResolver local = rows();
-    for (; nextIndex < query.count(); nextIndex++) {
+    while (nextIndex < query.count()) {
       if (scope.shouldYield(slice)) {
         return Step.YIELD;
       }
-      if (nextIndex % SearchBatch.CAPACITY == 0) {
-        local.searchAhead(query, nextIndex, router);
-      }
-      int partition = query.partition(nextIndex);
-      if ((router == null || !router.claim(query, partition, query.firstRow() + nextIndex))
-          && !query.topic().isOutdated(partition)
-          && !local.resolve(query, nextIndex, onWorker, slice)) {
+      int done = batch().resolveFrom(query, nextIndex, router);
+      if (done > 0) {
+        slice.count(done - 1);
+        nextIndex += done;
+      } else if (resolveRow(query, slice)) {
+        nextIndex++;
+      } else {
         return Step.NEEDS_IO;
       }
     }
     return Step.DONE;
   }
 
+  /** Returns false if the next row needs a worker. */
+  private boolean resolveRow(QueryRows query, TimeSlice slice) {
+    int partition = query.partition(nextIndex);
+    return (router != null && router.claim(query, partition, query.firstRow() + nextIndex))
+        || query.topic().isOutdated(partition)
+        || rows().resolve(query, nextIndex, onWorker, slice);
+  }
+
   private Step repeat(QueryRows query, TimeSlice slice) {
-    PartitionReads.Topic topic = query.topic();
+    TopicReads topic = query.topic();
     TimestampResults results = space().results();
     for (; nextIndex < query.count(); nextIndex++) {
       if (scope.shouldYield(slice)) {
@@ -350,7 +354,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         }
       } else if (topic.isDeferred(partition)
           && results.message(query.firstRow() + nextIndex) == null) {
-        results.setStalenessMs(query.firstRow() + nextIndex, topic.stalenessMs(partition));
+        results.stalenessMs[query.firstRow() + nextIndex] = topic.stalenessMs(partition);
       }
     }
     return Step.DONE;
@@ -358,6 +362,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
 
   private RowResolver rows() {
     return Objects.requireNonNull(rows, "the lookup has not been prepared");
+  }
+
+  private RowBatch batch() {
+    return Objects.requireNonNull(batch, "the lookup has not been prepared");
   }
 
   private PartitionReads reads() {

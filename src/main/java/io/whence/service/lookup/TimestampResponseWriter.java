@@ -11,8 +11,8 @@ import java.util.List;
  * time.
  */
 final class TimestampResponseWriter {
-  /** The rows that cost about as much to encode as one lookup unit of a time slice should. */
-  private static final int ROWS_PER_UNIT = 8;
+  /** The rows that take about as long to encode as a unit of a time slice should. */
+  private static final int ROWS_PER_UNIT = 32;
 
   private final Workspace space;
   private final List<QueryRows> queries;
@@ -59,21 +59,18 @@ final class TimestampResponseWriter {
       encoder.failedResult(error);
       space.tally().failed(query.target().kind());
     } else if (columnar) {
-      encoder.columns(space.results(), query.firstRow(), query.count(), query.target());
+      encoder.columns(
+          space.results(), query.firstRow(), query.firstRow() + query.count(), query.target());
     }
   }
 
   private void writeRows(Target target, int first, int end) {
     TimestampResults rows = space.results();
-    for (int row = first; row < end; row++) {
-      space
-          .tally()
-          .count(
-              target.kind(),
-              (int) rows.get(row, TimestampResults.OUTCOME),
-              (int) rows.get(row, TimestampResults.ORIGIN));
-      if (!columnar) {
-        space.encoder().answer(rows, row, target);
+    space.tally().count(target.kind(), rows.outcome, rows.origin, first, end);
+    if (!columnar) {
+      TimestampEncoder encoder = space.encoder();
+      for (int row = first; row < end; row++) {
+        encoder.answer(rows, row, target);
       }
     }
   }

@@ -1,142 +1,186 @@
 package io.whence.service.lookup;
 
+import static io.whence.v1.TimestampType.TIMESTAMP_TYPE_CREATE_TIME_VALUE;
+import static io.whence.v1.TimestampType.TIMESTAMP_TYPE_LOG_APPEND_TIME_VALUE;
+
 import io.whence.model.Outcome;
+import io.whence.model.Position;
 import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.SearchBatch;
 import io.whence.service.request.Protos;
+import io.whence.timeline.TimelineBatch;
 import io.whence.v1.Origin;
 import io.whence.v1.RecordInfo;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampColumns;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The results of one request by request position, so that they can be filled in any order. The
- * columns are those of {@code TimestampColumns}, and are identified by its field numbers. Reused
+ * arrays are the columns of {@code TimestampColumns}, with enums as their protobuf numbers. Reused
  * between requests. Thread safety: one thread at a time.
  */
 final class TimestampResults {
-  static final int PARTITION = TimestampColumns.PARTITION_FIELD_NUMBER;
-  static final int OUTCOME = TimestampColumns.OUTCOME_FIELD_NUMBER;
-  static final int OFFSET = TimestampColumns.OFFSET_FIELD_NUMBER;
-  static final int RECORD_OFFSET = TimestampColumns.RECORD_OFFSET_FIELD_NUMBER;
-  static final int TIMESTAMP_MS = TimestampColumns.TIMESTAMP_MS_FIELD_NUMBER;
-  static final int TIMESTAMP_TYPE = TimestampColumns.TIMESTAMP_TYPE_FIELD_NUMBER;
-  static final int LEADER_EPOCH = TimestampColumns.LEADER_EPOCH_FIELD_NUMBER;
-  static final int LOG_START_OFFSET = TimestampColumns.LOG_START_OFFSET_FIELD_NUMBER;
-  static final int END_OFFSET = TimestampColumns.END_OFFSET_FIELD_NUMBER;
-  static final int START_CUT = TimestampColumns.START_CUT_FIELD_NUMBER;
-  static final int BOUNDARY_OFFSET = TimestampColumns.BOUNDARY_OFFSET_FIELD_NUMBER;
-  static final int ORIGIN = TimestampColumns.ORIGIN_FIELD_NUMBER;
-  static final int STALENESS_MS = TimestampColumns.STALENESS_MS_FIELD_NUMBER;
+  private static final byte NO_RECORD = 0;
+  private static final byte HAS_RECORD = 1;
+  private static final byte HAS_MESSAGE = 2;
+  private static final int UNSET = -1;
 
-  /** The cells per row. */
-  static final int WIDTH = STALENESS_MS + 1;
+  int[] partition = {};
+  byte[] outcome = {};
+  long[] offset = {};
+  long[] recordOffset = {};
+  long[] timestampMs = {};
+  byte[] timestampType = {};
+  int[] leaderEpoch = {};
+  long[] logStartOffset = {};
+  long[] endOffset = {};
+  byte[] startCut = {};
+  long[] boundaryOffset = {};
+  byte[] origin = {};
+  long[] stalenessMs = {};
 
-  private static final int FLAGS = 0;
-  private static final int HAS_RECORD = 1;
-  private static final int HAS_MESSAGE = 2;
-  private static final long UNSET = -1;
-
-  private long[] cells = new long[0];
+  private byte[] content = {};
   private final Map<Integer, TimestampAnswer> messages = new HashMap<>();
 
-  /** Makes room for a request. Every row must be set before it is read. */
+  /** Sizes the columns for a request. Every row must be set before it is read. */
   void reset(int rows) {
     messages.clear();
-    if (cells.length < (long) rows * WIDTH) {
-      cells = new long[Math.multiplyExact(rows, WIDTH)];
+    if (capacity() < rows) {
+      partition = new int[rows];
+      outcome = new byte[rows];
+      offset = new long[rows];
+      recordOffset = new long[rows];
+      timestampMs = new long[rows];
+      timestampType = new byte[rows];
+      leaderEpoch = new int[rows];
+      logStartOffset = new long[rows];
+      endOffset = new long[rows];
+      startCut = new byte[rows];
+      boundaryOffset = new long[rows];
+      origin = new byte[rows];
+      stalenessMs = new long[rows];
+      content = new byte[rows];
     }
   }
 
   int capacity() {
-    return cells.length / WIDTH;
+    return content.length;
   }
 
   /** Stores a local result without allocating. */
-  void set(int row, int partition, PositionAnswer answer, long stalenessMs) {
-    long[] to = cells;
-    int at = row * WIDTH;
+  void set(int row, int partitionNumber, PositionAnswer answer, long ageMs) {
     boolean record = answer.hasRecord();
-    to[at + FLAGS] = record ? HAS_RECORD : 0;
-    to[at + PARTITION] = partition;
-    to[at + OUTCOME] = Protos.outcome(answer.outcome()).getNumber();
-    to[at + OFFSET] = answer.outcome() == Outcome.FOUND ? answer.offset() : UNSET;
-    to[at + RECORD_OFFSET] = record ? answer.recordOffset() : UNSET;
-    to[at + TIMESTAMP_MS] = record ? Math.max(UNSET, answer.recordMs()) : UNSET;
-    to[at + TIMESTAMP_TYPE] = record ? Protos.timestampType(answer.timestampType()).getNumber() : 0;
-    to[at + LEADER_EPOCH] = record ? Math.max(UNSET, answer.leaderEpoch()) : UNSET;
-    to[at + LOG_START_OFFSET] = answer.logStartOffset();
-    to[at + END_OFFSET] = answer.endOffset();
-    to[at + START_CUT] = answer.isStartCut() ? 1 : 0;
-    to[at + BOUNDARY_OFFSET] = answer.boundaryOffset();
-    to[at + ORIGIN] = Protos.origin(answer.origin()).getNumber();
-    to[at + STALENESS_MS] = stalenessMs;
+    content[row] = record ? HAS_RECORD : NO_RECORD;
+    partition[row] = partitionNumber;
+    outcome[row] = (byte) Protos.outcome(answer.outcome()).getNumber();
+    offset[row] = answer.outcome() == Outcome.FOUND ? answer.offset() : UNSET;
+    recordOffset[row] = record ? answer.recordOffset() : UNSET;
+    timestampMs[row] = record ? Math.max(UNSET, answer.recordMs()) : UNSET;
+    timestampType[row] =
+        record ? (byte) Protos.timestampType(answer.timestampType()).getNumber() : 0;
+    leaderEpoch[row] = record ? Math.max(UNSET, answer.leaderEpoch()) : UNSET;
+    logStartOffset[row] = answer.logStartOffset();
+    endOffset[row] = answer.endOffset();
+    startCut[row] = toByte(answer.isStartCut());
+    boundaryOffset[row] = answer.boundaryOffset();
+    origin[row] = (byte) Protos.origin(answer.origin()).getNumber();
+    stalenessMs[row] = ageMs;
   }
 
-  void setStalenessMs(int row, long stalenessMs) {
-    cells[row * WIDTH + STALENESS_MS] = stalenessMs;
+  /**
+   * Copies a batch to the rows from {@code first}, except for their partition and staleness. Rows
+   * that the batch did not resolve must be set afterwards.
+   */
+  void set(int first, int count, SearchBatch batch, Position position) {
+    int end = first + count;
+    Arrays.fill(outcome, first, end, (byte) io.whence.v1.Outcome.OUTCOME_FOUND_VALUE);
+    System.arraycopy(batch.logStartOffsets(), 0, logStartOffset, first, count);
+    System.arraycopy(batch.endOffsets(), 0, endOffset, first, count);
+    Arrays.fill(startCut, first, end, (byte) 0);
+    Arrays.fill(origin, first, end, (byte) Origin.ORIGIN_MEMORY_VALUE);
+    if (position instanceof Position.Latest) {
+      Arrays.fill(content, first, end, NO_RECORD);
+      System.arraycopy(batch.endOffsets(), 0, offset, first, count);
+      Arrays.fill(recordOffset, first, end, UNSET);
+      Arrays.fill(timestampMs, first, end, UNSET);
+      Arrays.fill(timestampType, first, end, (byte) 0);
+      Arrays.fill(leaderEpoch, first, end, UNSET);
+    } else {
+      setRecords(first, count, batch.records());
+    }
+  }
+
+  private void setRecords(int first, int count, TimelineBatch records) {
+    Arrays.fill(content, first, first + count, HAS_RECORD);
+    System.arraycopy(records.offsets(), 0, offset, first, count);
+    System.arraycopy(records.offsets(), 0, recordOffset, first, count);
+    System.arraycopy(records.timestampsMs(), 0, timestampMs, first, count);
+    System.arraycopy(records.leaderEpochs(), 0, leaderEpoch, first, count);
+    Arrays.fill(timestampType, first, first + count, (byte) TIMESTAMP_TYPE_CREATE_TIME_VALUE);
+    for (long rest = records.appendTimes(); rest != 0; rest &= rest - 1) {
+      timestampType[first + Long.numberOfTrailingZeros(rest)] =
+          TIMESTAMP_TYPE_LOG_APPEND_TIME_VALUE;
+    }
   }
 
   /** Stores an error or a broker's result, and keeps the message. */
   void set(int row, TimestampAnswer answer) {
     messages.put(row, answer);
-    int at = row * WIDTH;
     RecordInfo record = answer.getRecord();
-    cells[at + FLAGS] = HAS_MESSAGE;
-    cells[at + PARTITION] = answer.getPartition();
-    cells[at + OUTCOME] = answer.getOutcomeValue();
-    cells[at + OFFSET] = answer.hasOffset() ? answer.getOffset() : UNSET;
-    cells[at + RECORD_OFFSET] = answer.hasRecord() ? record.getOffset() : UNSET;
-    cells[at + TIMESTAMP_MS] = record.hasTimestampMs() ? record.getTimestampMs() : UNSET;
-    cells[at + TIMESTAMP_TYPE] = record.getTimestampTypeValue();
-    cells[at + LEADER_EPOCH] = record.hasLeaderEpoch() ? record.getLeaderEpoch() : UNSET;
-    cells[at + LOG_START_OFFSET] =
-        answer.hasBounds() ? answer.getBounds().getLogStartOffset() : UNSET;
-    cells[at + END_OFFSET] = answer.hasBounds() ? answer.getBounds().getEndOffset() : UNSET;
-    cells[at + START_CUT] = answer.getStartCut() ? 1 : 0;
-    cells[at + BOUNDARY_OFFSET] = answer.hasBoundaryOffset() ? answer.getBoundaryOffset() : UNSET;
-    cells[at + ORIGIN] = answer.getOriginValue();
-    cells[at + STALENESS_MS] = answer.hasStalenessMs() ? answer.getStalenessMs() : UNSET;
+    content[row] = HAS_MESSAGE;
+    partition[row] = answer.getPartition();
+    outcome[row] = (byte) answer.getOutcomeValue();
+    offset[row] = answer.hasOffset() ? answer.getOffset() : UNSET;
+    recordOffset[row] = answer.hasRecord() ? record.getOffset() : UNSET;
+    timestampMs[row] = record.hasTimestampMs() ? record.getTimestampMs() : UNSET;
+    timestampType[row] = (byte) record.getTimestampTypeValue();
+    leaderEpoch[row] = record.hasLeaderEpoch() ? record.getLeaderEpoch() : UNSET;
+    logStartOffset[row] = answer.hasBounds() ? answer.getBounds().getLogStartOffset() : UNSET;
+    endOffset[row] = answer.hasBounds() ? answer.getBounds().getEndOffset() : UNSET;
+    startCut[row] = toByte(answer.getStartCut());
+    boundaryOffset[row] = answer.hasBoundaryOffset() ? answer.getBoundaryOffset() : UNSET;
+    origin[row] = (byte) answer.getOriginValue();
+    stalenessMs[row] = answer.hasStalenessMs() ? answer.getStalenessMs() : UNSET;
   }
 
   /** Copies a peer's successful result. */
   void setFromPeer(int row, TimestampColumns from, int index) {
-    int at = row * WIDTH;
-    cells[at + FLAGS] = from.getRecordOffset(index) == UNSET ? 0 : HAS_RECORD;
-    cells[at + PARTITION] = from.getPartition(index);
-    cells[at + OUTCOME] = from.getOutcomeValue(index);
-    cells[at + OFFSET] = from.getOffset(index);
-    cells[at + RECORD_OFFSET] = from.getRecordOffset(index);
-    cells[at + TIMESTAMP_MS] = from.getTimestampMs(index);
-    cells[at + TIMESTAMP_TYPE] = from.getTimestampTypeValue(index);
-    cells[at + LEADER_EPOCH] = from.getLeaderEpoch(index);
-    cells[at + LOG_START_OFFSET] = from.getLogStartOffset(index);
-    cells[at + END_OFFSET] = from.getEndOffset(index);
-    cells[at + STALENESS_MS] = from.getStalenessMs(index);
-    cells[at + START_CUT] = from.getStartCut(index) ? 1 : 0;
-    cells[at + BOUNDARY_OFFSET] =
+    content[row] = from.getRecordOffset(index) == UNSET ? NO_RECORD : HAS_RECORD;
+    partition[row] = from.getPartition(index);
+    outcome[row] = (byte) from.getOutcomeValue(index);
+    offset[row] = from.getOffset(index);
+    recordOffset[row] = from.getRecordOffset(index);
+    timestampMs[row] = from.getTimestampMs(index);
+    timestampType[row] = (byte) from.getTimestampTypeValue(index);
+    leaderEpoch[row] = from.getLeaderEpoch(index);
+    logStartOffset[row] = from.getLogStartOffset(index);
+    endOffset[row] = from.getEndOffset(index);
+    stalenessMs[row] = from.getStalenessMs(index);
+    startCut[row] = toByte(from.getStartCut(index));
+    boundaryOffset[row] =
         from.getBoundaryOffsetCount() == 0 ? UNSET : from.getBoundaryOffset(index);
-    cells[at + ORIGIN] = Origin.ORIGIN_PEER_VALUE;
+    origin[row] = Origin.ORIGIN_PEER_VALUE;
   }
 
-  long get(int row, int column) {
-    return cells[row * WIDTH + column];
-  }
-
-  /** Returns the backing array, row by row. */
-  long[] cells() {
-    return cells;
+  private static byte toByte(boolean value) {
+    return (byte) (value ? 1 : 0);
   }
 
   /** Applies to rows without a {@link #message}. */
   boolean hasRecord(int row) {
-    return get(row, FLAGS) == HAS_RECORD;
+    return content[row] == HAS_RECORD;
+  }
+
+  boolean hasMessages() {
+    return !messages.isEmpty();
   }
 
   /** Returns the message that a row was set from, if any. */
   @Nullable TimestampAnswer message(int row) {
-    return get(row, FLAGS) == HAS_MESSAGE ? messages.get(row) : null;
+    return content[row] == HAS_MESSAGE ? messages.get(row) : null;
   }
 }

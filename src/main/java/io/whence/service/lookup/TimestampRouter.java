@@ -15,6 +15,7 @@ import io.whence.service.routing.PeerProtos;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.PartitionReads;
 import io.whence.source.TopicInfo;
+import io.whence.source.TopicReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.ResolveTimestampRequest;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class TimestampRouter {
   private final Cluster cluster;
   private final PartitionReads reads;
-  private final Map<PartitionReads.Topic, Routes> topics = new HashMap<>();
+  private final Map<TopicReads, Routes> topics = new HashMap<>();
   private final List<Partition> pending = new ArrayList<>();
 
   /**

@@ -19,6 +19,7 @@ import io.whence.service.request.Protos;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.source.SnapshotTable;
+import io.whence.source.TopicReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.PositionKind;
 import io.whence.v1.WindowAnswer;
@@ -51,12 +52,12 @@ final class WindowLookup {
   private static final class Query {
     private final WindowQuery request;
     private final TimeWindow window;
-    private final PartitionReads.Topic topic;
+    private final TopicReads topic;
     private OptionalInt partitionCount = OptionalInt.empty();
     private @Nullable PartitionError error;
     private @Nullable WindowResolution[] results = new WindowResolution[0];
 
-    Query(WindowQuery request, TimeWindow window, PartitionReads.Topic topic) {
+    Query(WindowQuery request, TimeWindow window, TopicReads topic) {
       this.request = request;
       this.window = window;
       this.topic = topic;

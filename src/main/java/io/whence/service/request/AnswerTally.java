@@ -39,6 +39,19 @@ public final class AnswerTally {
     counts[position.getNumber() * OUTCOMES.length + outcome]++;
   }
 
+  /** Counts the results {@code [from, to)} of two columns of protobuf enum numbers. */
+  public void count(PositionKind position, byte[] outcomes, byte[] origins, int from, int to) {
+    int next = from;
+    while (next < to) {
+      int first = next;
+      do {
+        next++;
+      } while (next < to && outcomes[next] == outcomes[first] && origins[next] == origins[first]);
+      lookups[origins[first]] += next - first;
+      counts[position.getNumber() * OUTCOMES.length + outcomes[first]] += next - first;
+    }
+  }
+
   public void report(CallScope scope, int partitions) {
     scope.listener().onPartitions(scope.rpc(), partitions);
     for (int i = 0; i < counts.length; i++) {

@@ -18,6 +18,7 @@ import io.whence.service.request.TimePoints;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionReads;
 import io.whence.source.TopicInfo;
+import io.whence.source.TopicReads;
 import io.whence.v1.PositionKind;
 import io.whence.v1.WatchQuery;
 import io.whence.v1.WatchTimestampRequest;
@@ -108,7 +109,7 @@ record WatchPlan(
 
   private static void addTargets(
       WatchQuery query, int index, long timeMs, PartitionReads logs, List<WatchTarget> targets) {
-    PartitionReads.Topic selected = logs.topic(query.getTopic());
+    TopicReads selected = logs.topic(query.getTopic());
     selected.check(
         query.getPartitionsCount(),
         query.hasExpectPartitionCount(),

@@ -15,6 +15,7 @@ import io.whence.model.TimestampType;
 import io.whence.model.WindowResolution;
 import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.SearchBatch;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -58,6 +59,12 @@ public final class CountingResolver implements PartitionResolver {
     fromMemory++;
     answer.set(MEMORY);
     return true;
+  }
+
+  @Override
+  public long resolveBatch(
+      SearchBatch batch, int count, Position position, IsolationLevel isolation) {
+    return 0;
   }
 
   @Override

@@ -159,7 +159,7 @@ class TimestampEncoderTest {
       }
       encoder.begin("s", 3);
       encoder.beginResult(0, "t", target);
-      encoder.columns(rows, first, count, target);
+      encoder.columns(rows, first, first + count, target);
       encoder.endResult();
       assertThat(
               ResolveTimestampResponse.parseFrom(bytes(encoder.response()))

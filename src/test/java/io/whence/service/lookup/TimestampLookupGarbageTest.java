@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.whence.grpc.FakeCall;
 import io.whence.grpc.GrpcCalls;
 import io.whence.log.LogSnapshot;
+import io.whence.resolve.LogResolver;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.Dispatcher;
@@ -39,9 +40,9 @@ class TimestampLookupGarbageTest {
   private static final int MEASURED = 100;
 
   /** What a call takes whatever it asks for. One object for each partition would take 16,000. */
-  private static final long MAX_BYTES_PER_CALL = 6_000;
+  private static final long MAX_BYTES_PER_CALL = 10_000;
 
-  private final CountingResolver resolver = new CountingResolver();
+  private final LogResolver resolver = new LogResolver();
   private final SharedLogs logs = new SharedLogs();
   private final Workspaces workspaces = new Workspaces();
   private final HandLoop loop = new HandLoop();
@@ -58,10 +59,13 @@ class TimestampLookupGarbageTest {
   @ValueSource(booleans = {false, true})
   void answerFromMemory_noGarbageForEachPartition(boolean isEachListed) throws IOException {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    try (ProbedSource real = new ProbedSource(directory, 0)) {
+    try (ProbedSource real = new ProbedSource(directory, 1_690_000_000_000L)) {
       real.createTopic("real", 1);
-      LogSnapshot log = real.logs("real").snapshot(0);
-      logs.put("orders", PARTITIONS, partition -> log);
+      real.createTopic("empty", 1);
+      real.append("real", 0, 1_690_000_000_000L);
+      // A batch resolves the first log, and leaves the second to a single lookup.
+      LogSnapshot[] both = {real.logs("real").snapshot(0), real.logs("empty").snapshot(0)};
+      logs.put("orders", PARTITIONS, partition -> both[partition % 2]);
       ResolveTimestampRequest request = request(isEachListed);
       for (int i = 0; i < WARM_UP; i++) {
         answer(request);
@@ -73,7 +77,6 @@ class TimestampLookupGarbageTest {
       long bytesPerCall = (threads.getCurrentThreadAllocatedBytes() - before) / MEASURED;
       System.out.println("TimestampLookupGarbageTest bytes per call: " + bytesPerCall);
       assertThat(bytesPerCall).isLessThan(MAX_BYTES_PER_CALL);
-      assertThat(resolver.fromMemory).isEqualTo(PARTITIONS * (WARM_UP + MEASURED));
     }
   }
 

@@ -21,6 +21,7 @@ import io.whence.model.Position.MaxTimestamp;
 import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
 import io.whence.model.WhenceException;
+import io.whence.resolve.Batches;
 import io.whence.resolve.LogResolver;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.OracleRecord;
@@ -111,6 +112,7 @@ final class DamageComparison {
   }
 
   private void position(Position position) {
+    Batches.requireConsistent(log, position, ISOLATION);
     Resolution expected = oracle.resolve(position, ISOLATION);
     boolean found = expected.outcome() == Outcome.FOUND;
     long from = start;

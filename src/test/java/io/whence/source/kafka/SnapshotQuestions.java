@@ -7,6 +7,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TimeWindow;
+import io.whence.resolve.Batches;
 import io.whence.resolve.LogResolver;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.OracleRecord;
@@ -60,6 +61,7 @@ final class SnapshotQuestions {
     assertThat(BruteForce.comparable(resolver.resolve(log, position, isolation, Cancellation.NONE)))
         .as("%s %s, seed %d", position, isolation, seed)
         .isEqualTo(oracle.resolve(position, isolation));
+    Batches.requireConsistent(log, position, isolation);
     count++;
   }
 

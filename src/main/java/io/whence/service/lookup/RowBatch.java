@@ -1,0 +1,114 @@
+package io.whence.service.lookup;
+
+import io.whence.log.LogSnapshot;
+import io.whence.model.IsolationLevel;
+import io.whence.model.Position;
+import io.whence.resolve.PartitionResolver;
+import io.whence.resolve.SearchBatch;
+import io.whence.source.PartitionReads;
+import io.whence.source.TopicReads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves consecutive rows of a query through a {@link SearchBatch}, before the request's
+ * confirmation has been applied. {@link RowResolver} handles the rows that remain, on the snapshots
+ * taken here. Thread safety: one thread at a time.
+ */
+final class RowBatch {
+  private final PartitionResolver resolver;
+  private final PartitionReads reads;
+  private final TimestampResults results;
+  private final IsolationLevel isolation;
+  private final boolean distinct;
+  private @Nullable SearchBatch search;
+
+  /** The rows {@code [start, end)} are in the batch. */
+  private int start;
+
+  private int end;
+
+  /** A bit for each row of the batch that has its result. */
+  private long resolved;
+
+  private boolean hasSnapshots;
+
+  /** {@code distinct} promises that no partition has two rows. */
+  RowBatch(
+      PartitionResolver resolver,
+      PartitionReads reads,
+      TimestampResults results,
+      IsolationLevel isolation,
+      boolean distinct) {
+    this.resolver = resolver;
+    this.reads = reads;
+    this.results = results;
+    this.isolation = isolation;
+    this.distinct = distinct;
+  }
+
+  /**
+   * Returns how many consecutive rows from an index have their results. Starts the next batch if
+   * necessary, so indexes must ascend.
+   */
+  int resolveFrom(QueryRows query, int index, @Nullable TimestampRouter router) {
+    int row = query.firstRow() + index;
+    if (row >= end) {
+      int count = Math.min(SearchBatch.CAPACITY, query.count() - index);
+      start = row;
+      end = row + count;
+      resolved = 0;
+      hasSnapshots = false;
+      if (count > 1 && SearchBatch.supports(query.target().position())) {
+        resolve(query, index, count, router);
+      }
+    }
+    return Long.numberOfTrailingZeros(~(resolved >>> (row - start)));
+  }
+
+  private void resolve(QueryRows query, int first, int count, @Nullable TimestampRouter router) {
+    SearchBatch batch = search == null ? new SearchBatch() : search;
+    search = batch;
+    Position position = query.target().position();
+    long maxFreshMs = reads.maxFreshMs(position);
+    TopicReads topic = query.topic();
+    long fresh = 0;
+    try {
+      for (int i = 0; i < count; i++) {
+        int partition = query.partition(first + i);
+        results.partition[start + i] = partition;
+        if (router != null && router.forwards(query, partition)) {
+          batch.set(i, null);
+        } else if (topic.isDeferred(partition)) {
+          // A provisional result has the staleness that a successful confirmation will give it.
+          results.stalenessMs[start + i] = 0;
+          batch.set(i, topic.isOutdated(partition) ? null : topic.snapshot(partition));
+          fresh |= 1L << i;
+        } else {
+          // A snapshot is stored only if the request may need it again.
+          long ageMs =
+              distinct ? topic.currentStalenessMs(partition) : topic.stalenessMs(partition);
+          results.stalenessMs[start + i] = ageMs;
+          batch.set(i, distinct ? topic.currentSnapshot(partition) : topic.snapshot(partition));
+          fresh |= ageMs <= maxFreshMs ? 1L << i : 0;
+        }
+      }
+    } catch (RuntimeException e) {
+      return; // RowResolver reports the failure.
+    }
+    hasSnapshots = true;
+    resolved = fresh & resolver.resolveBatch(batch, count, position, isolation);
+    results.set(start, count, batch, position);
+  }
+
+  /** Returns a row's snapshot if the batch took one. Its staleness is in the results. */
+  @Nullable LogSnapshot snapshot(int row) {
+    return search != null && hasSnapshots && row >= start && row < end
+        ? search.log(row - start)
+        : null;
+  }
+
+  /** Forgets the batch, whose snapshots a confirmation may have outdated. */
+  void clear() {
+    hasSnapshots = false;
+  }
+}

@@ -1,0 +1,57 @@
+package io.whence.source;
+
+import io.whence.model.ErrorReason;
+import io.whence.model.Outcome;
+import io.whence.model.Position;
+import io.whence.model.WhenceException;
+
+/**
+ * Decides which of a request's results need a confirmation of the log end. A record found by
+ * searching forward remains the result whatever is appended later, so it needs none. Every other
+ * result depends on the log end. Thread safety: immutable.
+ *
+ * @param usesBrokers whether the source is a replica and the request allows contacting its brokers
+ * @param sourceStalenessMs the source's staleness at the start of the request
+ */
+record Freshness(
+    LogSource source, boolean usesBrokers, long maxStalenessMs, long sourceStalenessMs) {
+  static Freshness of(LogSource source, boolean localOnly, long maxStalenessMs) {
+    return new Freshness(
+        source, source.isFollower() && !localOnly, maxStalenessMs, source.stalenessMs());
+  }
+
+  /** Returns the staleness up to which a FOUND result may be served unconfirmed, or else -1. */
+  long maxFreshMs(Position position) {
+    return needsConfirmation(position, Outcome.FOUND, 0) ? -1 : maxStalenessMs;
+  }
+
+  /** Staleness is rounded down, so a limit of 0 needs the leader even if the staleness is 0. */
+  boolean needsConfirmation(Position position, Outcome outcome, long stalenessMs) {
+    return usesBrokers
+        && (stalenessMs > maxStalenessMs || maxStalenessMs == 0 || dependsOnEnd(position, outcome));
+  }
+
+  private static boolean dependsOnEnd(Position position, Outcome outcome) {
+    return !(position instanceof Position.Earliest)
+        && !(position instanceof Position.AtOrAfter && outcome == Outcome.FOUND);
+  }
+
+  /** Throws if a result that will not be confirmed exceeds the request's staleness limit. */
+  void requireWithinLimit(String topic, int partition, long stalenessMs) {
+    if (stalenessMs <= maxStalenessMs) {
+      return;
+    }
+    String remedy =
+        source.isFollower()
+            ? "omit local_only to confirm it with the leader"
+            : "source '" + source.name() + "' receives no updates, so raise or omit the limit";
+    throw WhenceException.of(
+        source.isFollower() ? ErrorReason.LEADER_UNAVAILABLE : ErrorReason.UNSUPPORTED,
+        "partition %s of topic '%s' was last confirmed %s ms ago, which exceeds max_staleness_ms %s; %s"
+            .formatted(partition, topic, stalenessMs, maxStalenessMs, remedy),
+        "topic",
+        topic,
+        "partition",
+        partition);
+  }
+}

@@ -1,0 +1,248 @@
+package io.whence.source;
+
+import io.whence.log.LogSnapshot;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.Position;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One topic of a {@link PartitionReads}, read by partition number without allocating. Thread
+ * safety: one thread at a time.
+ */
+public final class TopicReads {
+  private final PartitionReads request;
+  private final Freshness freshness;
+  private final long sourceStalenessMs;
+  private final String name;
+  private final int number;
+  private @Nullable PartitionLogs logs;
+  private @Nullable WhenceException failure;
+  private int count;
+  private @Nullable DeferredPartitions deferred;
+
+  TopicReads(PartitionReads request, Freshness freshness, String name, int number) {
+    this.request = request;
+    this.freshness = freshness;
+    this.sourceStalenessMs = freshness.sourceStalenessMs();
+    this.number = number;
+    this.name = name;
+    try {
+      logs = request.source().logs(name).asOfNow();
+      count = logs.count();
+    } catch (WhenceException e) {
+      failure = e;
+    }
+  }
+
+  /** Returns a query's cost against the partition limit. An unknown topic costs one error. */
+  public int cost(int listedPartitions) {
+    if (listedPartitions > 0) {
+      return listedPartitions;
+    }
+    return failure == null ? count : 1;
+  }
+
+  /** Returns the listed partitions, or all of them if none are listed. */
+  public List<TopicPartition> select(List<Integer> listed) {
+    Stream<Integer> numbers =
+        listed.isEmpty() ? IntStream.range(0, count).boxed() : listed.stream();
+    return numbers.map(partition -> new TopicPartition(name, partition)).toList();
+  }
+
+  /**
+   * Checks a query against the topic, and throws if the query fails as a whole.
+   *
+   * @return the partition count; empty if the topic is unavailable and each listed partition
+   *     reports that itself
+   */
+  public OptionalInt check(int listedPartitions, boolean expectsCount, int expected) {
+    if (failure != null) {
+      if (listedPartitions == 0) {
+        throw failure;
+      }
+      return OptionalInt.empty();
+    }
+    if (expectsCount && count != expected) {
+      throw WhenceException.of(
+          ErrorReason.PARTITION_COUNT_CHANGED,
+          "topic '" + name + "' has " + count + " partitions, not " + expected,
+          "topic",
+          name,
+          "expected",
+          expected,
+          "partition_count",
+          count);
+    }
+    return OptionalInt.of(count);
+  }
+
+  /**
+   * Marks a partition for {@link PartitionReads#confirmDeferred}. Returns false if it is not known
+   * to exist.
+   */
+  public boolean defer(int partition) {
+    if (partition >= count) {
+      return false;
+    }
+    if (deferred == null) {
+      deferred = new DeferredPartitions();
+    }
+    if (deferred.add(partition)) {
+      request.countDeferred();
+    }
+    return true;
+  }
+
+  /** Like {@link #defer}, for a partition whose lookups have no provisional result. */
+  public boolean deferWithoutResult(int partition) {
+    boolean exists = defer(partition);
+    if (exists) {
+      Objects.requireNonNull(deferred).markOutdated(partition);
+      request.noteOutdated();
+    }
+    return exists;
+  }
+
+  /**
+   * Defers the partitions whose lookup is likely to need a confirmation. The loop is kept short, so
+   * that the cache misses of consecutive partitions overlap.
+   */
+  public void anticipate(
+      int[] partitions, int length, Position position, IsolationLevel isolation) {
+    PartitionLogs known = logs;
+    long maxFreshMs = freshness.maxFreshMs(position);
+    for (int i = 0; known != null && i < length; i++) {
+      LogSnapshot log = maxFreshMs < 0 ? null : known.peek(partitions[i]);
+      if (log == null
+          || (position instanceof Position.AtOrAfter after
+              && log.mayMiss(after.targetTimestampMs(), isolation))
+          || (maxFreshMs != PartitionReads.ANY_STALENESS
+              && known.stalenessMs(partitions[i], sourceStalenessMs) > maxFreshMs)) {
+        defer(partitions[i]);
+      }
+    }
+  }
+
+  /** Returns the partition count, or 0 if the topic is unavailable. */
+  public int count() {
+    return count;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Returns whether peers should be tried before a local replica that is failing or incomplete. */
+  public boolean prefersPeers(int partition) {
+    return freshness.usesBrokers()
+        && partition < count
+        && isLocal(partition)
+        && (request.isWarming() || !logs().isHealthy(partition));
+  }
+
+  /** See {@link PartitionLogs#isLocal}. */
+  public boolean isLocal(int partition) {
+    return logs().isLocal(partition);
+  }
+
+  public boolean isDeferred(int partition) {
+    return deferred != null && deferred.contains(partition);
+  }
+
+  /** Returns whether a deferred partition's lookups must run after the confirmation. */
+  public boolean isOutdated(int partition) {
+    return deferred != null && deferred.isOutdated(partition);
+  }
+
+  void listDeferred(PartitionsByTopic partitions) {
+    if (deferred != null) {
+      partitions.put(name, deferred.toArray());
+    }
+  }
+
+  boolean refreshDeferred() {
+    DeferredPartitions partitions = deferred;
+    if (partitions == null) {
+      return true;
+    }
+    SnapshotTable table = request.table();
+    boolean unchanged = true;
+    for (int partition : partitions.toArray()) {
+      int slot = table.slot(number, partition);
+      if (partitions.isOutdated(partition) || !isCurrent(table, slot, partition)) {
+        partitions.markOutdated(partition);
+        table.set(slot, number, partition, null);
+        unchanged = false;
+      } else {
+        unchanged &= table.stalenessMs(slot) == 0;
+      }
+    }
+    return unchanged;
+  }
+
+  /** Updates the staleness of a stored snapshot, and returns whether it is still the newest. */
+  @SuppressWarnings("ReferenceEquality")
+  private boolean isCurrent(SnapshotTable table, int slot, int partition) {
+    try {
+      table.setStalenessMs(slot, currentStalenessMs(partition));
+      return currentSnapshot(partition) == table.get(slot);
+    } catch (RuntimeException e) {
+      return false; // The repeated lookup reports the failure.
+    }
+  }
+
+  public LogSnapshot snapshot(int partition) {
+    SnapshotTable table = request.table();
+    int slot = table.slot(number, partition);
+    LogSnapshot snapshot = table.get(slot);
+    if (snapshot == null) {
+      table.setStalenessMs(slot, currentStalenessMs(partition));
+      snapshot = currentSnapshot(partition);
+      table.set(slot, number, partition, snapshot);
+    }
+    return snapshot;
+  }
+
+  /**
+   * Takes a snapshot without storing it, for a request's only lookup of a partition. Read {@link
+   * #currentStalenessMs} first, so that the snapshot is at least as fresh as reported.
+   */
+  public LogSnapshot currentSnapshot(int partition) {
+    return logs().snapshot(partition);
+  }
+
+  public long currentStalenessMs(int partition) {
+    return logs().stalenessMs(partition, sourceStalenessMs);
+  }
+
+  /** Returns the staleness of the partition's {@link #snapshot}. */
+  public long stalenessMs(int partition) {
+    SnapshotTable table = request.table();
+    int slot = table.slot(number, partition);
+    if (table.get(slot) == null) {
+      snapshot(partition);
+      slot = table.slot(number, partition);
+    }
+    return table.stalenessMs(slot);
+  }
+
+  void discard(int partition) {
+    SnapshotTable table = request.table();
+    table.set(table.slot(number, partition), number, partition, null);
+  }
+
+  private PartitionLogs logs() {
+    if (failure != null) {
+      throw failure;
+    }
+    return Objects.requireNonNull(logs, name);
+  }
+}

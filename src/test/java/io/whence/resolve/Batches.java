@@ -1,0 +1,55 @@
+package io.whence.resolve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.log.LogSnapshot;
+import io.whence.model.Cancellation;
+import io.whence.model.IsolationLevel;
+import io.whence.model.LogBounds;
+import io.whence.model.Origin;
+import io.whence.model.Outcome;
+import io.whence.model.Position;
+import io.whence.model.RecordStamp;
+import io.whence.model.Resolution;
+import io.whence.model.TimestampType;
+import io.whence.timeline.TimelineBatch;
+
+/** Compares {@link SearchBatch} with single lookups. */
+public final class Batches {
+  private static final int LAST = SearchBatch.CAPACITY - 1;
+
+  private Batches() {}
+
+  /** Fails if a batch resolves a position differently. It may also leave it unresolved. */
+  public static void requireConsistent(
+      LogSnapshot log, Position position, IsolationLevel isolation) {
+    SearchBatch batch = new SearchBatch();
+    batch.set(LAST, log);
+    long resolved =
+        SearchBatch.supports(position) ? batch.resolve(LAST + 1, position, isolation) : 0;
+    if (resolved == 0) {
+      return;
+    }
+    assertThat(resolved).isEqualTo(1L << LAST);
+    Resolution single = new LogResolver().resolve(log, position, isolation, Cancellation.NONE);
+    Resolution batched = result(batch, position, single.origin());
+    assertThat(batched).as("batch: %s %s", position, isolation).isEqualTo(single);
+  }
+
+  private static Resolution result(SearchBatch batch, Position position, Origin origin) {
+    LogBounds bounds = new LogBounds(batch.logStartOffsets()[LAST], batch.endOffsets()[LAST]);
+    TimelineBatch records = batch.records();
+    RecordStamp record =
+        position instanceof Position.Latest
+            ? null
+            : new RecordStamp(
+                records.offsets()[LAST],
+                records.timestampsMs()[LAST],
+                records.appendTimes() == 0
+                    ? TimestampType.CREATE_TIME
+                    : TimestampType.LOG_APPEND_TIME,
+                records.leaderEpochs()[LAST]);
+    long offset = record == null ? bounds.endOffset() : record.offset();
+    return new Resolution(Outcome.FOUND, offset, record, 0, bounds, false, origin);
+  }
+}
