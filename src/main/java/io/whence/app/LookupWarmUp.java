@@ -1,10 +1,8 @@
 package io.whence.app;
 
-import io.vertx.core.Vertx;
-import io.vertx.core.impl.VertxInternal;
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.PreloadConfig;
-import io.whence.app.threads.EventLoopExecutor;
+import io.whence.app.server.WarmUpTransport;
 import io.whence.app.threads.NamedThreads;
 import io.whence.grpc.WarmUpServer;
 import io.whence.kafka.Deadline;
@@ -14,10 +12,10 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Position.MaxTimestamp;
 import io.whence.model.RecordStamp;
 import io.whence.model.WhenceException;
+import io.whence.ops.CallMetrics;
 import io.whence.ops.ServerReadiness;
 import io.whence.resolve.LogResolver;
 import io.whence.service.Operations;
-import io.whence.service.call.CallListener;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.OpenSources;
 import io.whence.source.LogSource;
@@ -27,8 +25,6 @@ import io.whence.source.SourceHealth;
 import io.whence.source.TopicInfo;
 import jakarta.inject.Singleton;
 import java.io.IOException;
-import java.lang.management.CompilationMXBean;
-import java.lang.management.ManagementFactory;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,16 +48,16 @@ final class LookupWarmUp {
   /** Smaller lookups are fast enough in the interpreter to prefer a quick start. */
   private static final int MIN_PARTITIONS = 100;
 
-  private static final int MAX_PARTITIONS = 500;
-  private static final int CALLS = 3_000;
-  private static final Duration COMPILER_IDLE = Duration.ofMillis(400);
+  private static final int MAX_PARTITIONS = 1_000;
+  /** The JVM fully optimizes a method after about 5,000 invocations. */
+private static final int CALLS = 6_000;
+  
 
   private final PreloadConfig config;
   private final Sources sources;
-  private final Dispatcher dispatcher;
+  private final Dispatcher shared;
   private final Operations operations;
-  private final VertxInternal vertx;
-  private final EventLoopExecutor loops;
+  private final WarmUpTransport transport;
   private final ServerReadiness readiness;
   private @Nullable Deadline deadline;
   private boolean started;
@@ -74,22 +70,14 @@ final class LookupWarmUp {
       Sources sources,
       Dispatcher shared,
       Operations operations,
-      Vertx vertx,
-      EventLoopExecutor loops,
+      WarmUpTransport transport,
       ServerReadiness readiness) {
     this.readiness = readiness;
     this.config = config.values().preload();
     this.sources = sources;
-    this.dispatcher =
-        new Dispatcher(
-            shared.threads(),
-            Clock.systemUTC(),
-            shared.limits(),
-            this::withoutBrokers,
-            CallListener.NOOP);
+    this.shared = shared;
     this.operations = operations;
-    this.vertx = (VertxInternal) vertx;
-    this.loops = loops;
+    this.transport = transport;
   }
 
   /** Call it before the sources open. */
@@ -100,11 +88,6 @@ final class LookupWarmUp {
     }
   }
 
-  private OpenSources withoutBrokers() {
-    List<LogSource> all = sources.sources().catalog().all();
-    return new OpenSources(
-        new SourceCatalog(all.stream().<LogSource>map(WarmUpSource::new).toList()), Map.of());
-  }
 
   private synchronized boolean startOrPoll() {
     if (!started && !awaitsReplicas()) {
@@ -146,7 +129,7 @@ final class LookupWarmUp {
         List<Integer> local =
             IntStream.range(0, logs.count())
                 .filter(logs::isLocal)
-                .limit(Math.min(MAX_PARTITIONS, dispatcher.limits().partitions()))
+                .limit(Math.min(MAX_PARTITIONS, shared.limits().partitions()))
                 .boxed()
                 .toList();
         if (local.size() >= MIN_PARTITIONS) {
@@ -161,8 +144,7 @@ final class LookupWarmUp {
 
   private void run(Topic topic) {
     long began = System.nanoTime();
-    try (WarmUpServer server =
-        new WarmUpServer(dispatcher, operations, vertx.getEventLoopGroup(), loops)) {
+    try (WarmUpServer server = startServer(topic.source)) {
       RecordStamp newest =
           new LogResolver()
               .resolve(
@@ -176,7 +158,7 @@ final class LookupWarmUp {
       for (; calls < CALLS && sources.isServing() && !deadline().isOver(); calls++) {
         server.resolve(topic.source.name(), topic.name, topic.partitions, newestMs, calls);
       }
-      awaitCompiler();
+      
       LOG.infof(
           "lookup warm-up finished: calls=%d ms=%d",
           calls, (System.nanoTime() - began) / 1_000_000);
@@ -187,18 +169,13 @@ final class LookupWarmUp {
     }
   }
 
-  /** The calls leave methods in the JIT compiler's queue, which would compete with the clients. */
-  private void awaitCompiler() {
-    CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
-    if (compiler == null || !compiler.isCompilationTimeMonitoringSupported()) {
-      return;
-    }
-    long beforeMs = -1;
-    while (compiler.getTotalCompilationTime() != beforeMs
-        && sources.isServing()
-        && !deadline().isOver()) {
-      beforeMs = compiler.getTotalCompilationTime();
-      deadline().pause(COMPILER_IDLE.toNanos());
-    }
+  private WarmUpServer startServer(LogSource source) throws IOException {
+ OpenSources only = new OpenSources(new SourceCatalog(List.of(new WarmUpSource(source))), Map.of());
+    CallMetrics metrics = CallMetrics.unpublished();
+    Dispatcher dispatcher =
+        new Dispatcher(
+            shared.threads(), Clock.systemUTC(), shared.limits(), () -> only, metrics);
+    return new WarmUpServer(dispatcher, operations, transport.server(metrics), transport::client);
   }
+
 }

@@ -1,18 +1,20 @@
 package io.whence.grpc;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import com.google.protobuf.Empty;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.NettyServerBuilder;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.local.LocalAddress;
-import io.netty.channel.local.LocalChannel;
-import io.netty.channel.local.LocalServerChannel;
+import io.grpc.stub.MetadataUtils;
 import io.whence.service.Operations;
 import io.whence.service.call.Dispatcher;
 import io.whence.v1.LatestPosition;
@@ -22,53 +24,67 @@ import io.whence.v1.ResolverServiceGrpc;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampQuery;
 import java.io.IOException;
+import java.net.SocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
- * Serves ResolveTimestamp over HTTP/2 inside the JVM, without a socket, so that a warm-up also
- * covers the transport. Thread safety: single-writer.
+ * A temporary server and its client, so that a warm-up also covers the transport. The server has no
+ * access control, so it rejects every call that lacks a secret known only to this client. Thread
+ * safety: single-writer.
  */
 public final class WarmUpServer implements AutoCloseable {
+  private static final Metadata.Key<String> SECRET =
+      Metadata.Key.of("whence-warm-up", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final int CALLS_PER_CONNECTION = 200;
+
+ private final String secret = UUID.randomUUID().toString();
   private final Server server;
-  private final ManagedChannel channel;
+  private final Supplier<ManagedChannel> channels;
+ private @Nullable ManagedChannel channel;
 
   public WarmUpServer(
-      Dispatcher dispatcher, Operations operations, EventLoopGroup loops, Executor executor)
+      Dispatcher dispatcher,
+      Operations operations,
+      ServerBuilder<?> builder,
+      Function<SocketAddress, ManagedChannelBuilder<?>> clients)
       throws IOException {
-    LocalAddress address = new LocalAddress("whence-warm-up-" + UUID.randomUUID());
     TimestampStreams streams =
         new TimestampStreams(dispatcher, operations.streamResolveTimestamp, Duration.ofMinutes(1));
     server =
-        NettyServerBuilder.forAddress(address)
-            .channelType(LocalServerChannel.class)
-            .bossEventLoopGroup(loops)
-            .workerEventLoopGroup(loops)
-            .withChildOption(ChannelOption.SO_KEEPALIVE, null)
-            .executor(executor)
-            .addTransportFilter(GrpcContexts.connectionFilter())
-            .intercept(GrpcContexts::recordCaller)
+        builder
+            .intercept(this::requireSecret)
             .addService(
                 SafeParsing.of(
                     new ResolverGrpcService(dispatcher, operations, streams).bindService()))
             .build()
             .start();
-    channel =
-        NettyChannelBuilder.forAddress(address)
-            .channelType(LocalChannel.class, LocalAddress.class)
-            .eventLoopGroup(loops)
-            .withOption(ChannelOption.SO_KEEPALIVE, null)
-            .overrideAuthority("warm-up")
-            .usePlaintext()
-            .disableRetry()
-            .build();
+    Metadata headers = new Metadata();
+    headers.put(SECRET, secret);
+    SocketAddress address = server.getListenSockets().get(0);
+    channels = () -> clients.apply(address).intercept(MetadataUtils.newAttachHeadersInterceptor(headers)).build();
+  }
+
+  private <Q, R> ServerCall.Listener<Q> requireSecret(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    byte[] given = GrpcContexts.header(headers, SECRET).getBytes(StandardCharsets.UTF_8);
+    if (MessageDigest.isEqual(secret.getBytes(StandardCharsets.UTF_8), given)) {
+      return next.startCall(call, headers);
+    }
+    call.close(
+        Status.UNAUTHENTICATED.withDescription("this port serves only the warm-up"),
+        new Metadata());
+    return new ServerCall.Listener<>() {};
   }
 
   /**
-   * Runs lookup number {@code call}. The response is not decoded, because a server never does that.
+   * Runs lookup number {@code call} on the only source. The response is not decoded, because a server never does that.
    */
   public void resolve(
       String source, String topic, List<Integer> partitions, long newestMs, int call) {
@@ -78,13 +94,15 @@ public final class WarmUpServer implements AutoCloseable {
         method.toBuilder(
                 method.getRequestMarshaller(), ProtoUtils.marshaller(Empty.getDefaultInstance()))
             .build();
-    ClientCalls.blockingUnaryCall(
-        channel, undecoded, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
+    if (channel == null || call % CALLS_PER_CONNECTION == 0) {
+ disconnect();
+ channel = channels.get();
+ }
+ ClientCalls.blockingUnaryCall( channel, undecoded, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
   }
 
   /**
-   * Varies the time, position and format, because the JVM discards code that meets an unseen
-   * branch.
+   * Varies every option, because the JVM discards code that meets an unseen branch. Most requests are small, so that more of them fit into the warm-up.
    */
   private static ResolveTimestampRequest request(
       String source, String topic, List<Integer> partitions, long newestMs, int call) {
@@ -96,20 +114,26 @@ public final class WarmUpServer implements AutoCloseable {
           default -> Position.newBuilder().setAtOrAfter(time);
         };
     return ResolveTimestampRequest.newBuilder()
-        .setSource(source)
-        .setAllowUnusualTime(true)
+        .setSource(call % 3 == 0 ? source : "")
+        .setAllowUnusualTime(!position.hasLatest())
         .setColumnar(call % 2 == 0)
         .addQueries(
             TimestampQuery.newBuilder()
                 .setTopic(topic)
                 .setPosition(position)
-                .addAllPartitions(partitions))
+                .addAllPartitions(partitions.subList(0, partitions.size() >> (call % 7))))
         .build();
+  }
+
+  private void disconnect() {
+    if (channel != null) {
+      channel.shutdownNow();
+    }
   }
 
   @Override
   public void close() {
-    channel.shutdownNow();
+    disconnect();
     server.shutdownNow();
   }
 }

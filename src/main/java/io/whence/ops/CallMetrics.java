@@ -2,8 +2,10 @@ package io.whence.ops;
 
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.whence.service.call.CallListener;
 import jakarta.inject.Singleton;
 import java.util.List;
@@ -88,6 +90,12 @@ public class CallMetrics implements CallListener {
     other = new RpcMeters(registry, OTHER);
     COMMIT_RESULTS.forEach(result -> commits.put(result, commitCounter(result)));
     APPEND_RESULTS.forEach(result -> appends.put(result, appendCounter(result)));
+  }
+
+  /** Returns metrics that are recorded but never published. */
+  public static CallMetrics unpublished() {
+    return new CallMetrics(
+        new CompositeMeterRegistry().add(new SimpleMeterRegistry()));
   }
 
   private RpcMeters of(String rpc) {

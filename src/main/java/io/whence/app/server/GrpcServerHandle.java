@@ -1,10 +1,13 @@
 package io.whence.app.server;
 
 import io.grpc.Server;
+import io.grpc.ServerInterceptor;
 import io.whence.grpc.HealthWatches;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,8 @@ public class GrpcServerHandle {
   private final OpenConnections connections;
   private final HealthWatches healthWatches;
 
+  private final List<ServerInterceptor> interceptors = new CopyOnWriteArrayList<>();
+
   private volatile @Nullable Server server;
   private volatile String security = "";
   private volatile @Nullable Throwable failure;
@@ -30,6 +35,15 @@ public class GrpcServerHandle {
 
   void built(Server built) {
     server = built;
+  }
+
+  void intercepted(ServerInterceptor interceptor) {
+    interceptors.add(interceptor);
+  }
+
+  /** Returns the interceptors that Quarkus added to the server, in order. */
+  List<ServerInterceptor> quarkusInterceptors() {
+    return List.copyOf(interceptors);
   }
 
   void secured(String mode) {

@@ -3,6 +3,7 @@ package io.whence.app.server;
 import io.grpc.ForwardingServerBuilder;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.whence.grpc.SafeParsing;
@@ -25,6 +26,13 @@ public final class WatchedServerBuilder extends ForwardingServerBuilder<WatchedS
   @Override
   public WatchedServerBuilder addService(ServerServiceDefinition service) {
     builder.addService(SafeParsing.of(service));
+    return this;
+  }
+
+  @Override
+  public WatchedServerBuilder intercept(ServerInterceptor interceptor) {
+    builder.intercept(interceptor);
+    handle.intercepted(interceptor);
     return this;
   }
 

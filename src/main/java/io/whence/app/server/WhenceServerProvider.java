@@ -48,31 +48,48 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
   public ServerBuilder<WatchedServerBuilder> createServerBuilder(
       Vertx vertx, GrpcServerConfiguration configuration, LaunchMode launchMode) {
     GrpcServerHandle handle = Arc.container().instance(GrpcServerHandle.class).get();
+    VertxInternal internal = (VertxInternal) vertx;
     try {
       // Checked before the port opens: an address that is not allowed is not listened on at all.
       GrpcConfig grpc = Arc.container().instance(CheckedConfig.class).get().values().grpc();
       NettyServerBuilder builder =
-          NettyServerBuilder.forAddress(new InetSocketAddress(grpc.host(), grpc.port()));
-      limit(builder, grpc);
-      keepAlive(builder, grpc);
-      builder
-          .addTransportFilter(GrpcContexts.connectionFilter())
-          .addStreamTracerFactory(
-              new CallStatuses(Arc.container().instance(CallMetrics.class).get()))
-          .intercept(Arc.container().instance(HealthWatches.class).get())
-          .intercept(new StreamDeadlines(Arc.container().instance(EventLoopExecutor.class).get()))
-          .intercept(GrpcContexts::recordCaller);
+          builder(
+              new InetSocketAddress(grpc.host(), grpc.port()),
+              grpc,
+              Arc.container().instance(CallMetrics.class).get(),
+              internal);
+      OpenConnections connections = Arc.container().instance(OpenConnections.class).get();
+      builder.channelFactory(
+          connections.counting(internal.transport().serverChannelFactory(false)));
       // The last one is the first to see a call.
       Arc.container().instance(Tracing.class).get().interceptor().ifPresent(builder::intercept);
       addPeerService(builder);
       GrpcTls tls = Arc.container().instance(GrpcTls.class).get();
       tls.context().ifPresent(builder::sslContext);
       handle.secured(tls.mode());
-      return new WatchedServerBuilder(onVertx(builder, (VertxInternal) vertx), handle);
+      return new WatchedServerBuilder(builder, handle);
     } catch (RuntimeException e) {
       handle.failed(e);
       throw e;
     }
+  }
+
+  /** Configures everything that the server shares with the {@link WarmUpTransport}. */
+  static NettyServerBuilder builder(
+      InetSocketAddress address, GrpcConfig grpc, CallMetrics metrics, VertxInternal vertx) {
+    NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
+    limit(builder, grpc);
+    keepAlive(builder, grpc);
+    EventLoopExecutor executor = Arc.container().instance(EventLoopExecutor.class).get();
+    return builder
+        .bossEventLoopGroup(vertx.getAcceptorEventLoopGroup())
+        .workerEventLoopGroup(vertx.getEventLoopGroup())
+        .executor(executor)
+        .addTransportFilter(GrpcContexts.connectionFilter())
+        .addStreamTracerFactory(new CallStatuses(metrics))
+        .intercept(Arc.container().instance(HealthWatches.class).get())
+        .intercept(new StreamDeadlines(executor))
+        .intercept(GrpcContexts::recordCaller);
   }
 
   /** Bypasses Quarkus, so that reflection and health checks do not list the internal service. */
@@ -103,15 +120,6 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
         .permitKeepAliveWithoutCalls(true)
         .maxConnectionAge(grpc.maxConnectionAge().toMillis(), TimeUnit.MILLISECONDS)
         .maxConnectionAgeGrace(grpc.maxConnectionAgeGrace().toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private static NettyServerBuilder onVertx(NettyServerBuilder builder, VertxInternal vertx) {
-    OpenConnections connections = Arc.container().instance(OpenConnections.class).get();
-    return builder
-        .bossEventLoopGroup(vertx.getAcceptorEventLoopGroup())
-        .workerEventLoopGroup(vertx.getEventLoopGroup())
-        .channelFactory(connections.counting(vertx.transport().serverChannelFactory(false)))
-        .executor(Arc.container().instance(EventLoopExecutor.class).get());
   }
 
   @Override
