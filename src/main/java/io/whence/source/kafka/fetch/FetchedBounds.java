@@ -24,4 +24,12 @@ public record FetchedBounds(
   FetchedBounds asOf(int epoch, long nanos) {
     return new FetchedBounds(logStartOffset, highWatermark, lastStableOffset, epoch, nanos);
   }
+
+  /** Compares everything but the time. */
+  public boolean isSameAs(FetchedBounds other) {
+    return logStartOffset == other.logStartOffset
+        && highWatermark == other.highWatermark
+        && lastStableOffset == other.lastStableOffset
+        && leaderEpoch == other.leaderEpoch;
+  }
 }

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FollowedPartition implements PartitionFeed {
 
+  private static final long REAPPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final ClusterPartition id;
   private final Bandwidth catchUpLimit;
   private final boolean backlogOnly;
@@ -286,9 +288,31 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public void unchanged(FetchedBounds known) {
+    if (isRecentlyApplied(known)) {
+      if (state.reached(known.asOfNanos())) {
+        log.tellWatchers();
+      }
+      return;
+    }
     run(() -> log.raiseStart(Math.min(known.logStartOffset(), log.position().nextOffset())));
     log.confirm(ends(known));
     confirmed(known);
+  }
+
+  /**
+   * On a busy broker, every Fetch response repeats the bounds of all idle partitions. Applying them
+   * to each log would cost more than storing the records, so that happens only as often as on an
+   * idle broker.
+   */
+  private boolean isRecentlyApplied(FetchedBounds known) {
+    FetchedBounds applied = state.bounds();
+    return applied != null
+        && known.asOfNanos() - applied.asOfNanos() < REAPPLY_NANOS
+        && known.isSameAs(applied)
+        && state.fault == null
+        && !throttled
+        && state.isCaughtUp()
+        && state.hasReached(known.highWatermark(), known.leaderEpoch());
   }
 
   /** Completes when the log reaches a leader's end. The caller completes it to stop waiting. */

@@ -96,6 +96,29 @@ class FollowedPartitionTest {
     assertThat(partition.refetchFrom(0)).as("it is over").isTrue();
   }
 
+  @Test
+  void repeatedBounds_renewFreshness_andNeverHideAChangeOrAFault() {
+    long old = System.nanoTime() - TimeUnit.SECONDS.toNanos(10);
+    FollowedPartition quiet = maker.make(new TopicPartition("quiet", 0));
+    quiet.unchanged(new FetchedBounds(0, 0, 0, 0, old));
+
+    quiet.unchanged(new FetchedBounds(0, 0, 0, 0, old + 100_000_000));
+    assertThat(quiet.state().stalenessMs(old + 100_000_000)).isZero();
+
+    quiet.failed(new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "disconnected"));
+    quiet.unchanged(new FetchedBounds(0, 0, 0, 0, old + 110_000_000));
+    assertThat(quiet.fault()).isEmpty();
+
+    quiet.unchanged(new FetchedBounds(0, 0, 0, 1, old + 120_000_000));
+    assertThat(quiet.state().hasReached(0, 1)).as("the new leader epoch").isTrue();
+
+    quiet.unchanged(new FetchedBounds(0, 5, 5, 1, old + 130_000_000));
+    quiet.unchanged(new FetchedBounds(0, 5, 5, 1, old + 140_000_000));
+    assertThat(quiet.state().stalenessMs(old + 140_000_000))
+        .as("the replica is behind")
+        .isEqualTo(20);
+  }
+
   /** The first answer of a leader that comes back brings the records, and then that it is all. */
   @Test
   void confirmedAgain_thoseWhoWatchLook_whenItIsAnsweredFor() {
