@@ -26,7 +26,6 @@ import io.whence.source.TopicInfo;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,9 +48,9 @@ final class LookupWarmUp {
   private static final int MIN_PARTITIONS = 100;
 
   private static final int MAX_PARTITIONS = 1_000;
+
   /** The JVM fully optimizes a method after about 5,000 invocations. */
-private static final int CALLS = 6_000;
-  
+  private static final int CALLS = 6_000;
 
   private final PreloadConfig config;
   private final Sources sources;
@@ -87,7 +86,6 @@ private static final int CALLS = 6_000;
       readiness.awaitWarmUp(this::startOrPoll);
     }
   }
-
 
   private synchronized boolean startOrPoll() {
     if (!started && !awaitsReplicas()) {
@@ -158,7 +156,7 @@ private static final int CALLS = 6_000;
       for (; calls < CALLS && sources.isServing() && !deadline().isOver(); calls++) {
         server.resolve(topic.source.name(), topic.name, topic.partitions, newestMs, calls);
       }
-      
+
       LOG.infof(
           "lookup warm-up finished: calls=%d ms=%d",
           calls, (System.nanoTime() - began) / 1_000_000);
@@ -170,12 +168,11 @@ private static final int CALLS = 6_000;
   }
 
   private WarmUpServer startServer(LogSource source) throws IOException {
- OpenSources only = new OpenSources(new SourceCatalog(List.of(new WarmUpSource(source))), Map.of());
+    OpenSources only =
+        new OpenSources(new SourceCatalog(List.of(new WarmUpSource(source))), Map.of());
     CallMetrics metrics = CallMetrics.unpublished();
     Dispatcher dispatcher =
-        new Dispatcher(
-            shared.threads(), Clock.systemUTC(), shared.limits(), () -> only, metrics);
+        new Dispatcher(shared.threads(), Clock.systemUTC(), shared.limits(), () -> only, metrics);
     return new WarmUpServer(dispatcher, operations, transport.server(metrics), transport::client);
   }
-
 }

@@ -1,7 +1,5 @@
 package io.whence.grpc;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
 import com.google.protobuf.Empty;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -32,6 +30,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary server and its client, so that a warm-up also covers the transport. The server has no
@@ -44,10 +44,10 @@ public final class WarmUpServer implements AutoCloseable {
 
   private static final int CALLS_PER_CONNECTION = 200;
 
- private final String secret = UUID.randomUUID().toString();
+  private final String secret = UUID.randomUUID().toString();
   private final Server server;
   private final Supplier<ManagedChannel> channels;
- private @Nullable ManagedChannel channel;
+  private @Nullable ManagedChannel channel;
 
   public WarmUpServer(
       Dispatcher dispatcher,
@@ -68,7 +68,12 @@ public final class WarmUpServer implements AutoCloseable {
     Metadata headers = new Metadata();
     headers.put(SECRET, secret);
     SocketAddress address = server.getListenSockets().get(0);
-    channels = () -> clients.apply(address).intercept(MetadataUtils.newAttachHeadersInterceptor(headers)).build();
+    channels =
+        () ->
+            clients
+                .apply(address)
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .build();
   }
 
   private <Q, R> ServerCall.Listener<Q> requireSecret(
@@ -84,7 +89,8 @@ public final class WarmUpServer implements AutoCloseable {
   }
 
   /**
-   * Runs lookup number {@code call} on the only source. The response is not decoded, because a server never does that.
+   * Runs lookup number {@code call} on the only source. The response is not decoded, because a
+   * server never does that.
    */
   public void resolve(
       String source, String topic, List<Integer> partitions, long newestMs, int call) {
@@ -95,14 +101,16 @@ public final class WarmUpServer implements AutoCloseable {
                 method.getRequestMarshaller(), ProtoUtils.marshaller(Empty.getDefaultInstance()))
             .build();
     if (channel == null || call % CALLS_PER_CONNECTION == 0) {
- disconnect();
- channel = channels.get();
- }
- ClientCalls.blockingUnaryCall( channel, undecoded, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
+      disconnect();
+      channel = channels.get();
+    }
+    ClientCalls.blockingUnaryCall(
+        channel, undecoded, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
   }
 
   /**
-   * Varies every option, because the JVM discards code that meets an unseen branch. Most requests are small, so that more of them fit into the warm-up.
+   * Varies every option, because the JVM discards code that meets an unseen branch. Most requests
+   * are small, so that more of them fit into the warm-up.
    */
   private static ResolveTimestampRequest request(
       String source, String topic, List<Integer> partitions, long newestMs, int call) {

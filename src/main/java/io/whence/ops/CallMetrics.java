@@ -2,10 +2,10 @@ package io.whence.ops;
 
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whence.service.call.CallListener;
 import jakarta.inject.Singleton;
 import java.util.List;
@@ -94,8 +94,7 @@ public class CallMetrics implements CallListener {
 
   /** Returns metrics that are recorded but never published. */
   public static CallMetrics unpublished() {
-    return new CallMetrics(
-        new CompositeMeterRegistry().add(new SimpleMeterRegistry()));
+    return new CallMetrics(new CompositeMeterRegistry().add(new SimpleMeterRegistry()));
   }
 
   private RpcMeters of(String rpc) {

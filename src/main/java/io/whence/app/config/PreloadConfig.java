@@ -26,8 +26,9 @@ public interface PreloadConfig {
   Duration recent();
 
   /**
-   * The longest time that readiness waits for the JVM to compile the lookup path; 0 skips it.
-   * Applies in mode {@code all} if a topic has at least 100 indexed partitions.
+   * The longest time that readiness waits for lookups that warm up the JVM, over a temporary
+   * loopback port; 0 skips them. Applies in mode {@code all} if a topic has at least 100 indexed
+   * partitions.
    */
   @WithDefault("5s")
   Duration warmUp();

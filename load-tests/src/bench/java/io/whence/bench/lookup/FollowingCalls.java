@@ -93,6 +93,16 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
         (q, response) -> checkEnds(offsets(response)));
   }
 
+  /** Does all the work of a columnar lookup except for the index search. */
+  Session withoutSearch() {
+    return timestamps(
+        q ->
+            at(q, Position.newBuilder().setLatest(LatestPosition.getDefaultInstance()))
+                .setColumnar(true)
+                .setLocalOnly(true),
+        (q, response) -> checkEnds(offsets(response)));
+  }
+
   Session window() {
     return bytes(
         ResolverServiceGrpc.getResolveWindowMethod(),

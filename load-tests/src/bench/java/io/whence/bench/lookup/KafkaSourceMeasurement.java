@@ -27,8 +27,10 @@ import java.util.stream.Stream;
 final class KafkaSourceMeasurement implements Measurement {
   private static final String BY_TIME = "Kafka by time";
   private static final String LATEST = "Kafka latest";
-  private static final String NO_OP = "The bytes of `at_or_after`";
-  private static final String NO_OP_COLUMNAR = "The columnar bytes";
+  private static final String NO_OP = "No-op RPC with the bytes of `at_or_after`";
+  private static final String NO_OP_COLUMNAR = "No-op RPC with the columnar bytes";
+  private static final String NO_SEARCH =
+      "Columnar `latest` with `local_only`, which searches no index";
   private static final int WARM_UP_PASSES = 8;
   private static final List<Row> ROWS =
       List.of(
@@ -76,13 +78,13 @@ final class KafkaSourceMeasurement implements Measurement {
       try (AutoCloseable unused = following.traffic()) {
         live = latency(calls, settings, 2);
       }
-      cold.add(afterRestart(calls, idle.get(ROWS.get(0).title).p50Ms()));
+      cold.add(afterRestarts(calls, settings.rounds(), idle.get(ROWS.get(0).title).p50Ms()));
       return new Section(
           name(),
           conditions,
           List.of(
               latencyTable(settings, idle, live),
-              noOpTable(idle),
+              lowerBounds(idle),
               throughput,
               new Table(
                   "Cold against warm",
@@ -101,6 +103,7 @@ final class KafkaSourceMeasurement implements Measurement {
     sessions.put(LATEST, calls.kafkaLatest());
     sessions.put(NO_OP, calls.noOp(false));
     sessions.put(NO_OP_COLUMNAR, calls.noOp(true));
+    sessions.put(NO_SEARCH, calls.withoutSearch());
     ROWS.forEach(row -> sessions.put(row.title, row.session.apply(calls)));
     return run(sessions, settings, warmUpPasses);
   }
@@ -147,12 +150,12 @@ final class KafkaSourceMeasurement implements Measurement {
         rows);
   }
 
-  private static Table noOpTable(Map<String, Sample> samples) {
+  private static Table lowerBounds(Map<String, Sample> samples) {
     double kafka = samples.get(BY_TIME).p50Ms();
     return new Table(
-        "A no-op RPC with a stored response",
-        List.of("response", "ms", "speedup"),
-        Stream.of(NO_OP, NO_OP_COLUMNAR)
+        "Lower bounds",
+        List.of("call", "ms", "speedup"),
+        Stream.of(NO_OP, NO_OP_COLUMNAR, NO_SEARCH)
             .map(
                 name ->
                     List.<Object>of(
@@ -216,10 +219,22 @@ final class KafkaSourceMeasurement implements Measurement {
         faults);
   }
 
-  private List<Object> afterRestart(FollowingCalls calls, double steadyMs) throws Exception {
+  private List<Object> afterRestarts(FollowingCalls calls, int restarts, double steadyMs)
+      throws Exception {
     Caller caller = calls.atOrAfter(false).callers().get(0);
-    calls.lab().restart();
-    ProcessFigures before = ProcessFigures.of(calls.lab().server.pid());
+    List<Sample> samples = new ArrayList<>();
+    long faults = 0;
+    for (int i = 0; i < restarts; i++) {
+      calls.lab().restart();
+      ProcessFigures before = ProcessFigures.of(calls.lab().server.pid());
+      samples.add(firstCalls(caller));
+      faults += ProcessFigures.of(calls.lab().server.pid()).since(before).majorFaults();
+    }
+    return coldRow(
+        "First 100 lookups after ready", Sample.median(samples).p50Ms(), steadyMs, 3, faults);
+  }
+
+  private static Sample firstCalls(Caller caller) throws Exception {
     long[] nanos = new long[100];
     for (int i = 0; i < nanos.length; i++) {
       caller.prepare();
@@ -228,12 +243,7 @@ final class KafkaSourceMeasurement implements Measurement {
       nanos[i] = System.nanoTime() - began;
       caller.check();
     }
-    return coldRow(
-        "First 100 lookups after ready",
-        Sample.of(nanos, 1).p50Ms(),
-        steadyMs,
-        3,
-        ProcessFigures.of(calls.lab().server.pid()).since(before).majorFaults());
+    return Sample.of(nanos, 1);
   }
 
   private List<Object> coldRow(

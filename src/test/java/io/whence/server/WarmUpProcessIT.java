@@ -1,0 +1,33 @@
+package io.whence.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whence.testkit.Tags;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag(Tags.SLOW)
+class WarmUpProcessIT {
+  @TempDir private Path home;
+
+  @Test
+  void largeTopic_isLookedUpAtStartup_withoutAppearingInMetrics() throws InterruptedException {
+    Path data = home.resolve("data");
+    try (ServerProcess server = ServerProcess.start(data);
+        Client client = new Client(server.grpcPort())) {
+      client.topic("orders", 100, 1_700_000_000_000L);
+    }
+
+    try (ServerProcess server = ServerProcess.start(data, "whence.preload.warm-up=8s")) {
+      await().atMost(Duration.ofMinutes(1)).until(() -> server.log().contains("lookup warm-up"));
+
+      assertThat(server.log()).containsPattern("lookup warm-up finished: calls=[1-9]");
+      assertThat(server.metric("whence_lookups_total")).isZero();
+      assertThat(server.metric("whence_calls_seconds_count")).isZero();
+    }
+  }
+}
