@@ -1,14 +1,15 @@
 package io.whence.source;
 
 import io.whence.model.ErrorReason;
+import io.whence.model.OffsetResolution;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.WhenceException;
 
 /**
  * Decides which of a request's results need a confirmation of the log end. A record found by
- * searching forward remains the result whatever is appended later, so it needs none. Every other
- * result depends on the log end. Thread safety: immutable.
+ * searching forward remains the result whatever is appended later, so it needs none. Nor does the
+ * log start. Every other result depends on the log end. Thread safety: immutable.
  *
  * @param usesBrokers whether the source is a replica and the request allows contacting its brokers
  * @param sourceStalenessMs the source's staleness at the start of the request
@@ -29,6 +30,11 @@ record Freshness(
   boolean needsConfirmation(Position position, Outcome outcome, long stalenessMs) {
     return usesBrokers
         && (stalenessMs > maxStalenessMs || maxStalenessMs == 0 || dependsOnEnd(position, outcome));
+  }
+
+  /** Returns whether the leader could have a record where the replica found none. */
+  static boolean needsConfirmation(OffsetResolution result) {
+    return result.record() == null;
   }
 
   private static boolean dependsOnEnd(Position position, Outcome outcome) {

@@ -259,9 +259,8 @@ public final class PartitionReads {
     return unchanged;
   }
 
-  /** Returns whether the leader could have a record where the replica found none. */
   public boolean needsConfirmation(OffsetResolution result) {
-    return result.record() == null;
+    return Freshness.needsConfirmation(result);
   }
 
   /** Throws if the result depends on a log end that could not be confirmed. */

@@ -20,7 +20,10 @@ public final class Batches {
 
   private Batches() {}
 
-  /** Fails if a batch resolves a position differently. It may also leave it unresolved. */
+  /**
+   * Fails if a batch resolves a position differently. It must resolve every FOUND in a complete
+   * log.
+   */
   public static void requireConsistent(
       LogSnapshot log, Position position, IsolationLevel isolation) {
     SearchBatch batch = new SearchBatch();
@@ -28,6 +31,13 @@ public final class Batches {
     long resolved =
         SearchBatch.supports(position) ? batch.resolve(LAST + 1, position, isolation) : 0;
     if (resolved == 0) {
+      if (SearchBatch.supports(position) && log.logStartOffset() == 0 && log.isWhole(isolation)) {
+        PositionAnswer answer = new PositionAnswer();
+        boolean inMemory = new LogResolver().resolveFromMemory(log, position, isolation, answer);
+        assertThat(inMemory && answer.outcome() == Outcome.FOUND)
+            .as("left unresolved: %s %s", position, isolation)
+            .isFalse();
+      }
       return;
     }
     assertThat(resolved).isEqualTo(1L << LAST);

@@ -109,6 +109,8 @@ final class RowBatch {
 
   /** Forgets the batch, whose snapshots a confirmation may have outdated. */
   void clear() {
+    start = 0;
+    end = 0;
     hasSnapshots = false;
   }
 }

@@ -107,6 +107,10 @@ public final class SharedLogs extends GivenSource {
             }));
   }
 
+  void put(String topic, PartitionLogs logs) {
+    topics.put(topic, logs);
+  }
+
   @Override
   public PartitionLogs logs(String topic) {
     topicLookups++;

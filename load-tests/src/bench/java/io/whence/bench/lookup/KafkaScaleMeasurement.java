@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The Kafka source with ten times the partitions: time per partition, heap and CPU. */
+/** The Kafka source with ten times the partitions: time per partition, heap and idle CPU. */
 record KafkaScaleMeasurement() implements Measurement {
   private static final int FACTOR = 10;
 
@@ -40,8 +40,7 @@ record KafkaScaleMeasurement() implements Measurement {
               samples.get("many").p50Ms(),
               ratio,
               heapMb,
-              cpuPercent(following.server, 10 * lab.settings().nanos()),
-              livePercent(following, 10 * lab.settings().nanos()));
+              idlePercent(following.server, 10 * lab.settings().nanos()));
       return new Section(
           name(),
           conditions,
@@ -52,8 +51,7 @@ record KafkaScaleMeasurement() implements Measurement {
                       "`at_or_after` p50 ms",
                       "time per partition against %,d".formatted(few),
                       "heap MB",
-                      "idle CPU, % of a core",
-                      "CPU with live traffic"),
+                      "idle CPU, % of a core"),
                   List.of(row))),
           List.of(Goal.atMost(1.3, "time per partition", few + " partitions", ratio)),
           List.of());
@@ -69,14 +67,7 @@ record KafkaScaleMeasurement() implements Measurement {
             .toList());
   }
 
-  private static double livePercent(FollowingLab lab, long nanos) throws Exception {
-    try (AutoCloseable unused = lab.traffic()) {
-      TimeUnit.NANOSECONDS.sleep(2 * nanos); // Lets the JVM compile the fetch path.
-      return cpuPercent(lab.server, nanos);
-    }
-  }
-
-  private static double cpuPercent(WhenceServer server, long nanos) throws InterruptedException {
+  private static double idlePercent(WhenceServer server, long nanos) throws InterruptedException {
     ProcessHandle process = ProcessHandle.of(server.pid()).orElseThrow();
     Duration before = process.info().totalCpuDuration().orElseThrow();
     TimeUnit.NANOSECONDS.sleep(nanos);

@@ -119,6 +119,22 @@ class FollowedPartitionTest {
         .isEqualTo(20);
   }
 
+  @Test
+  void repeatedBounds_reachTheLogFourTimesASecond() {
+    long start = System.nanoTime();
+    FollowedPartition quiet = maker.make(new TopicPartition("quiet", 0));
+    List<Long> appliedMs = new ArrayList<>();
+    for (long ms = 0; ms <= 600; ms += 50) {
+      FetchedBounds bounds = new FetchedBounds(0, 0, 0, 0, start + ms * 1_000_000);
+      quiet.unchanged(bounds);
+      if (quiet.bounds().orElseThrow().equals(bounds)) {
+        appliedMs.add(ms);
+      }
+    }
+
+    assertThat(appliedMs).containsExactly(0L, 250L, 500L);
+  }
+
   /** The first answer of a leader that comes back brings the records, and then that it is all. */
   @Test
   void confirmedAgain_thoseWhoWatchLook_whenItIsAnsweredFor() {
