@@ -6,15 +6,15 @@ import io.whence.app.server.WarmUpTransport;
 import io.whence.app.threads.NamedThreads;
 import io.whence.grpc.WarmUpServer;
 import io.whence.kafka.Deadline;
+import io.whence.log.LogSnapshot;
 import io.whence.log.preload.PreloadOptions;
-import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
-import io.whence.model.Position.MaxTimestamp;
-import io.whence.model.RecordStamp;
+import io.whence.model.Position;
 import io.whence.model.WhenceException;
 import io.whence.ops.CallMetrics;
 import io.whence.ops.ServerReadiness;
 import io.whence.resolve.LogResolver;
+import io.whence.resolve.PositionAnswer;
 import io.whence.service.Operations;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.OpenSources;
@@ -143,18 +143,12 @@ final class LookupWarmUp {
   private void run(Topic topic) {
     long began = System.nanoTime();
     try (WarmUpServer server = startServer(topic.source)) {
-      RecordStamp newest =
-          new LogResolver()
-              .resolve(
-                  topic.source.logs(topic.name).snapshot(topic.partitions.get(0)),
-                  new MaxTimestamp(),
-                  IsolationLevel.READ_UNCOMMITTED,
-                  Cancellation.NONE)
-              .record();
-      long newestMs = newest == null ? System.currentTimeMillis() : newest.timestampMs();
+      long oldestMs = timestampMs(topic, new Position.Earliest());
+      long newestMs = timestampMs(topic, new Position.MaxTimestamp());
       int calls = 0;
       for (; calls < CALLS && sources.isServing() && !deadline().isOver(); calls++) {
-        server.resolve(topic.source.name(), topic.name, topic.partitions, newestMs, calls);
+        server.resolve(
+            topic.source.name(), topic.name, topic.partitions, oldestMs, newestMs, calls);
       }
 
       LOG.infof(
@@ -165,6 +159,22 @@ final class LookupWarmUp {
     } finally {
       done = true;
     }
+  }
+
+  /** Returns a time from the first partition, or else the current time. */
+  private static long timestampMs(Topic topic, Position position) {
+    LogSnapshot log = topic.source.logs(topic.name).snapshot(topic.partitions.get(0));
+    PositionAnswer answer = new PositionAnswer();
+    try {
+      if (new LogResolver()
+              .resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, answer)
+          && answer.hasRecord()) {
+        return answer.recordMs();
+      }
+    } catch (WhenceException e) {
+      LOG.debugf("the warm-up uses the current time: %s", e.getMessage());
+    }
+    return System.currentTimeMillis();
   }
 
   private WarmUpServer startServer(LogSource source) throws IOException {

@@ -89,12 +89,21 @@ public final class WarmUpServer implements AutoCloseable {
   }
 
   /**
-   * Runs lookup number {@code call} on the only source. The response is not decoded, because a
-   * server never does that.
+   * Runs lookup number {@code call} on the only source, near either end of the data, because new
+   * records are indexed differently from old ones. The response is not decoded, because a server
+   * never does that.
    */
   public void resolve(
-      String source, String topic, List<Integer> partitions, long newestMs, int call) {
-    ResolveTimestampRequest request = request(source, topic, partitions, newestMs, call);
+      String source,
+      String topic,
+      List<Integer> partitions,
+      long oldestMs,
+      long newestMs,
+      int call) {
+    long distanceMs = 1L << call % 17;
+    long timeMs =
+        call % 11 < 5 ? newestMs + 2 - distanceMs : Math.min(oldestMs - 2 + distanceMs, newestMs);
+    ResolveTimestampRequest request = request(source, topic, partitions, timeMs, call);
     var method = ResolverServiceGrpc.getResolveTimestampMethod();
     var undecoded =
         method.toBuilder(
@@ -113,8 +122,8 @@ public final class WarmUpServer implements AutoCloseable {
    * are small, so that more of them fit into the warm-up.
    */
   private static ResolveTimestampRequest request(
-      String source, String topic, List<Integer> partitions, long newestMs, int call) {
-    TimePoint.Builder time = TimePoint.newBuilder().setEpochMs(newestMs + 2 - (1L << call % 17));
+      String source, String topic, List<Integer> partitions, long timeMs, int call) {
+    TimePoint.Builder time = TimePoint.newBuilder().setEpochMs(timeMs);
     Position.Builder position =
         switch (call % 5) {
           case 0 -> Position.newBuilder().setAtOrBefore(time);

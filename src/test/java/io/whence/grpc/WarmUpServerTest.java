@@ -27,7 +27,8 @@ class WarmUpServerTest extends TimestampLookupFixture {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     try (WarmUpServer server =
         new WarmUpServer(many, GrpcCalls.operations(new LogResolver()), builder, this::client)) {
-      server.resolve(logs.name(), "memory", List.of(0, 1), 1_690_000_000_000L, 0);
+      server.resolve(
+          logs.name(), "memory", List.of(0, 1), 1_680_000_000_000L, 1_690_000_000_000L, 0);
       ManagedChannel other = client(address).build();
       try {
         assertThatThrownBy(
