@@ -142,6 +142,7 @@ final class LookupWarmUp {
 
   private void run(Topic topic) {
     long began = System.nanoTime();
+    LOG.infof("warming up lookups before reporting ready: partitions=%d", topic.partitions.size());
     try (WarmUpServer server = startServer(topic.source)) {
       long oldestMs = timestampMs(topic, new Position.Earliest());
       long newestMs = timestampMs(topic, new Position.MaxTimestamp());
