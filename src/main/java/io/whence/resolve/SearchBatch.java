@@ -92,8 +92,22 @@ public final class SearchBatch {
     return endOffsets;
   }
 
-  /** Returns the records found for the other positions. */
-  public TimelineBatch records() {
-    return records;
+  /** Returns the offsets of the records found for the other positions. */
+  public long[] offsets() {
+    return records.offsets();
+  }
+
+  public long[] timestampsMs() {
+    return records.timestampsMs();
+  }
+
+  /** An unknown epoch is -1. */
+  public int[] leaderEpochs() {
+    return records.leaderEpochs();
+  }
+
+  /** Returns a bit for each record with a log append time instead of a create time. */
+  public long appendTimes() {
+    return records.appendTimes();
   }
 }

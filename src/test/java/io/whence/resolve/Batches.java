@@ -12,7 +12,6 @@ import io.whence.model.Position;
 import io.whence.model.RecordStamp;
 import io.whence.model.Resolution;
 import io.whence.model.TimestampType;
-import io.whence.timeline.TimelineBatch;
 
 /** Compares {@link SearchBatch} with single lookups. */
 public final class Batches {
@@ -48,17 +47,17 @@ public final class Batches {
 
   private static Resolution result(SearchBatch batch, Position position, Origin origin) {
     LogBounds bounds = new LogBounds(batch.logStartOffsets()[LAST], batch.endOffsets()[LAST]);
-    TimelineBatch records = batch.records();
+
     RecordStamp record =
         position instanceof Position.Latest
             ? null
             : new RecordStamp(
-                records.offsets()[LAST],
-                records.timestampsMs()[LAST],
-                records.appendTimes() == 0
+                batch.offsets()[LAST],
+                batch.timestampsMs()[LAST],
+                batch.appendTimes() == 0
                     ? TimestampType.CREATE_TIME
                     : TimestampType.LOG_APPEND_TIME,
-                records.leaderEpochs()[LAST]);
+                batch.leaderEpochs()[LAST]);
     long offset = record == null ? bounds.endOffset() : record.offset();
     return new Resolution(Outcome.FOUND, offset, record, 0, bounds, false, origin);
   }

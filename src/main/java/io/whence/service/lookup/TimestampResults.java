@@ -8,7 +8,6 @@ import io.whence.model.Position;
 import io.whence.resolve.PositionAnswer;
 import io.whence.resolve.SearchBatch;
 import io.whence.service.request.Protos;
-import io.whence.timeline.TimelineBatch;
 import io.whence.v1.Origin;
 import io.whence.v1.RecordInfo;
 import io.whence.v1.TimestampAnswer;
@@ -110,18 +109,18 @@ final class TimestampResults {
       Arrays.fill(timestampType, first, end, (byte) 0);
       Arrays.fill(leaderEpoch, first, end, UNSET);
     } else {
-      setRecords(first, count, batch.records());
+      setRecords(first, count, batch);
     }
   }
 
-  private void setRecords(int first, int count, TimelineBatch records) {
+  private void setRecords(int first, int count, SearchBatch batch) {
     Arrays.fill(content, first, first + count, HAS_RECORD);
-    System.arraycopy(records.offsets(), 0, offset, first, count);
-    System.arraycopy(records.offsets(), 0, recordOffset, first, count);
-    System.arraycopy(records.timestampsMs(), 0, timestampMs, first, count);
-    System.arraycopy(records.leaderEpochs(), 0, leaderEpoch, first, count);
+    System.arraycopy(batch.offsets(), 0, offset, first, count);
+    System.arraycopy(batch.offsets(), 0, recordOffset, first, count);
+    System.arraycopy(batch.timestampsMs(), 0, timestampMs, first, count);
+    System.arraycopy(batch.leaderEpochs(), 0, leaderEpoch, first, count);
     Arrays.fill(timestampType, first, first + count, (byte) TIMESTAMP_TYPE_CREATE_TIME_VALUE);
-    for (long rest = records.appendTimes(); rest != 0; rest &= rest - 1) {
+    for (long rest = batch.appendTimes(); rest != 0; rest &= rest - 1) {
       timestampType[first + Long.numberOfTrailingZeros(rest)] =
           TIMESTAMP_TYPE_LOG_APPEND_TIME_VALUE;
     }
