@@ -3,6 +3,7 @@ package io.whence.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.service.lookup.TimestampLookupFixture;
 import io.whence.testkit.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,12 +23,14 @@ class WarmUpProcessIT {
       client.topic("orders", 100, 1_700_000_000_000L);
     }
 
-    try (ServerProcess server = ServerProcess.start(data, "whence.preload.warm-up=8s")) {
+    try (ServerProcess server = ServerProcess.start(data, "whence.preload.warm-up=8s");
+        Client client = new Client(server.grpcPort())) {
       await().atMost(Duration.ofMinutes(1)).until(() -> server.log().contains("lookup warm-up"));
 
       assertThat(server.log()).containsPattern("lookup warm-up finished: calls=[1-9]");
-      assertThat(server.metric("whence_lookups_total")).isZero();
-      assertThat(server.metric("whence_calls_seconds_count")).isZero();
+      client.resolver.resolveTimestamp(
+          TimestampLookupFixture.request(TimestampLookupFixture.query("orders", 0)));
+      assertThat(server.metric("whence_lookups_total")).as("only the client's lookup").isEqualTo(1);
     }
   }
 }
