@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class SearchBatch {
   public static final int CAPACITY = TimelineBatch.CAPACITY;
 
-  private final @Nullable LogSnapshot[] logs = new LogSnapshot[CAPACITY];
+  private @Nullable LogSnapshot[] logs = new LogSnapshot[CAPACITY];
   private final long[] logStartOffsets = new long[CAPACITY];
   private final long[] endOffsets = new long[CAPACITY];
   private final TimelineBatch records = new TimelineBatch();
@@ -38,6 +38,12 @@ public final class SearchBatch {
 
   public @Nullable LogSnapshot log(int index) {
     return logs[index];
+  }
+
+  /** Releases the logs, so that a pooled batch does not retain them. */
+  public void clear() {
+    logs = new LogSnapshot[CAPACITY];
+    records.clear();
   }
 
   /** Returns the resolved indexes among the first {@code count}, as a bit mask. */

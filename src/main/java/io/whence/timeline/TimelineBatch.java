@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class TimelineBatch {
   public static final int CAPACITY = Long.SIZE;
 
-  private final @Nullable SegmentTimeline[] timelines = new SegmentTimeline[CAPACITY];
-  private final @Nullable Steps[] steps = new Steps[CAPACITY];
+  private @Nullable SegmentTimeline[] timelines = new SegmentTimeline[CAPACITY];
+  private @Nullable Steps[] steps = new Steps[CAPACITY];
   private final int[] parts = new int[CAPACITY];
   private final int[] frames = new int[CAPACITY];
   private final int[] rows = new int[CAPACITY];
@@ -29,6 +29,15 @@ public final class TimelineBatch {
   /** Sets the timeline at an index; null skips it. */
   public void set(int index, @Nullable SegmentTimeline timeline) {
     timelines[index] = timeline;
+  }
+
+  /**
+   * Releases the timelines. It replaces the arrays, because G1 adds a memory fence to reference
+   * stores into old objects.
+   */
+  public void clear() {
+    timelines = new SegmentTimeline[CAPACITY];
+    steps = new Steps[CAPACITY];
   }
 
   /**

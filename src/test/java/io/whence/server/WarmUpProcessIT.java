@@ -31,6 +31,10 @@ class WarmUpProcessIT {
       client.resolver.resolveTimestamp(
           TimestampLookupFixture.request(TimestampLookupFixture.query("orders", 0)));
       assertThat(server.metric("whence_lookups_total")).as("only the client's lookup").isEqualTo(1);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () -> assertThat(server.metric("whence_calls_seconds_count")).isEqualTo(1));
     }
   }
 }

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class RowBatch {
   private final PartitionResolver resolver;
   private final PartitionReads reads;
+  private final Workspace space;
   private final TimestampResults results;
   private final IsolationLevel isolation;
   private final boolean distinct;
-  private @Nullable SearchBatch search;
 
   /** The rows {@code [start, end)} are in the batch. */
   private int start;
@@ -36,12 +36,13 @@ final class RowBatch {
   RowBatch(
       PartitionResolver resolver,
       PartitionReads reads,
-      TimestampResults results,
+      Workspace space,
       IsolationLevel isolation,
       boolean distinct) {
     this.resolver = resolver;
     this.reads = reads;
-    this.results = results;
+    this.space = space;
+    this.results = space.results();
     this.isolation = isolation;
     this.distinct = distinct;
   }
@@ -66,8 +67,7 @@ final class RowBatch {
   }
 
   private void resolve(QueryRows query, int first, int count, @Nullable TimestampRouter router) {
-    SearchBatch batch = search == null ? new SearchBatch() : search;
-    search = batch;
+    SearchBatch batch = space.batch();
     Position position = query.target().position();
     long maxFreshMs = reads.maxFreshMs(position);
     TopicReads topic = query.topic();
@@ -102,9 +102,7 @@ final class RowBatch {
 
   /** Returns a row's snapshot if the batch took one. Its staleness is in the results. */
   @Nullable LogSnapshot snapshot(int row) {
-    return search != null && hasSnapshots && row >= start && row < end
-        ? search.log(row - start)
-        : null;
+    return hasSnapshots && row >= start && row < end ? space.batch().log(row - start) : null;
   }
 
   /** Forgets the batch, whose snapshots a confirmation may have outdated. */

@@ -260,8 +260,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     reads().useTable(space().snapshots(), queries.partitionCount());
     Cluster cluster = scope.peers().cluster(reads().source()).orElse(null);
     router = cluster == null ? null : new TimestampRouter(cluster, reads());
-    batch =
-        new RowBatch(resolver, reads(), space().results(), isolation, queries.areDistinct(reads()));
+    batch = new RowBatch(resolver, reads(), space(), isolation, queries.areDistinct(reads()));
     rows =
         new RowResolver(resolver, scope, reads(), space().results(), isolation, scanLimits, batch);
     beginPass(reads().usesBrokers() ? Pass.ANTICIPATE : Pass.RESOLVE);

@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class TimestampResponseWriter {
   /** The rows that take about as long to encode as a unit of a time slice should. */
-  private static final int ROWS_PER_UNIT = 32;
+  private static final int ROWS_PER_UNIT = 8;
 
   private final Workspace space;
   private final List<QueryRows> queries;

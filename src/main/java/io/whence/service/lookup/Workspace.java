@@ -1,5 +1,6 @@
 package io.whence.service.lookup;
 
+import io.whence.resolve.SearchBatch;
 import io.whence.service.request.AnswerTally;
 import io.whence.source.SnapshotTable;
 
@@ -13,6 +14,8 @@ public final class Workspace {
   private final SnapshotTable snapshots = new SnapshotTable();
   private final AnswerTally tally = new AnswerTally();
   private final int[] partitions = new int[256];
+  private final SearchBatch batch = new SearchBatch();
+  private boolean batchUsed;
 
   /** Returns how many results fit without allocating. */
   public int capacity() {
@@ -35,6 +38,11 @@ public final class Workspace {
     return tally;
   }
 
+  SearchBatch batch() {
+    batchUsed = true;
+    return batch;
+  }
+
   /** Returns scratch space for a run of partition numbers. */
   int[] partitions() {
     return partitions;
@@ -43,6 +51,10 @@ public final class Workspace {
   /** Clears the state, and returns whether the workspace is small enough to pool. */
   boolean clear() {
     snapshots.clear();
+    if (batchUsed) {
+      batch.clear();
+      batchUsed = false;
+    }
     results.reset(0);
     tally.clear();
     return encoder.capacityBytes() <= MAX_KEPT_BYTES && results.capacity() <= MAX_KEPT_ROWS;

@@ -40,7 +40,7 @@ class TimestampLookupGarbageTest {
   private static final int MEASURED = 100;
 
   /** What a call takes whatever it asks for. One object for each partition would take 16,000. */
-  private static final long MAX_BYTES_PER_CALL = 10_000;
+  private static final long MAX_BYTES_PER_CALL = 6_000;
 
   private final LogResolver resolver = new LogResolver();
   private final SharedLogs logs = new SharedLogs();
@@ -52,7 +52,13 @@ class TimestampLookupGarbageTest {
           () -> Instant.EPOCH,
           new CallLimits(PARTITIONS, 1, 1, 1, 1, Duration.ofMinutes(1)),
           () -> new OpenSources(new SourceCatalog(List.of(logs)), Map.of()),
-          CallListener.NOOP);
+          new CallListener() {
+            @Override
+            public void onLookups(String rpc, String path, long count) {
+              fromMemory += path.equals("memory") ? count : 0;
+            }
+          });
+  private long fromMemory;
   @TempDir Path directory;
 
   @ParameterizedTest
@@ -77,6 +83,7 @@ class TimestampLookupGarbageTest {
       long bytesPerCall = (threads.getCurrentThreadAllocatedBytes() - before) / MEASURED;
       System.out.println("TimestampLookupGarbageTest bytes per call: " + bytesPerCall);
       assertThat(bytesPerCall).isLessThan(MAX_BYTES_PER_CALL);
+      assertThat(fromMemory).isEqualTo(PARTITIONS * (WARM_UP + MEASURED));
     }
   }
 
