@@ -42,6 +42,7 @@ public final class WarmUpServer implements AutoCloseable {
   private static final Metadata.Key<String> SECRET =
       Metadata.Key.of("whence-warm-up", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** Reconnecting also warms the code that serves a new client. */
   private static final int CALLS_PER_CONNECTION = 200;
 
   private final String secret = UUID.randomUUID().toString();
@@ -118,8 +119,8 @@ public final class WarmUpServer implements AutoCloseable {
   }
 
   /**
-   * Varies every option, because the JVM discards code that meets an unseen branch. Most requests
-   * are small, so that more of them fit into the warm-up.
+   * Varies the source, position, size and format, because the JVM discards code that meets an
+   * unseen branch. Most requests are small, so that more of them fit into the warm-up.
    */
   private static ResolveTimestampRequest request(
       String source, String topic, List<Integer> partitions, long timeMs, int call) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogSnapshot {
   // A batch lookup in the active segment reads only the bounds and these copies from the timelines,
-  // which saves it three cache misses per partition.
+  // which saves it the cache misses on the search and slot objects.
   private final @Nullable SegmentTimeline active;
   private final long maxMs;
   private final long activeAfterMs;
@@ -41,7 +41,6 @@ public final class LogSnapshot {
   private final long lastStableOffset;
   private final AbortedTransactions transactions;
   private final List<Damage> damages;
-
   private final @Nullable TimelineSearch timelines;
   private final @Nullable TimelineSearch committedTimelines;
   private final @Nullable UnfollowedHead head;
@@ -89,7 +88,6 @@ public final class LogSnapshot {
     this.last = last;
     this.transactions = transactions;
     this.damages = List.copyOf(damages);
-
     this.logStartOffset = extent.logStartOffset();
     this.highWatermark = extent.highWatermark();
     this.head = extent.head();

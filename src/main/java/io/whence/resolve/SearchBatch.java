@@ -8,10 +8,9 @@ import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves one position for several logs at once, which is several times faster than one by one. It
- * covers only the common case: the outcome is FOUND, from memory, and no deleted, corrupt or
- * unindexed record could change it. {@link MemoryResolver} handles the rest. Thread safety:
- * single-writer.
+ * Resolves one position for several logs at once, so that their cache misses overlap. It covers
+ * only the common case: the outcome is FOUND, from memory, and no deleted, corrupt or unindexed
+ * record could change it. {@link MemoryResolver} handles the rest. Thread safety: single-writer.
  */
 public final class SearchBatch {
   public static final int CAPACITY = TimelineBatch.CAPACITY;

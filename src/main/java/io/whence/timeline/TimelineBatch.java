@@ -51,18 +51,7 @@ public final class TimelineBatch {
       steps[i] = timeline == null || part < 0 ? null : timeline.ascending(part);
     }
     search(count, timestampMs);
-    long found = 0;
-    appendTimes = 0;
-    for (int i = 0; i < count; i++) {
-      SegmentTimeline timeline = timelines[i];
-      if (timeline != null
-          && (parts[i] < 0
-              ? timeline.firstInTail(timestampMs, hit)
-              : timeline.readAscending(parts[i], rows[i], hit))) {
-        found |= store(i);
-      }
-    }
-    return found;
+    return readResults(count, timestampMs, true);
   }
 
   /** Like {@link #firstAtOrAfter}, for the last record at or before a time below the maximum. */
@@ -74,18 +63,7 @@ public final class TimelineBatch {
       steps[i] = timeline == null || part < 0 ? null : timeline.descending(part);
     }
     search(count, timestampMs + 1);
-    long found = 0;
-    appendTimes = 0;
-    for (int i = 0; i < count; i++) {
-      SegmentTimeline timeline = timelines[i];
-      if (timeline != null
-          && (parts[i] < 0
-              ? timeline.lastInTail(timestampMs, hit)
-              : timeline.readDescending(parts[i], rows[i] - 1, hit))) {
-        found |= store(i);
-      }
-    }
-    return found;
+    return readResults(count, timestampMs, false);
   }
 
   /** Performs {@link Steps#firstAtOrAfter} on every staircase. */
@@ -112,12 +90,31 @@ public final class TimelineBatch {
     }
   }
 
-  private long store(int index) {
-    offsets[index] = hit.offset();
-    timestampsMs[index] = hit.timestampMs();
-    leaderEpochs[index] = Math.max(-1, hit.leaderEpoch());
-    appendTimes |= hit.timestampType() == TimestampType.LOG_APPEND_TIME ? 1L << index : 0;
-    return 1L << index;
+  private long readResults(int count, long timestampMs, boolean ascending) {
+    long found = 0;
+    appendTimes = 0;
+    for (int i = 0; i < count; i++) {
+      SegmentTimeline timeline = timelines[i];
+      if (timeline != null && read(timeline, i, timestampMs, ascending)) {
+        offsets[i] = hit.offset();
+        timestampsMs[i] = hit.timestampMs();
+        leaderEpochs[i] = Math.max(-1, hit.leaderEpoch());
+        appendTimes |= hit.timestampType() == TimestampType.LOG_APPEND_TIME ? 1L << i : 0;
+        found |= 1L << i;
+      }
+    }
+    return found;
+  }
+
+  private boolean read(SegmentTimeline timeline, int index, long timestampMs, boolean ascending) {
+    if (parts[index] < 0) {
+      return ascending
+          ? timeline.firstInTail(timestampMs, hit)
+          : timeline.lastInTail(timestampMs, hit);
+    }
+    return ascending
+        ? timeline.readAscending(parts[index], rows[index], hit)
+        : timeline.readDescending(parts[index], rows[index] - 1, hit);
   }
 
   /** Returns whether an earlier record precedes the one that {@link #firstAtOrAfter} found. */

@@ -16,21 +16,21 @@ public record PackedFields(MessageBytes out, int from, int to) {
   }
 
   public void int32(int field, int[] values) {
-    int begun = begin(field);
-    byte[] bytes = out.array();
-    int at = begun;
-    for (int i = from; i < to; i++) {
-      at = MessageBytes.varint(bytes, at, values[i]);
-    }
-    end(begun, at);
+    ints(field, values, false);
   }
 
   public void sint32(int field, int[] values) {
+    ints(field, values, true);
+  }
+
+  private void ints(int field, int[] values, boolean zigZag) {
     int begun = begin(field);
     byte[] bytes = out.array();
     int at = begun;
     for (int i = from; i < to; i++) {
-      at = MessageBytes.varint(bytes, at, CodedOutputStream.encodeZigZag64(values[i]));
+      at =
+          MessageBytes.varint(
+              bytes, at, zigZag ? CodedOutputStream.encodeZigZag64(values[i]) : values[i]);
     }
     end(begun, at);
   }

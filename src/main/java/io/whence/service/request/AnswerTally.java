@@ -30,13 +30,8 @@ public final class AnswerTally {
   }
 
   public void count(PositionKind position, Outcome outcome, Origin origin) {
-    count(position, outcome.getNumber(), origin.getNumber());
-  }
-
-  /** Counts a result by its protobuf enum numbers. */
-  public void count(PositionKind position, int outcome, int origin) {
-    lookups[origin]++;
-    counts[position.getNumber() * OUTCOMES.length + outcome]++;
+    lookups[origin.getNumber()]++;
+    counts[position.getNumber() * OUTCOMES.length + outcome.getNumber()]++;
   }
 
   /** Counts the results {@code [from, to)} of two columns of protobuf enum numbers. */

@@ -93,7 +93,9 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
         (q, response) -> checkEnds(offsets(response)));
   }
 
-  /** Does all the work of a columnar lookup except for the index search. */
+  /**
+   * A columnar lookup that searches no index. Its response is smaller, because it has no records.
+   */
   Session withoutSearch() {
     return timestamps(
         q ->

@@ -300,8 +300,8 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
-   * On a busy broker, every Fetch response repeats the bounds of all idle partitions. Applying them
-   * to each log would cost more than storing the records, so that happens only a few times a
+   * On a busy broker, every Fetch response confirms the bounds of all idle partitions. Applying
+   * them to each log would cost more than storing the records, so that happens only a few times a
    * second. It cannot stop altogether, because the log counts responses before it gives up on a
    * missing transaction marker.
    */
