@@ -13,6 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag(Tags.SLOW)
 class WarmUpProcessIT {
+  private static final String RESOLVE_CALLS =
+      "whence_calls_seconds_count\\{[^}]*rpc=\"ResolveTimestamp\"[^}]*}";
+
   @TempDir private Path home;
 
   @Test
@@ -33,8 +36,7 @@ class WarmUpProcessIT {
       assertThat(server.metric("whence_lookups_total")).as("only the client's lookup").isEqualTo(1);
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () -> assertThat(server.metric("whence_calls_seconds_count")).isEqualTo(1));
+          .untilAsserted(() -> assertThat(server.metric(RESOLVE_CALLS)).isEqualTo(1));
     }
   }
 }
