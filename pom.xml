@@ -236,6 +236,11 @@
       <version>${jspecify.version}</version>
     </dependency>
 
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
+
     <!-- Audit events and policy files. -->
     <dependency>
       <groupId>com.google.code.gson</groupId>
@@ -439,39 +444,7 @@
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
-          <!-- .mvn/jvm.config opens the compiler of the JDK to Error Prone, which is why this doesn't fork. -->
-          <compilerArgs>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.rules}</arg>
-          </compilerArgs>
         </configuration>
-        <executions>
-          <execution>
-            <!-- Tests keep Error Prone's own errors, but may pass null on purpose and throw what they like. -->
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.options} -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -538,14 +511,6 @@
             </sortPom>
           </pom>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId>
@@ -566,14 +531,6 @@
             <version>${checkstyle.version}</version>
           </dependency>
         </dependencies>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -602,6 +559,74 @@
   </build>
 
   <profiles>
+    <!-- Adds Error Prone, NullAway, Spotless and Checkstyle to the build. CI runs it. -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+              <!-- .mvn/jvm.config opens the compiler of the JDK to Error Prone, which is why this doesn't fork. -->
+              <compilerArgs>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.rules}</arg>
+              </compilerArgs>
+            </configuration>
+            <executions>
+              <execution>
+                <!-- Tests keep Error Prone's own errors, but may pass null on purpose and throw what they like. -->
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.options} -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- google-java-format ${google-java-format.version} formats on JDK 17 to 24 only; one version decides the format, so newer JDKs skip the check. -->
     <profile>
       <id>newer-jdk</id>
@@ -648,22 +673,12 @@
         </plugins>
       </build>
     </profile>
-    <!-- Builds a runnable server without tests or static analysis. The ./whence wrapper uses it. -->
+    <!-- Builds a runnable server without compiling the tests. The ./whence wrapper uses it. -->
     <profile>
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.self="override"/>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- Builds the benchmarks in load-tests/src and a server with a no-op RPC into target/bench. -->
     <profile>
@@ -719,7 +734,7 @@
             </executions>
           </plugin>
           <plugin>
-            <!-- Skips Error Prone for the server, which the default build checks. -->
+            <!-- With -Plint, Error Prone checks only the benchmarks, because "mvn verify -Plint" checks the server. -->
             <artifactId>maven-compiler-plugin</artifactId>
             <executions>
               <execution>

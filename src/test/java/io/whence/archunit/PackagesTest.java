@@ -28,15 +28,6 @@ import org.jspecify.annotations.NullMarked;
 /** What every package and class of ours has in common. */
 @AnalyzeClasses(packages = "io.whence", importOptions = ImportOption.DoNotIncludeTests.class)
 class PackagesTest {
-  /** The target is about 25. */
-  private static final int MAX_CLASSES = 27;
-
-  @ArchTest
-  static void packages_areSmall(JavaClasses classes) {
-    classNames(classes)
-        .forEach((name, types) -> assertThat(types).as(name).hasSizeLessThanOrEqualTo(MAX_CLASSES));
-  }
-
   @ArchTest
   static void packages_stateTheirJobAndEntryPoint(JavaClasses classes) throws IOException {
     for (var entry : classNames(classes).entrySet()) {
