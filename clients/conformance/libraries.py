@@ -52,7 +52,7 @@ def install(language: str) -> list[str]:
 def broker() -> Iterator[str]:
     """Yields the address of a broker whose topic has two partitions of 100 records, one per second."""
     class_path = "target/test-classes:target/classes:target/quarkus-app/lib/main/*:target/quarkus-app/lib/boot/*"
-    command = [*JAVA, LOG_MANAGER, "-cp", class_path, "io.whence.testkit.SampleCluster", "2", "100"]
+    command = [*JAVA, LOG_MANAGER, "-cp", class_path, "io.whence.testkit.SampleBroker", "2", "100"]
     with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         line = process.stdout.readline() if process.stdout else ""
         if not line:

@@ -6,7 +6,7 @@ import { GroupOffsetsService } from './target/whence/v1/group_offsets_service_pb
 import { LogService } from './target/whence/v1/log_service_pb.js';
 import { ResolverService } from './target/whence/v1/resolver_service_pb.js';
 
-/** The timestamp of SampleCluster's first records. */
+/** The timestamp of SampleBroker's first records. */
 export const START = Date.parse('2024-03-09T02:00Z');
 
 /** @param {number} ms */

@@ -83,7 +83,7 @@ export class Stack {
     return { http: `http://${http}`, https: `https://${https}`, grpc, directory };
   }
 
-  /** Serves a SampleCluster as "prod", and offsets above 2^53 as "old". */
+  /** Serves a SampleBroker as "prod", and offsets above 2^53 as "old". */
   async plainServer() {
     const classPath = ['test-classes', 'classes', 'quarkus-app/lib/main/*', 'quarkus-app/lib/boot/*']
       .map((path) => `${ROOT}/target/${path}`)
@@ -91,7 +91,7 @@ export class Stack {
     const options = [`-Dbasedir=${ROOT}`, '-Djava.util.logging.manager=org.jboss.logmanager.LogManager'];
     const address = /^\S+:\d+(?= \/)/m;
     const output = await this.#java(
-      [...options, '-cp', classPath, 'io.whence.testkit.SampleCluster', '4', '600'],
+      [...options, '-cp', classPath, 'io.whence.testkit.SampleBroker', '4', '600'],
       address,
     );
     execFileSync('python3', [`${ROOT}/clients/conformance/archive.py`, join(this.#directory, 'old')]);

@@ -9,7 +9,7 @@ import io.whence.app.threads.PeriodicThread;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.kafka.KafkaGroupOffsets;
 import io.whence.commit.kafka.KafkaGroupOptions;
-import io.whence.commit.kafka.shared.SharingOptions;
+import io.whence.commit.kafka.cluster.SharingOptions;
 import io.whence.commit.lag.LagReader;
 import io.whence.commit.lag.LagSurvey;
 import io.whence.kafka.ClientProperties;
@@ -60,7 +60,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private final ExecutorService committer;
   private @Nullable KafkaSource source;
   private @Nullable KafkaGroupOffsets groups;
-  private @Nullable LagLooks lagLooks;
+  private @Nullable LagPoller lagLooks;
   private Runnable unwatch = () -> {};
   private Runnable unwatchCluster = () -> {};
 
@@ -147,7 +147,7 @@ final class KafkaLifecycle implements SourceLifecycle {
     return opened;
   }
 
-  private LagLooks lagLooks(KafkaSource opened, KafkaGroupOffsets offsets) {
+  private LagPoller lagLooks(KafkaSource opened, KafkaGroupOffsets offsets) {
     // Group IDs can contain line breaks.
     Pattern wanted = Pattern.compile(config.lagGroups().orElse(".*"), Pattern.DOTALL);
     Predicate<String> owned =
@@ -159,7 +159,7 @@ final class KafkaLifecycle implements SourceLifecycle {
             new LagReader(),
             resources.clock(),
             () -> PeerReplicas.perSearch(peers));
-    return LagLooks.start(
+    return LagPoller.start(
         name, survey, metrics.lags(name, config.lagMaxSeries()), config.lagInterval());
   }
 
@@ -225,7 +225,7 @@ final class KafkaLifecycle implements SourceLifecycle {
     try {
       unwatch.run();
       unwatchCluster.run();
-      LagLooks looks = lagLooks;
+      LagPoller looks = lagLooks;
       if (looks != null) {
         looks.stop();
       }

@@ -14,7 +14,7 @@ import io.whence.model.WhenceException;
 import io.whence.ops.CallMetrics;
 import io.whence.ops.ServerReadiness;
 import io.whence.resolve.LogResolver;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.service.Operations;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.OpenSources;
@@ -165,7 +165,7 @@ final class LookupWarmUp {
   /** Returns a time from the first partition, or else the current time. */
   private static long timestampMs(Topic topic, Position position) {
     LogSnapshot log = topic.source.logs(topic.name).snapshot(topic.partitions.get(0));
-    PositionAnswer answer = new PositionAnswer();
+    PositionResult answer = new PositionResult();
     try {
       if (new LogResolver()
               .resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, answer)

@@ -6,7 +6,7 @@ import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.EnvironmentChecks;
-import io.whence.app.config.StartRefusal;
+import io.whence.app.config.StartupFailure;
 import io.whence.app.config.WhenceConfig;
 import io.whence.app.server.GrpcServerHandle;
 import io.whence.app.server.HealthTicker;
@@ -69,13 +69,13 @@ class ServerLifecycle {
         EnvironmentChecks.problems(
             System.getenv(), config.archive().keySet(), config.kafka().keySet());
     if (!problems.isEmpty()) {
-      throw StartRefusal.of(String.join("; ", problems));
+      throw StartupFailure.of(String.join("; ", problems));
     }
     server
         .problem()
         .ifPresent(
             problem -> {
-              throw StartRefusal.of(
+              throw StartupFailure.of(
                   "whence.grpc.port: cannot listen on "
                       + config.grpc().host()
                       + ":"
@@ -103,7 +103,7 @@ class ServerLifecycle {
     try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getByName(host))) {
       LOG.debugf("HTTP port is available: address=%s:%d", host, probe.getLocalPort());
     } catch (IOException e) {
-      throw StartRefusal.of(
+      throw StartupFailure.of(
           "whence.http.port: cannot listen on " + host + ":" + port + ": " + e.getMessage());
     }
   }

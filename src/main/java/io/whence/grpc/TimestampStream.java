@@ -9,7 +9,7 @@ import io.whence.service.call.Dispatcher;
 import io.whence.service.call.EventLoop;
 import io.whence.service.call.RequestContext;
 import io.whence.service.call.TimeSlice;
-import io.whence.service.call.UnreadAnswers;
+import io.whence.service.call.UnreadResponses;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.v1.StreamResolveTimestampRequest;
 import java.util.Optional;
@@ -35,7 +35,7 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
   private final EventLoop loop;
   private final RequestContext context = GrpcContexts.current();
   private final Caller caller = context.caller();
-  private final SentAnswers sent;
+  private final SentResponses sent;
 
   private final Queue<StreamedRequest> inbox = new ConcurrentLinkedQueue<>();
   private volatile boolean halfClosed;
@@ -55,8 +55,8 @@ final class TimestampStream implements StreamObserver<StreamResolveTimestampRequ
     this.client = client;
     dispatcher = streams.dispatcher();
     loop = dispatcher.threads().currentLoop().get();
-    UnreadAnswers unread = caller.connection().unread();
-    sent = new SentAnswers(client, unread, loop, streams.stall(), this::stalled);
+    UnreadResponses unread = caller.connection().unread();
+    sent = new SentResponses(client, unread, loop, streams.stall(), this::stalled);
   }
 
   /** Requests the first messages. Call it inside the service method. */

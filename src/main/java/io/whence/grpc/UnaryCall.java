@@ -7,7 +7,7 @@ import io.whence.model.WhenceException;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.Operation;
 import io.whence.service.call.RequestContext;
-import io.whence.service.call.UnreadAnswers;
+import io.whence.service.call.UnreadResponses;
 import io.whence.service.encoding.EncodedMessage;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -17,10 +17,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class UnaryCall<R> {
   private final ServerCallStreamObserver<R> call;
-  private final UnreadAnswers unread;
+  private final UnreadResponses unread;
   private final AtomicLong unreadBytes = new AtomicLong();
 
-  private UnaryCall(ServerCallStreamObserver<R> call, UnreadAnswers unread) {
+  private UnaryCall(ServerCallStreamObserver<R> call, UnreadResponses unread) {
     this.call = call;
     this.unread = unread;
     // Without a cancel handler, responding to a cancelled call throws.

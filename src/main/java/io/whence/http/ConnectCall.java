@@ -16,7 +16,7 @@ import io.whence.service.call.Dispatcher;
 import io.whence.service.call.EventLoop;
 import io.whence.service.call.Overload;
 import io.whence.service.call.RequestContext;
-import io.whence.service.call.UnreadAnswers;
+import io.whence.service.call.UnreadResponses;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -128,7 +128,7 @@ final class ConnectCall {
 
   /** Counts bytes as unread until they are written, and disconnects a client that stops reading. */
   private Future<Void> track(Future<Void> write, int bytes) {
-    UnreadAnswers unread = context.caller().connection().unread();
+    UnreadResponses unread = context.caller().connection().unread();
     unread.add(bytes);
     Runnable cancelTimer = loop.schedule(socket::close, stall);
     return write.onComplete(

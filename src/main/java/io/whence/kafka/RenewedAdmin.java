@@ -91,7 +91,7 @@ public final class RenewedAdmin implements AutoCloseable {
     try {
       return new RenewedAdmin(
           () -> Admin.create(settings),
-          QuestionLimits.attempt(question),
+          ClientTimeouts.attempt(question),
           question,
           System::nanoTime);
     } catch (KafkaException e) {

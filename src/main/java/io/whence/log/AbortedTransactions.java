@@ -68,12 +68,14 @@ public final class AbortedTransactions {
   }
 
   /** Returns what became of the transaction of a transactional batch, damage not considered. */
-  TransactionFate fate(long producerId, long baseOffset) {
+  TransactionOutcome fate(long producerId, long baseOffset) {
     Long openFrom = open.get(producerId);
     if (openFrom != null && openFrom <= baseOffset) {
-      return TransactionFate.OPEN;
+      return TransactionOutcome.OPEN;
     }
-    return isAborted(producerId, baseOffset) ? TransactionFate.ABORTED : TransactionFate.COMMITTED;
+    return isAborted(producerId, baseOffset)
+        ? TransactionOutcome.ABORTED
+        : TransactionOutcome.COMMITTED;
   }
 
   /** Returns whether records of a range of offsets may belong to an aborted transaction. */

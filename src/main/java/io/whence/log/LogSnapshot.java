@@ -464,9 +464,9 @@ public final class LogSnapshot {
    * @param batch a batch of data; a marker belongs to none
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if damage hides it
    */
-  public TransactionFate fate(RecordBatch batch) {
+  public TransactionOutcome fate(RecordBatch batch) {
     if (!batch.isTransactional() || batch.isControl()) {
-      return TransactionFate.NONE;
+      return TransactionOutcome.NONE;
     }
     for (Damage unknown : transactions.unknownFates()) {
       if (unknown.range().intersects(batch.baseOffset(), batch.nextOffset())) {

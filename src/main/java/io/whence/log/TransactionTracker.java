@@ -22,7 +22,7 @@ public final class TransactionTracker {
   private final Map<Long, Long> open = new LinkedHashMap<>();
 
   private final List<Damage> damages = new ArrayList<>();
-  private final UnknownFates fates = new UnknownFates(damages);
+  private final UnknownOutcomes fates = new UnknownOutcomes(damages);
   private final List<Damage> orphans = new ArrayList<>();
 
   /** What holds, until something happens. */

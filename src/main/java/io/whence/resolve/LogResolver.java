@@ -28,7 +28,7 @@ public final class LogResolver implements PartitionResolver {
   /** Resolves from memory if possible, and otherwise from the log. */
   public Resolution resolve(
       LogSnapshot log, Position position, IsolationLevel isolation, Cancellation cancellation) {
-    PositionAnswer answer = new PositionAnswer();
+    PositionResult answer = new PositionResult();
     return resolveFromMemory(log, position, isolation, answer)
         ? answer.toResolution()
         : resolveFromLog(log, position, isolation, cancellation);
@@ -42,7 +42,7 @@ public final class LogResolver implements PartitionResolver {
 
   @Override
   public boolean resolveFromMemory(
-      LogSnapshot log, Position position, IsolationLevel isolation, PositionAnswer answer) {
+      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult answer) {
     return answer.resolver().resolve(log, position, isolation, answer);
   }
 

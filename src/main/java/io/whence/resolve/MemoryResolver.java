@@ -21,7 +21,7 @@ final class MemoryResolver {
 
   /** Returns whether there is an answer. */
   boolean resolve(
-      LogSnapshot log, Position position, IsolationLevel isolation, PositionAnswer answer) {
+      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult answer) {
     answer.begin(log, isolation);
     if (position instanceof Position.Latest) {
       answer.found(answer.endOffset());
@@ -54,7 +54,7 @@ final class MemoryResolver {
       TimelineSearch search,
       long targetMs,
       IsolationLevel isolation,
-      PositionAnswer answer) {
+      PositionResult answer) {
     Result result = search.firstAtOrAfter(targetMs, hit);
     if (result == Result.NOT_LOADED) {
       return false;
@@ -71,7 +71,7 @@ final class MemoryResolver {
   }
 
   /** What is gone may have been at or after the time, too, if this is the first that is left. */
-  private boolean setStartCutIfFirst(TimelineSearch search, PositionAnswer answer) {
+  private boolean setStartCutIfFirst(TimelineSearch search, PositionResult answer) {
     Result first = search.first(scratch);
     answer.setStartCut(first == Result.FOUND && scratch.offset() == answer.offset());
     return first != Result.NOT_LOADED;
@@ -82,7 +82,7 @@ final class MemoryResolver {
       TimelineSearch search,
       long targetMs,
       IsolationLevel isolation,
-      PositionAnswer answer) {
+      PositionResult answer) {
     Result result = search.lastAtOrBefore(targetMs, hit, next);
     if (result == Result.NOT_LOADED) {
       return false;
@@ -103,7 +103,7 @@ final class MemoryResolver {
       TimelineSearch search,
       long targetMs,
       IsolationLevel isolation,
-      PositionAnswer answer) {
+      PositionResult answer) {
     // Nothing is before the smallest of all times, and one less would be the largest.
     Result before =
         targetMs == Long.MIN_VALUE ? Result.NONE : search.lastAtOrBefore(targetMs - 1, hit, next);
@@ -137,7 +137,7 @@ final class MemoryResolver {
   }
 
   private boolean earliest(
-      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionAnswer answer) {
+      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult answer) {
     Result first = search.first(hit);
     answer.found(answer.logStartOffset());
     // The offset is known whatever is damaged; which record comes first may not be.
@@ -152,7 +152,7 @@ final class MemoryResolver {
   }
 
   private boolean maxTimestamp(
-      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionAnswer answer) {
+      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult answer) {
     Result result = search.firstOfLargest(hit);
     if (result == Result.NOT_LOADED) {
       return false;
@@ -169,7 +169,7 @@ final class MemoryResolver {
 
   /** What lies before all that is late enough tells whether there is anything. */
   private boolean nothingAfter(
-      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionAnswer answer) {
+      LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult answer) {
     if (log.head() != null && search.anyRecord(true, scratch) == Result.NONE) {
       requireReadable(log, answer.logStartOffset(), answer.endOffset(), isolation);
     }
@@ -177,7 +177,7 @@ final class MemoryResolver {
   }
 
   private boolean nothing(
-      TimelineSearch search, Outcome whenTimed, boolean startCutWhenTimed, PositionAnswer answer) {
+      TimelineSearch search, Outcome whenTimed, boolean startCutWhenTimed, PositionResult answer) {
     Result timed = search.anyRecord(true, scratch);
     if (timed == Result.NOT_LOADED) {
       return false;
@@ -191,7 +191,7 @@ final class MemoryResolver {
     return emptyOrWithoutTimestamp(search, answer);
   }
 
-  private boolean emptyOrWithoutTimestamp(TimelineSearch search, PositionAnswer answer) {
+  private boolean emptyOrWithoutTimestamp(TimelineSearch search, PositionResult answer) {
     Result any = search.anyRecord(false, scratch);
     answer.nothing(any == Result.FOUND ? Outcome.NO_TIMESTAMP : Outcome.EMPTY);
     return any != Result.NOT_LOADED;
@@ -209,12 +209,12 @@ final class MemoryResolver {
     }
   }
 
-  private static void setRecord(TimelineHit record, PositionAnswer answer) {
+  private static void setRecord(TimelineHit record, PositionResult answer) {
     answer.setRecord(
         record.offset(), record.timestampMs(), record.timestampType(), record.leaderEpoch());
   }
 
-  private static boolean isCut(PositionAnswer answer) {
+  private static boolean isCut(PositionResult answer) {
     return answer.logStartOffset() > 0;
   }
 }

@@ -18,7 +18,7 @@ public interface PartitionResolver {
    * @return false if the lookup needs {@link #resolveFromLog}
    */
   boolean resolveFromMemory(
-      LogSnapshot log, Position position, IsolationLevel isolation, PositionAnswer answer);
+      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult answer);
 
   /**
    * Resolves the common case of a {@linkplain SearchBatch#supports supported} position for the

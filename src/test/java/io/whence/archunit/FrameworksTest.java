@@ -155,7 +155,7 @@ class FrameworksTest {
 
   /** Public only because both fetch packages use them. */
   private static final String SHARED_BY_FETCH =
-      "io.whence.source.kafka.fetch.(BrokerClient|ClientSettings|LaneMetadata|PartitionErrors).*";
+      "io.whence.source.kafka.fetch.(BrokerClient|ClientSettings|FetcherMetadata|PartitionErrors).*";
 
   @ArchTest
   static final ArchRule sharedFetchClasses_stayInsideFetch =

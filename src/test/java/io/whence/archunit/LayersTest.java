@@ -61,8 +61,8 @@ class LayersTest {
       commit.rules: commit.format
       commit.local: commit.rules
       commit.kafka.protocol: kafka
-      commit.kafka.shared: commit.kafka.protocol commit.rules
-      commit.kafka: commit.kafka.shared
+      commit.kafka.cluster: commit.kafka.protocol commit.rules
+      commit.kafka: commit.kafka.cluster
       commit.lag: commit resolve
       commit.reset: commit.format resolve
       v1:

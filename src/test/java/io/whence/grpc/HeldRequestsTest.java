@@ -47,7 +47,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
   @Test
   void callThatWaits_countsUntilItsEnd() {
     ask(greedy, MANY_QUERIES);
-    KeptAnswers onDisk = ask(greedy, request(query("mixed")));
+    RecordedResponses onDisk = ask(greedy, request(query("mixed")));
 
     assertThat(greedy.held().bytes())
         .isEqualTo(RequestBytes.of(MANY_QUERIES) + RequestBytes.of(request(query("mixed"))));
@@ -63,16 +63,16 @@ class HeldRequestsTest extends TimestampLookupFixture {
     long most = HeldRequests.maxBytes();
     assertThat(greedy.held().enter(most)).isEmpty();
 
-    KeptAnswers refused = ask(greedy, MANY_QUERIES);
-    KeptAnswers fromMemory = ask(greedy, request(query("memory", 1, 2)));
-    KeptAnswers ofOther = ask(modest, MANY_QUERIES);
+    RecordedResponses refused = ask(greedy, MANY_QUERIES);
+    RecordedResponses fromMemory = ask(greedy, request(query("memory", 1, 2)));
+    RecordedResponses ofOther = ask(modest, MANY_QUERIES);
     loop.runTurns();
 
     assertOverloaded(refused, "pending requests on this connection already use " + most + " bytes");
     assertThat(fromMemory.status()).isEqualTo("OK");
     assertThat(ofOther.status()).isEqualTo("OK");
     greedy.held().leave(most);
-    KeptAnswers again = ask(greedy, MANY_QUERIES);
+    RecordedResponses again = ask(greedy, MANY_QUERIES);
     loop.runTurns();
     assertThat(again.status()).isEqualTo("OK");
     assertThat(many.callsInFlight()).isZero();
@@ -83,7 +83,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
     long most = HeldRequests.maxBytesOfAll();
     assertThat(new Connection(unreadOfAll, heldByAll).held().enter(most)).isEmpty();
 
-    KeptAnswers refused = ask(modest, MANY_QUERIES);
+    RecordedResponses refused = ask(modest, MANY_QUERIES);
 
     assertOverloaded(refused, "pending requests already use " + most + " bytes");
     heldByAll.addAndGet(-most);
@@ -104,7 +104,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
 
   @Test
   void manyQueries_areNotCheckedBeforeTheirTurn() {
-    KeptAnswers bad =
+    RecordedResponses bad =
         ask(
             greedy,
             request(
@@ -165,15 +165,15 @@ class HeldRequestsTest extends TimestampLookupFixture {
     assertThat(RequestBytes.of(listed)).isBetween(105_000L, 170_000L);
   }
 
-  private static void assertOverloaded(KeptAnswers call, String message) {
+  private static void assertOverloaded(RecordedResponses call, String message) {
     assertThat(call.status()).isEqualTo("RESOURCE_EXHAUSTED");
     assertThat(call.failure).hasMessageContaining(message);
     assertThat(StatusProto.fromThrowable(call.failure).getDetailsList())
         .anyMatch(detail -> detail.is(RetryInfo.class));
   }
 
-  private KeptAnswers ask(Connection connection, ResolveTimestampRequest request) {
-    KeptAnswers answer = new KeptAnswers();
+  private RecordedResponses ask(Connection connection, ResolveTimestampRequest request) {
+    RecordedResponses answer = new RecordedResponses();
     Context.current()
         .withValue(GrpcCalls.CALLER, new Caller(null, connection))
         .run(() -> GrpcCalls.sliced(many, answer, scope -> call(request, scope)));

@@ -45,7 +45,7 @@ class TimestampStreamTest {
   private final HandLoop loop = new HandLoop();
   private final CountingResolver resolver = new CountingResolver();
   private final SharedLogs logs = new SharedLogs();
-  private final KeptAnswers client = new KeptAnswers();
+  private final RecordedResponses client = new RecordedResponses();
   private final List<String> told = new ArrayList<>();
   private final Dispatcher runner =
       new Dispatcher(
@@ -233,7 +233,7 @@ class TimestampStreamTest {
 
   @Test
   void drain_endsIdleStreamAtOnce_busyOneAfterItsAnswer() {
-    KeptAnswers idle = new KeptAnswers();
+    RecordedResponses idle = new RecordedResponses();
     streams.begin(idle);
     StreamObserver<StreamResolveTimestampRequest> busy = streams.begin(client);
     busy.onNext(request(1, "disk"));
@@ -246,7 +246,7 @@ class TimestampStreamTest {
     loop.runAll();
     assertThat(tags()).containsExactly(1L);
     assertThat(client.status()).isEqualTo("UNAVAILABLE");
-    KeptAnswers late = new KeptAnswers();
+    RecordedResponses late = new RecordedResponses();
     streams.begin(late);
     assertThat(Status.fromThrowable(late.failure).getDescription())
         .contains("server is shutting down");
@@ -313,9 +313,9 @@ class TimestampStreamTest {
   @Test
   void moreStreamsThanAConnectionMayHaveCalls_refused() {
     Caller caller = new Caller(null, new Connection());
-    List<KeptAnswers> clients = new ArrayList<>();
+    List<RecordedResponses> clients = new ArrayList<>();
     for (int i = 0; i < 15; i++) {
-      KeptAnswers each = new KeptAnswers();
+      RecordedResponses each = new RecordedResponses();
       clients.add(each);
       Context.current().withValue(GrpcCalls.CALLER, caller).run(() -> streams.begin(each));
     }

@@ -12,7 +12,7 @@ import io.whence.service.call.Connection;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.HandLoop;
 import io.whence.service.call.OpenSources;
-import io.whence.service.call.UnreadAnswers;
+import io.whence.service.call.UnreadResponses;
 import io.whence.service.lookup.TimestampLookupFixture;
 import io.whence.source.SourceCatalog;
 import io.whence.v1.ErrorReason;
@@ -118,9 +118,9 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   @Test
   void manyStreamsThatNobodyReads_leaveNoMoreThanThereMayBe()
       throws InvalidProtocolBufferException {
-    List<KeptAnswers> clients = new ArrayList<>();
+    List<RecordedResponses> clients = new ArrayList<>();
     for (int i = 0; i < 99; i++) {
-      KeptAnswers client = new KeptAnswers();
+      RecordedResponses client = new RecordedResponses();
       clients.add(client);
       ask(begin(client));
       client.ready = false;
@@ -129,15 +129,15 @@ class UnreadStreamsTest extends TimestampLookupFixture {
     loop.runAll();
 
     long size = clients.get(0).messages.get(0).length;
-    assertThat(99 * size).isGreaterThan(UnreadAnswers.MAX_BYTES + 2 * size);
+    assertThat(99 * size).isGreaterThan(UnreadResponses.MAX_BYTES + 2 * size);
     assertThat(connection.unread().bytes())
-        .isBetween(UnreadAnswers.MAX_BYTES, UnreadAnswers.MAX_BYTES + 2 * size);
+        .isBetween(UnreadResponses.MAX_BYTES, UnreadResponses.MAX_BYTES + 2 * size);
     StreamResolveTimestampResponse last =
         StreamResolveTimestampResponse.parseFrom(clients.get(98).messages.get(0));
     assertThat(last.getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_OVERLOADED);
   }
 
-  private StreamObserver<StreamResolveTimestampRequest> begin(KeptAnswers client) {
+  private StreamObserver<StreamResolveTimestampRequest> begin(RecordedResponses client) {
     List<StreamObserver<StreamResolveTimestampRequest>> begun = new ArrayList<>();
     Context.current()
         .withValue(GrpcCalls.CALLER, new Caller(null, connection))

@@ -31,7 +31,7 @@ public final class Batches {
         SearchBatch.supports(position) ? batch.resolve(LAST + 1, position, isolation) : 0;
     if (resolved == 0) {
       if (SearchBatch.supports(position) && log.logStartOffset() == 0 && log.isWhole(isolation)) {
-        PositionAnswer answer = new PositionAnswer();
+        PositionResult answer = new PositionResult();
         boolean inMemory = new LogResolver().resolveFromMemory(log, position, isolation, answer);
         assertThat(inMemory && answer.outcome() == Outcome.FOUND)
             .as("left unresolved: %s %s", position, isolation)

@@ -137,7 +137,7 @@ class FollowedFixturesTest {
             partition.highWatermark(),
             partition.lastStableOffset(),
             500);
-    return new RandomQuestions(log, Fixtures.oracle(fixture, partition), asked, random.nextLong())
+    return new RandomQueries(log, Fixtures.oracle(fixture, partition), asked, random.nextLong())
         .askAll();
   }
 }

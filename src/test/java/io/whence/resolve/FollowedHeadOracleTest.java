@@ -256,7 +256,7 @@ class FollowedHeadOracleTest {
           ask(new Position.AtOrBefore(time()), isolation);
           ask(new Position.AllAfter(time()), isolation);
           askWindow(time(), time(), isolation);
-          RandomQuestions.buckets(time(), time(), random)
+          RandomQueries.buckets(time(), time(), random)
               .ifPresent(buckets -> askHistogram(buckets, isolation));
           long offset = between(random, Math.max(0, from - 20), from + 20);
           askOffset(offset, isolation);
@@ -276,7 +276,7 @@ class FollowedHeadOracleTest {
     private void ask(Position position, IsolationLevel isolation) {
       Batches.requireConsistent(log, position, isolation);
       Resolution expected = oracle.resolve(position, isolation);
-      PositionAnswer fromMemory = new PositionAnswer();
+      PositionResult fromMemory = new PositionResult();
       Optional<Resolution> memory =
           answer(
               () -> {

@@ -136,7 +136,7 @@ class FollowedReadersTest {
   }
 
   private void compare(LogSnapshot log, Position position, IsolationLevel isolation) {
-    PositionAnswer fromMemory = new PositionAnswer();
+    PositionResult fromMemory = new PositionResult();
     boolean inMemory = resolver.resolveFromMemory(log, position, isolation, fromMemory);
     assertThat(inMemory).as("%s %s in memory", position, isolation).isTrue();
     assertThat(BruteForce.comparable(fromMemory.toResolution()))

@@ -61,7 +61,7 @@ final class FollowedTraffic {
   private final LeaderCleaner cleaner;
 
   /** Questions to an older snapshot of the same files. */
-  private Optional<RandomQuestions> older = Optional.empty();
+  private Optional<RandomQueries> older = Optional.empty();
 
   private final List<String> steps = new ArrayList<>();
 
@@ -338,13 +338,13 @@ final class FollowedTraffic {
             firstOpen,
             4096);
     BruteForce oracle = new BruteForce(seen, startOffset, endOffset, stable);
-    RandomQuestions current = new RandomQuestions(snapshot, oracle, asked, random.nextLong());
+    RandomQueries current = new RandomQueries(snapshot, oracle, asked, random.nextLong());
     questions += current.askAll();
     compareOlder(current);
   }
 
   /** What an older snapshot answers must not change with the log. */
-  private void compareOlder(RandomQuestions current) {
+  private void compareOlder(RandomQueries current) {
     if (older.isEmpty() || random.nextInt(4) == 0) {
       older = Optional.of(current);
     } else if (random.nextInt(3) == 0) {

@@ -91,7 +91,7 @@ class OrderedLogOracleTest {
         new TimeWindow(fromMs, fromMs + 1 + random.nextLong(random.nextBoolean() ? 3 : nowMs));
     WindowResolution found = resolver.resolveWindow(log, window, isolation, NONE);
     assertThat(BruteForce.comparable(found)).isEqualTo(oracle.resolveWindow(window, isolation));
-    TimeBuckets buckets = RandomQuestions.buckets(fromMs, window.toMs(), random).orElseThrow();
+    TimeBuckets buckets = RandomQueries.buckets(fromMs, window.toMs(), random).orElseThrow();
     Histogram histogram = resolver.histogram(log, buckets, isolation, NONE);
     assertThat(histogram.counts()).isEqualTo(oracle.histogram(buckets, 0, isolation));
     assertThat(List.of(found.origin(), histogram.origin())).containsOnly(Origin.MEMORY);

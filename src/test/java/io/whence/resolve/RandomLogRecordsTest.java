@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.TestLogs;
-import io.whence.log.TransactionFate;
+import io.whence.log.TransactionOutcome;
 import io.whence.model.Cancellation;
 import io.whence.record.RecordBatch;
 import io.whence.testkit.OracleRecord;
@@ -62,8 +62,8 @@ class RandomLogRecordsTest {
   }
 
   private static OracleRecord.Kind kind(LogSnapshot log, RecordBatch batch) {
-    TransactionFate fate = log.fate(batch);
-    assertThat(fate == TransactionFate.NONE).isEqualTo(!batch.isTransactional());
+    TransactionOutcome fate = log.fate(batch);
+    assertThat(fate == TransactionOutcome.NONE).isEqualTo(!batch.isTransactional());
     return switch (fate) {
       case NONE, COMMITTED -> OracleRecord.Kind.DATA;
       case ABORTED -> OracleRecord.Kind.ABORTED;

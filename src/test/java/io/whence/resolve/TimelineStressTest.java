@@ -207,7 +207,7 @@ class TimelineStressTest {
     long end = log.highWatermark();
     BruteForce oracle = new BruteForce(records, log.logStartOffset(), end, end);
     LogResolver resolver = new LogResolver();
-    PositionAnswer answer = new PositionAnswer();
+    PositionResult answer = new PositionResult();
     for (int i = 0; i < 30; i++) {
       Position position = position(records, random);
       Resolution expected = oracle.resolve(position, IsolationLevel.READ_UNCOMMITTED);

@@ -10,7 +10,7 @@ import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.resolve.SearchBatch;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
@@ -40,7 +40,7 @@ class FakeResolver implements PartitionResolver {
 
   @Override
   public boolean resolveFromMemory(
-      LogSnapshot log, Position position, IsolationLevel isolation, PositionAnswer answer) {
+      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult answer) {
     return !FakeSource.isGated(log) && real.resolveFromMemory(log, position, isolation, answer);
   }
 

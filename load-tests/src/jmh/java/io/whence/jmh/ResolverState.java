@@ -8,7 +8,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.resolve.LogResolver;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.testkit.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ final class ResolverState implements AutoCloseable {
   private final Position[] targets = new Position[TARGETS];
   private final long[] targetMs = new long[TARGETS];
   private final LogResolver resolver = new LogResolver();
-  private final PositionAnswer answer = new PositionAnswer();
+  private final PositionResult answer = new PositionResult();
   private int next;
 
   ResolverState(LogPlan plan) throws Exception {

@@ -4,7 +4,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.whence.app.config.AccessConfig;
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.GrpcConfig;
-import io.whence.app.config.StartRefusal;
+import io.whence.app.config.StartupFailure;
 import io.whence.app.threads.NamedThreads;
 import io.whence.app.threads.PeriodicThread;
 import io.whence.auth.InvalidPolicyException;
@@ -66,7 +66,7 @@ class AccessLifecycle {
       LOG.infof("policy loaded: file=%s", path);
       return file;
     } catch (IOException | InvalidPolicyException e) {
-      throw StartRefusal.of("whence.access.policy: " + path + ": " + e.getMessage());
+      throw StartupFailure.of("whence.access.policy: " + path + ": " + e.getMessage());
     }
   }
 

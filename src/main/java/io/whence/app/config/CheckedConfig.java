@@ -22,7 +22,7 @@ public class CheckedConfig {
     problems.addAll(ConfigChecks.problems(values));
     emptyPolicy(values, given).ifPresent(problems::add);
     if (!problems.isEmpty()) {
-      throw StartRefusal.of(String.join("; ", problems));
+      throw StartupFailure.of(String.join("; ", problems));
     }
     QuarkusSettings.warnings(given).forEach(Logger.getLogger("io.whence")::warn);
     this.values = values;

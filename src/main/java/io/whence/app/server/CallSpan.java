@@ -30,7 +30,7 @@ final class CallSpan implements CallTrace {
 
   @Override
   public CallListener decorate(CallListener listener) {
-    return span.isRecording() ? new HeardAnswers(this, listener) : listener;
+    return span.isRecording() ? new SpanListener(this, listener) : listener;
   }
 
   synchronized void partitions(int count) {

@@ -43,7 +43,7 @@ final class CallStatuses extends ServerStreamTracer.Factory {
     }
 
     private String rpc() {
-      return OurServices.have(fullMethodName)
+      return WhenceServices.have(fullMethodName)
           ? fullMethodName.substring(fullMethodName.indexOf('/') + 1)
           : "";
     }

@@ -7,7 +7,7 @@ import io.quarkus.tls.TlsConfigurationRegistry;
 import io.quarkus.tls.runtime.TlsCertificateUpdater;
 import io.vertx.core.Vertx;
 import io.whence.app.config.CheckedConfig;
-import io.whence.app.config.StartRefusal;
+import io.whence.app.config.StartupFailure;
 import io.whence.app.config.TlsConfig;
 import io.whence.app.tls.GrpcTlsConfiguration;
 import io.whence.app.tls.TlsFault;
@@ -57,7 +57,7 @@ class GrpcTls {
     try {
       return GrpcTlsConfiguration.open(files, clock, metrics::reloadFailed);
     } catch (TlsFault e) {
-      throw StartRefusal.of(String.valueOf(e.getMessage()));
+      throw StartupFailure.of(String.valueOf(e.getMessage()));
     }
   }
 

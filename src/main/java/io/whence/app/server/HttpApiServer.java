@@ -13,7 +13,7 @@ import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.GrpcConfig;
 import io.whence.app.config.HttpConfig;
 import io.whence.app.config.HttpExposure;
-import io.whence.app.config.StartRefusal;
+import io.whence.app.config.StartupFailure;
 import io.whence.http.HttpApi;
 import io.whence.ops.CallMetrics;
 import io.whence.service.Operations;
@@ -55,7 +55,7 @@ public class HttpApiServer {
     String httpHost = raw.getValue("quarkus.http.host", String.class);
     this.exposure = HttpExposure.of(grpc, http, httpHost);
     if (exposure == HttpExposure.NEEDS_TLS) {
-      throw StartRefusal.of(
+      throw StartupFailure.of(
           "whence.http.api: "
               + httpHost
               + " is reachable from other machines and the connection is not encrypted; set"
@@ -121,7 +121,7 @@ public class HttpApiServer {
       LOG.infof(
           "HTTPS listens: address=%s:%d security=%s", grpc.host(), server.actualPort(), tls.mode());
     } catch (CompletionException e) {
-      throw StartRefusal.of(
+      throw StartupFailure.of(
           "whence.http.tls-port: cannot listen on "
               + grpc.host()
               + ":"

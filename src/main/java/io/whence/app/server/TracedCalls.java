@@ -34,7 +34,7 @@ final class TracedCalls {
   <Q, R> ServerCall.Listener<Q> intercept(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-    if (!OurServices.have(method.getFullMethodName())) {
+    if (!WhenceServices.have(method.getFullMethodName())) {
       return next.startCall(call, headers);
     }
     CallSpan span = new CallSpan(start(method, headers));

@@ -1,8 +1,8 @@
 package io.whence.app.threads;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
+import io.whence.model.KafkaWait;
 import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded pool that schedules owners round-robin, so that one owner's backlog delays another by
- * only one task. A task blocked in a {@link ClusterWait} frees its slot. Thread safety:
- * thread-safe.
+ * only one task. A task blocked in a {@link KafkaWait} frees its slot. Thread safety: thread-safe.
  */
 final class FairPool {
   /** The latest task has a weight of 1/16 in the moving average. */
@@ -123,7 +122,7 @@ final class FairPool {
     Waits waits = new Waits();
     long startNanos = System.nanoTime();
     try {
-      ClusterWait.run(task, waits);
+      KafkaWait.run(task, waits);
     } finally {
       long nanos = System.nanoTime() - startNanos - waits.nanos;
       synchronized (lock) {
@@ -197,7 +196,7 @@ final class FairPool {
   }
 
   /** Frees a task's slot while it blocks on Kafka. Thread safety: single-writer. */
-  private final class Waits implements ClusterWait.Waiter {
+  private final class Waits implements KafkaWait.Waiter {
     private long beganNanos;
     private long nanos;
 

@@ -74,7 +74,7 @@ record ClusterDemo(OutputOptions output, Path home) {
     }
     List<WindowAnswer> before =
         window(
-            nodes.get(0), now, "Yesterday 15:00-16:00 in " + DemoQuestions.ZONE + ", from node-1:");
+            nodes.get(0), now, "Yesterday 15:00-16:00 in " + DemoQueries.ZONE + ", from node-1:");
     nodes.get(0).process().kill();
     List<WindowAnswer> after =
         window(nodes.get(1), now, "Killed node-1 with SIGKILL. The same query, from node-2:");
@@ -100,9 +100,9 @@ record ClusterDemo(OutputOptions output, Path home) {
     output.line(heading, Ink.BOLD);
     output.line("");
     try (Client client = Client.open(node.address(), TIMEOUT)) {
-      DemoQuestions questions = new DemoQuestions(client, output);
+      DemoQueries questions = new DemoQueries(client, output);
       ResolveWindowResponse response =
-          questions.ask(SOURCE, TOPIC, DemoQuestions.start(DemoQuestions.yesterday(now)));
+          questions.ask(SOURCE, TOPIC, DemoQueries.start(DemoQueries.yesterday(now)));
       questions.print(response);
       return response.getResults(0).getAnswersList().stream()
           .map(result -> result.toBuilder().clearOrigin().clearStalenessMs().build())

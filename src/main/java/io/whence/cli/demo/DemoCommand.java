@@ -115,13 +115,13 @@ public final class DemoCommand implements Callable<Integer> {
 
   private int show(DemoServer server) throws IOException {
     Instant now = Instant.now();
-    LocalDate yesterday = DemoQuestions.yesterday(now);
+    LocalDate yesterday = DemoQueries.yesterday(now);
     try (Client client = Client.open(server.address(), Duration.ofSeconds(30))) {
       fill(client, now);
-      DemoQuestions questions = new DemoQuestions(client, output);
+      DemoQueries questions = new DemoQueries(client, output);
       output.line("");
       output.line(
-          "Which offsets cover yesterday 15:00-16:00 in " + DemoQuestions.ZONE + "?", Ink.BOLD);
+          "Which offsets cover yesterday 15:00-16:00 in " + DemoQueries.ZONE + "?", Ink.BOLD);
       output.line("");
       questions.askEmbedded(TOPIC, yesterday);
       Optional<String> archived = archivedTopic(client);
@@ -132,10 +132,10 @@ public final class DemoCommand implements Callable<Integer> {
         questions.askArchive(archived.get(), yesterday);
       }
       output.line("");
-      new DemoGroups(client, output, TOPIC).show(DemoQuestions.start(yesterday));
+      new DemoGroups(client, output, TOPIC).show(DemoQueries.start(yesterday));
       output.line("");
     }
-    DemoNextSteps next = new DemoNextSteps(output, TOPIC, DemoQuestions.start(yesterday));
+    DemoNextSteps next = new DemoNextSteps(output, TOPIC, DemoQueries.start(yesterday));
     if (keep) {
       server.process().keep();
       next.printRunning(server);

@@ -49,7 +49,7 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
    */
   void show(LocalDateTime from) throws IOException {
     commit();
-    TimeDisplay times = new TimeDisplay(ZoneId.of(DemoQuestions.ZONE));
+    TimeDisplay times = new TimeDisplay(ZoneId.of(DemoQueries.ZONE));
     output.line("What is the lag of a consumer group that stopped two hours ago?", Ink.BOLD);
     output.line("");
     TopicPartitions.Builder partitions =
@@ -108,7 +108,7 @@ record DemoGroups(Client client, OutputOptions output, String topic) {
     TimePoint time =
         TimePoint.newBuilder()
             .setLocalTime(
-                LocalTime.newBuilder().setDateTime(from + ":00").setZone(DemoQuestions.ZONE))
+                LocalTime.newBuilder().setDateTime(from + ":00").setZone(DemoQueries.ZONE))
             .build();
     PlanResetRequest request =
         PlanResetRequest.newBuilder()

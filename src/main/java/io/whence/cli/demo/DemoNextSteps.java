@@ -19,7 +19,7 @@ record DemoNextSteps(OutputOptions output, String topic, LocalDateTime from) {
         "window --source embedded --topic "
             + topic
             + " --zone "
-            + DemoQuestions.ZONE
+            + DemoQueries.ZONE
             + " --from "
             + from
             + " --to "

@@ -77,8 +77,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
       Duration timeout,
       Consumer<String> warnings) {
     return new LocalChannel(
-        new LocalCluster(
-            source, BootstrapServers.parse(bootstrap), commandConfig, timeout, warnings),
+        new LocalKafka(source, BootstrapServers.parse(bootstrap), commandConfig, timeout, warnings),
         timeout);
   }
 

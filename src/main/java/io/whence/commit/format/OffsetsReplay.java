@@ -2,7 +2,7 @@ package io.whence.commit.format;
 
 import io.whence.commit.Group;
 import io.whence.log.LogSnapshot;
-import io.whence.log.TransactionFate;
+import io.whence.log.TransactionOutcome;
 import io.whence.model.Cancellation;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
@@ -45,9 +45,9 @@ public final class OffsetsReplay {
   }
 
   private boolean visit(RecordBatch batch, RecordCursor record) {
-    TransactionFate fate = log.fate(batch);
+    TransactionOutcome fate = log.fate(batch);
     byte[] key = record.key();
-    if (key == null || fate == TransactionFate.ABORTED || fate == TransactionFate.OPEN) {
+    if (key == null || fate == TransactionOutcome.ABORTED || fate == TransactionOutcome.OPEN) {
       return true;
     }
     try {

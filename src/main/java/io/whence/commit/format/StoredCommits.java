@@ -19,7 +19,7 @@ public final class StoredCommits {
   private StoredCommits() {}
 
   /** Returns the answer of the request whose record is at an offset. */
-  public static AnsweredRequest answerAt(LogSnapshot log, long position) {
+  public static StoredResponse answerAt(LogSnapshot log, long position) {
     byte[] value = recordAt(log, position, Cancellation.NONE).map(StoredRecord::value).orElse(null);
     if (value == null) {
       throw WhenceException.of(
@@ -28,7 +28,7 @@ public final class StoredCommits {
               + position
               + " is missing; fetch the group's offsets before retrying");
     }
-    return parse(position, () -> AnsweredRequest.parse(value));
+    return parse(position, () -> StoredResponse.parse(value));
   }
 
   /**

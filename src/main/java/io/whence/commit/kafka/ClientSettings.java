@@ -1,6 +1,6 @@
 package io.whence.commit.kafka;
 
-import io.whence.kafka.QuestionLimits;
+import io.whence.kafka.ClientTimeouts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class ClientSettings {
   private static Map<String, Object> common(KafkaGroupOptions options, String role) {
     Map<String, Object> settings = new HashMap<>();
     settings.put("client.id", "whence-" + options.source() + "-" + role);
-    QuestionLimits.put(settings, options.clientConfig(), options.requestTimeout());
+    ClientTimeouts.put(settings, options.clientConfig(), options.requestTimeout());
     settings.put("reconnect.backoff.max.ms", 1_000);
     settings.put("enable.metrics.push", false);
     return settings;

@@ -160,7 +160,7 @@ final class CommitWork {
             // Without a transaction, an outdated description would apply the request partially.
             ? new TopicChecks.Checked(checks.facts(request.entries(), deadline), Optional.empty())
             : checks.check(request.group(), request.entries(), deadline);
-    Judgement judgement = judge(request, checked, deadline);
+    CommitDecision judgement = judge(request, checked, deadline);
     Map<TopicPartition, WhenceException> rejected;
     try {
       rejected =
@@ -195,7 +195,8 @@ final class CommitWork {
     }
   }
 
-  private Judgement judge(CommitRequest request, TopicChecks.Checked checked, Deadline deadline) {
+  private CommitDecision judge(
+      CommitRequest request, TopicChecks.Checked checked, Deadline deadline) {
     Group before =
         checked
             .committed()
@@ -203,8 +204,9 @@ final class CommitWork {
                 () ->
                     guarded
                         .reads()
-                        .settled(request.group(), Judgement.readable(checked.facts()), deadline));
-    return Judgement.of(request, checked.facts(), before, guarded.clock().millis());
+                        .settled(
+                            request.group(), CommitDecision.readable(checked.facts()), deadline));
+    return CommitDecision.of(request, checked.facts(), before, guarded.clock().millis());
   }
 
   private Map<TopicPartition, WhenceException> explain(
@@ -219,7 +221,7 @@ final class CommitWork {
   }
 
   private WhenceException groupFailure(KafkaException failure, String group, Deadline deadline) {
-    return switch (ClusterFailures.reasonOf(failure)) {
+    return switch (GroupFailures.reasonOf(failure)) {
       case GROUP_ACTIVE -> guarded.members().active(group, deadline);
       // A commit creates a missing group, so this one exists with another type.
       case UNKNOWN_GROUP ->

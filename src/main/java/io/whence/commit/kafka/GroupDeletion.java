@@ -28,7 +28,7 @@ final class GroupDeletion {
   private final RenewedAdmin admin;
   private final OffsetReads reads;
   private final GroupMembers members;
-  private final ClusterFailures failures;
+  private final GroupFailures failures;
 
   GroupDeletion(RenewedAdmin admin, GuardedCommits with) {
     this.admin = admin;
@@ -102,7 +102,7 @@ final class GroupDeletion {
   }
 
   private WhenceException refusal(RuntimeException failure, String group, Deadline deadline) {
-    return switch (ClusterFailures.reasonOf(failure)) {
+    return switch (GroupFailures.reasonOf(failure)) {
       case GROUP_ACTIVE -> members.active(group, deadline);
       case LEADER_UNAVAILABLE -> failures.untoldRemoval(failure, group);
       default -> failures.ofGroup(failure, group);

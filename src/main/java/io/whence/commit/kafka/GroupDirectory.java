@@ -40,10 +40,10 @@ final class GroupDirectory {
   private static final String CONSUMERS = "consumer";
 
   private final RenewedAdmin admin;
-  private final ClusterFailures failures;
+  private final GroupFailures failures;
   private final OffsetsLeaders leaders;
 
-  GroupDirectory(RenewedAdmin admin, ClusterFailures failures, OffsetsLeaders leaders) {
+  GroupDirectory(RenewedAdmin admin, GroupFailures failures, OffsetsLeaders leaders) {
     this.admin = admin;
     this.failures = failures;
     this.leaders = leaders;

@@ -2,8 +2,8 @@ package io.whence.commit.kafka;
 
 import io.whence.commit.Expected;
 import io.whence.commit.Group;
+import io.whence.commit.kafka.cluster.ResultStore;
 import io.whence.commit.kafka.protocol.GroupProducer;
-import io.whence.commit.kafka.shared.ResultStore;
 import io.whence.kafka.Backoff;
 import io.whence.kafka.Deadline;
 import io.whence.model.ErrorReason;
@@ -56,12 +56,12 @@ final class GuardedCommit {
   private final Backoff failureBackoff = Backoff.forFailures();
 
   /** One per commit, from the latest attempt. */
-  private final List<Judgement> judgements = new ArrayList<>();
+  private final List<CommitDecision> judgements = new ArrayList<>();
 
   private Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected = Map.of();
 
   /** The writes of a transaction whose outcome is unknown. */
-  private @Nullable Judgement undecided;
+  private @Nullable CommitDecision undecided;
 
   private int fenced;
   private int faults;
@@ -110,13 +110,13 @@ final class GuardedCommit {
     if (before == null) {
       return;
     }
-    Judgement unknown = undecided;
+    CommitDecision unknown = undecided;
     if (unknown != null && !unknown.holdsFor(before)) {
       inferOutcome(unknown, before);
       return;
     }
     undecided = null;
-    Judgement combined = judge(before);
+    CommitDecision combined = judge(before);
     if (combined.isEmpty() && store == null) {
       succeed();
     } else if (!producer.isInitialized()) {
@@ -187,13 +187,13 @@ final class GuardedCommit {
 
   private static List<TopicPartition> partitions(List<PendingCommit> commits) {
     return commits.stream()
-        .flatMap(commit -> Judgement.readable(commit.facts()).stream())
+        .flatMap(commit -> CommitDecision.readable(commit.facts()).stream())
         .distinct()
         .toList();
   }
 
   /** Checks each commit against the offsets that its predecessors leave. */
-  private Judgement judge(Group before) {
+  private CommitDecision judge(Group before) {
     judgements.clear();
     long nowMs = with.clock().millis();
     for (PendingCommit commit : commits) {
@@ -202,14 +202,14 @@ final class GuardedCommit {
               judgements.isEmpty() ? before : judgements.get(judgements.size() - 1).after(),
               nowMs));
     }
-    return Judgement.combine(judgements);
+    return CommitDecision.combine(judgements);
   }
 
   /**
    * Infers a lost outcome from the offsets. That is impossible with an expected offset, because
    * another client may have requested the same change, and only one of them may succeed.
    */
-  private void inferOutcome(Judgement unknown, Group now) {
+  private void inferOutcome(CommitDecision unknown, Group now) {
     boolean exclusive =
         judgements.stream()
             .flatMap(judgement -> judgement.writes().values().stream())
@@ -228,11 +228,12 @@ final class GuardedCommit {
   }
 
   /** Writes the transaction and returns whether it may be committed. */
-  private boolean write(Judgement combined, ResultStore.@Nullable Session store) {
+  private boolean write(CommitDecision combined, ResultStore.@Nullable Session store) {
     try {
       if (!combined.isEmpty()) {
         rejected =
-            producer.sendOffsets(judgements.stream().map(Judgement::offsets).toList(), deadline);
+            producer.sendOffsets(
+                judgements.stream().map(CommitDecision::offsets).toList(), deadline);
       }
       if (!rejected.isEmpty()
           || !combined.holdsFor(with.reads().latest(group, combined.partitions(), deadline))) {
@@ -273,7 +274,7 @@ final class GuardedCommit {
     rejectedWhileEmpty = true;
   }
 
-  private void end(Judgement combined) {
+  private void end(CommitDecision combined) {
     undecided = combined;
     try {
       producer.commit(deadline);
@@ -308,7 +309,7 @@ final class GuardedCommit {
 
   /** Rethrows a failed write unless another attempt may succeed. */
   private void recover(RuntimeException failure) {
-    ErrorReason reason = ClusterFailures.reasonOf(failure);
+    ErrorReason reason = GroupFailures.reasonOf(failure);
     if (isFenced(failure)) {
       giveWay();
     } else if (reason == ErrorReason.GROUP_ACTIVE || reason == ErrorReason.UNKNOWN_GROUP) {

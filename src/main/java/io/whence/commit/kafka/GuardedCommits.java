@@ -1,6 +1,6 @@
 package io.whence.commit.kafka;
 
-import io.whence.commit.kafka.shared.ResultStore;
+import io.whence.commit.kafka.cluster.ResultStore;
 import java.time.InstantSource;
 import java.util.Optional;
 
@@ -21,6 +21,6 @@ record GuardedCommits(
     OffsetReads reads,
     GroupProducers producers,
     GroupMembers members,
-    ClusterFailures failures,
+    GroupFailures failures,
     InstantSource clock,
     Optional<ResultStore> results) {}

@@ -13,19 +13,19 @@ import io.whence.commit.GroupOffsets;
 import io.whence.commit.GroupsRead;
 import io.whence.commit.OffsetChange;
 import io.whence.commit.SharedState;
+import io.whence.commit.kafka.cluster.CommitCall;
+import io.whence.commit.kafka.cluster.CommitForwarder;
+import io.whence.commit.kafka.cluster.ResultStore;
+import io.whence.commit.kafka.cluster.SharingOptions;
+import io.whence.commit.kafka.cluster.StateTopic;
+import io.whence.commit.kafka.cluster.StateTopicSetup;
 import io.whence.commit.kafka.protocol.OffsetRequests;
 import io.whence.commit.kafka.protocol.ProtocolClient;
-import io.whence.commit.kafka.shared.CommitCall;
-import io.whence.commit.kafka.shared.CommitForwarder;
-import io.whence.commit.kafka.shared.ResultStore;
-import io.whence.commit.kafka.shared.SharingOptions;
-import io.whence.commit.kafka.shared.StateTopic;
-import io.whence.commit.kafka.shared.StateTopicSetup;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.Cancellation;
-import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
+import io.whence.model.KafkaWait;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
@@ -62,9 +62,9 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private final KafkaGroupOptions options;
   private final RenewedAdmin readAdmin;
   private final RenewedAdmin commitAdmin;
-  private final GroupLanes lanes;
-  private final AnsweredRequests answered;
-  private final ClusterFailures failures;
+  private final GroupQueues lanes;
+  private final RequestIdCache answered;
+  private final GroupFailures failures;
 
   private final GroupDirectory directory;
   private final ProtocolClient client;
@@ -83,9 +83,9 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     this.options = options;
     this.readAdmin = readAdmin;
     this.commitAdmin = commitAdmin;
-    lanes = new GroupLanes(options.executor());
-    answered = new AnsweredRequests(options.requests(), options.clock());
-    failures = new ClusterFailures(options.source());
+    lanes = new GroupQueues(options.executor());
+    answered = new RequestIdCache(options.requests(), options.clock());
+    failures = new GroupFailures(options.source());
 
     directory =
         new GroupDirectory(
@@ -210,7 +210,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    */
   @Override
   public Optional<Group> group(String group) {
-    try (ClusterWait unused = ClusterWait.begin()) {
+    try (KafkaWait unused = KafkaWait.begin()) {
       return BrokerWait.block(Cancellation.NONE, wait -> fetch(List.of(group), wait)).group(group);
     }
   }

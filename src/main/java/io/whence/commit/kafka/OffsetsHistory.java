@@ -6,9 +6,9 @@ import io.whence.kafka.Deadline;
 import io.whence.kafka.GrouplessConsumer;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.model.Cancellation;
-import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
+import io.whence.model.KafkaWait;
 import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.util.List;
@@ -47,10 +47,10 @@ final class OffsetsHistory {
 
   private final RenewedAdmin admin;
   private final KafkaGroupOptions options;
-  private final ClusterFailures failures;
+  private final GroupFailures failures;
   private final Semaphore readers = new Semaphore(MAX_READERS);
 
-  OffsetsHistory(RenewedAdmin admin, KafkaGroupOptions options, ClusterFailures failures) {
+  OffsetsHistory(RenewedAdmin admin, KafkaGroupOptions options, GroupFailures failures) {
     this.admin = admin;
     this.options = options;
     this.failures = failures;
@@ -67,7 +67,7 @@ final class OffsetsHistory {
           ErrorReason.OVERLOADED,
           MAX_READERS + " commit history reads are in progress; retry later");
     }
-    try (ClusterWait unused = ClusterWait.begin()) {
+    try (KafkaWait unused = KafkaWait.begin()) {
       KafkaConsumer<byte[], byte[]> consumer =
           new KafkaConsumer<>(settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
       try {

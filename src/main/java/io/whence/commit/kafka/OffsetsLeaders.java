@@ -21,10 +21,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  */
 final class OffsetsLeaders {
   private final RenewedAdmin admin;
-  private final ClusterFailures failures;
+  private final GroupFailures failures;
   private final String source;
 
-  OffsetsLeaders(RenewedAdmin admin, ClusterFailures failures, String source) {
+  OffsetsLeaders(RenewedAdmin admin, GroupFailures failures, String source) {
     this.admin = admin;
     this.failures = failures;
     this.source = source;

@@ -4,8 +4,8 @@ import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.Group;
-import io.whence.commit.kafka.shared.CommitCall;
-import io.whence.commit.kafka.shared.ResultStore;
+import io.whence.commit.kafka.cluster.CommitCall;
+import io.whence.commit.kafka.cluster.ResultStore;
 import io.whence.commit.rules.CommitFailures;
 import io.whence.commit.rules.CommitRules;
 import io.whence.commit.rules.EntryFacts;
@@ -69,7 +69,7 @@ final class PendingCommit {
     return !isDone();
   }
 
-  /** Applies the rules of {@link AnsweredRequests} to the results that any node has stored. */
+  /** Applies the rules of {@link RequestIdCache} to the results that any node has stored. */
   void deduplicate(ResultStore.Session store) {
     ResultStore.Stored stored = store.find(call).orElse(null);
     if (stored == null) {
@@ -91,14 +91,14 @@ final class PendingCommit {
   }
 
   /** Checks the guards. The results cover all entries, including those of an earlier call. */
-  Judgement judge(Group before, long nowMs) {
+  CommitDecision judge(Group before, long nowMs) {
     if (earlier.isEmpty()) {
-      return Judgement.of(request(), facts, before, nowMs);
+      return CommitDecision.of(request(), facts, before, nowMs);
     }
-    Judgement rest =
-        Judgement.of(
+    CommitDecision rest =
+        CommitDecision.of(
             request().withEntries(retriable(request().entries())), retriable(facts), before, nowMs);
-    return new Judgement(before, merged(rest.results().iterator()::next), rest.writes());
+    return new CommitDecision(before, merged(rest.results().iterator()::next), rest.writes());
   }
 
   private <T> List<T> retriable(List<T> perEntry) {

@@ -50,7 +50,7 @@ final class TopicChecks {
 
   private final RenewedAdmin admin;
   private final OffsetRequests requests;
-  private final ClusterFailures failures;
+  private final GroupFailures failures;
   private final LruCache<String, TopicDescription> cache = new LruCache<>(MAX_CACHED_TOPICS);
 
   /**
@@ -60,7 +60,7 @@ final class TopicChecks {
    */
   record Checked(List<EntryFacts> facts, Optional<Group> committed) {}
 
-  TopicChecks(RenewedAdmin admin, OffsetRequests requests, ClusterFailures failures) {
+  TopicChecks(RenewedAdmin admin, OffsetRequests requests, GroupFailures failures) {
     this.admin = admin;
     this.requests = requests;
     this.failures = failures;

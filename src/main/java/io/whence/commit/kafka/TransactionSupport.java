@@ -41,7 +41,7 @@ final class TransactionSupport {
 
   /** Returns whether a failure means that the cluster denies or lacks transactional commits. */
   static boolean isRejection(KafkaException failure) {
-    Throwable cause = ClusterFailures.causeOf(failure);
+    Throwable cause = GroupFailures.causeOf(failure);
     return cause instanceof TransactionalIdAuthorizationException
         || cause instanceof UnsupportedVersionException
         || cause instanceof UnsupportedForMessageFormatException;
@@ -53,7 +53,7 @@ final class TransactionSupport {
   }
 
   void rejected(KafkaException failure) {
-    Throwable cause = ClusterFailures.causeOf(failure);
+    Throwable cause = GroupFailures.causeOf(failure);
     String problem =
         cause instanceof TransactionalIdAuthorizationException
             ? "not authorized to use transactional IDs with prefix '"

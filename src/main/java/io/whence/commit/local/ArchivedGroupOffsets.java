@@ -14,7 +14,7 @@ import io.whence.commit.format.OffsetsReplay;
 import io.whence.commit.format.OffsetsTopic;
 import io.whence.commit.format.StoredCommits;
 import io.whence.log.LogSnapshot;
-import io.whence.log.TransactionFate;
+import io.whence.log.TransactionOutcome;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
@@ -252,8 +252,8 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
 
     private boolean visit(RecordBatch batch, RecordCursor record) {
       byte[] key = record.key();
-      TransactionFate fate = log.fate(batch);
-      boolean counts = fate != TransactionFate.ABORTED && fate != TransactionFate.OPEN;
+      TransactionOutcome fate = log.fate(batch);
+      boolean counts = fate != TransactionOutcome.ABORTED && fate != TransactionOutcome.OPEN;
       if (counts && key != null && isWanted(record, key)) {
         byte[] value = record.value();
         if (value == null) {

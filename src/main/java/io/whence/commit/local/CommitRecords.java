@@ -3,10 +3,10 @@ package io.whence.commit.local;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
-import io.whence.commit.format.AnsweredRequest;
 import io.whence.commit.format.OffsetValue;
 import io.whence.commit.format.OffsetsKey;
 import io.whence.commit.format.OffsetsTopic;
+import io.whence.commit.format.StoredResponse;
 import io.whence.commit.rules.Verdicts;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
@@ -86,7 +86,7 @@ final class CommitRecords {
     return new SourceRecord(
         nowMs,
         OffsetsKey.request(group, request.requestId()),
-        new AnsweredRequest(fingerprint, verdicts.results()).toBytes(),
+        new StoredResponse(fingerprint, verdicts.results()).toBytes(),
         List.of());
   }
 

@@ -6,10 +6,10 @@ import io.whence.commit.CommitRequest;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
 import io.whence.commit.Group;
-import io.whence.commit.format.AnsweredRequest;
 import io.whence.commit.format.OffsetsReplay;
 import io.whence.commit.format.RequestKey;
 import io.whence.commit.format.StoredCommits;
+import io.whence.commit.format.StoredResponse;
 import io.whence.commit.rules.CommitFailures;
 import io.whence.commit.rules.EntryFacts;
 import io.whence.commit.rules.Verdicts;
@@ -148,7 +148,7 @@ final class OffsetsPartition {
       }
     }
     RequestKey key = RequestKey.of(request.group(), request.requestId());
-    long fingerprint = AnsweredRequest.fingerprintOf(request);
+    long fingerprint = StoredResponse.fingerprintOf(request);
     long position;
     synchronized (lock) {
       Optional<RequestTable.Entry> known = requests.find(key, nowMs);
@@ -168,7 +168,7 @@ final class OffsetsPartition {
 
   /** Reads the answer to a request, on disk since then. */
   private CommitReply stored(CommitRequest request, long fingerprint, long position) {
-    AnsweredRequest answered = StoredCommits.answerAt(log(), position);
+    StoredResponse answered = StoredCommits.answerAt(log(), position);
     if (answered.fingerprint() != fingerprint) {
       throw CommitFailures.reused(request.group(), request.requestId());
     }
@@ -186,7 +186,7 @@ final class OffsetsPartition {
     }
     pending.requireRoom();
     CommitRecords.requireSize(request, verdicts);
-    long fingerprint = key == null ? 0 : AnsweredRequest.fingerprintOf(request);
+    long fingerprint = key == null ? 0 : StoredResponse.fingerprintOf(request);
     List<SourceRecord> records = CommitRecords.of(request, verdicts, nowMs);
     if (key != null) {
       records.add(CommitRecords.answer(request, verdicts, fingerprint, nowMs));

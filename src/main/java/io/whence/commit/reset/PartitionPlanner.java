@@ -110,10 +110,10 @@ final class PartitionPlanner {
 
   private PlannedReset planned(ResetStart start, LogView log) {
     LogBounds bounds = log.bounds();
-    Aim aim = targets.find(start, log);
+    TargetOffset aim = targets.find(start, log);
     List<String> warnings = new ArrayList<>(aim.warnings());
     startWarning(start, bounds).ifPresent(warnings::add);
-    if (aim.kind() == Aim.Kind.NOWHERE) {
+    if (aim.kind() == TargetOffset.Kind.NOWHERE) {
       return excludedAtOrigin(start.partition())
           .map(error -> PlannedReset.failed(start, error))
           .orElseGet(() -> PlannedReset.skip(start, bounds, aim.reason(), warnings));
@@ -145,12 +145,12 @@ final class PartitionPlanner {
         null);
   }
 
-  private static PlanOutcome outcome(Aim aim, ResetStart start) {
+  private static PlanOutcome outcome(TargetOffset aim, ResetStart start) {
     // First: staying needs no yes, whatever led there.
     if (start.committed().filter(found -> found.nextOffset() == aim.offset()).isPresent()) {
       return PlanOutcome.UNCHANGED;
     }
-    return aim.kind() == Aim.Kind.NEAREST ? PlanOutcome.FALLBACK : PlanOutcome.MOVE;
+    return aim.kind() == TargetOffset.Kind.NEAREST ? PlanOutcome.FALLBACK : PlanOutcome.MOVE;
   }
 
   private static Optional<String> startWarning(ResetStart start, LogBounds bounds) {

@@ -80,11 +80,11 @@ public final class ResetApplier {
         case MOVE, UNCHANGED -> touched.add(planned);
         case FALLBACK -> (decision.accepts(planned.partition()) ? touched : undecided).add(planned);
         case SKIP -> {}
-        case FAILED -> throw PlanRefusals.incomplete(plan, planned);
+        case FAILED -> throw PlanRejections.incomplete(plan, planned);
       }
     }
     if (!undecided.isEmpty() && decision.choice() == FallbackChoice.REFUSE) {
-      throw PlanRefusals.notAccepted(plan, undecided);
+      throw PlanRejections.notAccepted(plan, undecided);
     }
     return touched;
   }
@@ -165,7 +165,7 @@ public final class ResetApplier {
       CommitResult result = results.get(i);
       Optional<WhenceException> failure = result.failure();
       if (failure.isPresent()) {
-        throw PlanRefusals.outdated(kept, touched.get(i), result, failure.get());
+        throw PlanRejections.outdated(kept, touched.get(i), result, failure.get());
       }
     }
   }

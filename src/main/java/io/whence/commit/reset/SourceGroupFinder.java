@@ -78,11 +78,11 @@ final class SourceGroupFinder {
    * @throws WhenceException {@code PARTITION_COUNT_CHANGED} if the topics differ, or why the other
    *     log can't be read
    */
-  Aim find(TopicPartition mirror, LogView log) {
+  TargetOffset find(TopicPartition mirror, LogView log) {
     TopicPartition partition = originals.apply(mirror);
     Optional<CommittedOffset> committed = group.offset(mirror);
     if (committed.isEmpty()) {
-      return Aim.nowhere(name() + " has no committed offset for this partition");
+      return TargetOffset.nowhere(name() + " has no committed offset for this partition");
     }
     views.requireConfirmed(partition);
     LogView other;
@@ -94,14 +94,14 @@ final class SourceGroupFinder {
         return start(log, "archive '" + there.name() + "' lacks this partition");
       }
       if (e.reason() == ErrorReason.UNKNOWN_TOPIC) {
-        return Aim.nowhere("the topic no longer exists in source '" + there.name() + "'");
+        return TargetOffset.nowhere("the topic no longer exists in source '" + there.name() + "'");
       }
       throw e;
     }
     Optional<TopicId> id = there.topic(partition.topic()).topicId();
     long offset = committed.get().nextOffset();
     return committed.get().isStaleFor(id)
-        ? Aim.nowhere(
+        ? TargetOffset.nowhere(
             name() + " has no committed offset for this topic",
             "offset " + offset + " of " + name() + " predates the recreation of the topic")
         : place(offset, other, views.view(partition, isolation), log);
@@ -159,7 +159,7 @@ final class SourceGroupFinder {
             range -> other.segments().stream().allMatch(s -> s.baseOffset() >= range.endOffset()));
   }
 
-  private Aim place(long offset, LogView other, LogView visible, LogView log) {
+  private TargetOffset place(long offset, LogView other, LogView visible, LogView log) {
     Optional<OffsetRange> absent =
         other.snapshot().flatMap(snapshot -> absentHead(offset, snapshot));
     if (absent.isPresent()) {
@@ -181,7 +181,7 @@ final class SourceGroupFinder {
               + " has not read have no timestamp");
     }
     String found = unread.recordCount() + " records that " + name() + " has not read";
-    Aim aim =
+    TargetOffset aim =
         unread.recordCount() == 0
             ? caughtUp(other, log)
             : from(unread.minTimestampMs(), "the oldest of the " + found, false, log);
@@ -208,25 +208,25 @@ final class SourceGroupFinder {
   /**
    * Nothing is unread there, but here may be more: from the last record on, which is seen again.
    */
-  private Aim caughtUp(LogView other, LogView log) {
+  private TargetOffset caughtUp(LogView other, LogView log) {
     RecordStamp last = other.resolve(new Position.AtOrBefore(Long.MAX_VALUE)).value().record();
     return last == null
         ? start(log, name() + " has no lag, and no record remains to take a timestamp from")
         : from(last.timestampMs(), "the last record that " + name() + " has read", true, log);
   }
 
-  private Aim from(long timestampMs, String what, boolean endIsSafe, LogView log) {
+  private TargetOffset from(long timestampMs, String what, boolean endIsSafe, LogView log) {
     Instant time = Instant.ofEpochMilli(timestampMs);
     Resolution found = log.resolve(new Position.AtOrAfter(timestampMs)).value();
     String place = "the first record at or after " + time + ", " + what;
     return switch (found.outcome()) {
-      case FOUND -> judged(Aim.hit(found.offset(), place), found);
+      case FOUND -> judged(TargetOffset.hit(found.offset(), place), found);
       case NO_TIMESTAMP -> start(log, "no record has a timestamp");
       case AFTER_END, EMPTY -> {
         String end = "no record at or after " + time + ", " + what;
         yield endIsSafe
-            ? Aim.hit(found.bounds().endOffset(), end + ": the log end")
-            : Aim.nearest(
+            ? TargetOffset.hit(found.bounds().endOffset(), end + ": the log end")
+            : TargetOffset.nearest(
                 found.bounds().endOffset(),
                 end
                     + ", has been mirrored yet; falls back to the log end, "
@@ -236,7 +236,7 @@ final class SourceGroupFinder {
     };
   }
 
-  private static Aim judged(Aim aim, Resolution found) {
+  private static TargetOffset judged(TargetOffset aim, Resolution found) {
     RecordStamp record = found.record();
     if (record != null && record.timestampType() == TimestampType.LOG_APPEND_TIME) {
       return doubtful(
@@ -252,13 +252,13 @@ final class SourceGroupFinder {
         : aim;
   }
 
-  private Aim start(LogView log, String problem) {
+  private TargetOffset start(LogView log, String problem) {
     long offset = log.bounds().logStartOffset();
-    return Aim.nearest(offset, problem + "; falls back to the log start, " + offset);
+    return TargetOffset.nearest(offset, problem + "; falls back to the log start, " + offset);
   }
 
-  private static Aim doubtful(Aim aim, String problem) {
-    return Aim.nearest(
+  private static TargetOffset doubtful(TargetOffset aim, String problem) {
+    return TargetOffset.nearest(
         aim.offset(), problem + "; falls back to " + aim.offset() + ": " + aim.reason());
   }
 }

@@ -26,14 +26,14 @@ final class TargetFinder {
     this.elsewhere = elsewhere;
   }
 
-  Aim find(ResetStart start, LogView log) {
+  TargetOffset find(ResetStart start, LogView log) {
     LogBounds bounds = log.bounds();
     if (target instanceof ResetTarget.AtOrAfter time) {
       return atOrAfter(time.targetTimestampMs(), log);
     } else if (target instanceof ResetTarget.Earliest) {
-      return Aim.hit(bounds.logStartOffset(), "the log start");
+      return TargetOffset.hit(bounds.logStartOffset(), "the log start");
     } else if (target instanceof ResetTarget.Latest) {
-      return Aim.hit(bounds.endOffset(), "the log end");
+      return TargetOffset.hit(bounds.endOffset(), "the log end");
     } else if (target instanceof ResetTarget.MaxTimestamp) {
       return maxTimestamp(log);
     } else if (target instanceof ResetTarget.Offset given) {
@@ -52,12 +52,12 @@ final class TargetFinder {
     throw new IllegalStateException("unknown target type: " + target);
   }
 
-  private Aim atOrAfter(long timestampMs, LogView log) {
+  private TargetOffset atOrAfter(long timestampMs, LogView log) {
     Instant time = Instant.ofEpochMilli(timestampMs);
     Resolution found = log.resolve(new Position.AtOrAfter(timestampMs)).value();
     return switch (found.outcome()) {
       case FOUND -> {
-        Aim aim = Aim.hit(found.offset(), "the first record at or after " + time);
+        TargetOffset aim = TargetOffset.hit(found.offset(), "the first record at or after " + time);
         yield found.startCut() ? aim.warning(startCut(found.bounds(), time)) : aim;
       }
       case AFTER_END -> end(found.bounds(), "no record at or after " + time + " yet");
@@ -72,15 +72,15 @@ final class TargetFinder {
         + time;
   }
 
-  private Aim maxTimestamp(LogView log) {
+  private TargetOffset maxTimestamp(LogView log) {
     Resolution found = log.resolve(new Position.MaxTimestamp()).value();
     return switch (found.outcome()) {
-      case FOUND -> Aim.hit(found.offset(), "the record with the largest timestamp");
+      case FOUND -> TargetOffset.hit(found.offset(), "the record with the largest timestamp");
       default -> nothingTimed(found);
     };
   }
 
-  private static Aim nothingTimed(Resolution found) {
+  private static TargetOffset nothingTimed(Resolution found) {
     return switch (found.outcome()) {
       case EMPTY -> end(found.bounds(), "the log is empty");
       case NO_TIMESTAMP -> end(found.bounds(), "no record has a timestamp");
@@ -88,9 +88,9 @@ final class TargetFinder {
     };
   }
 
-  private static Aim shifted(long distance, ResetStart start, LogBounds bounds) {
+  private static TargetOffset shifted(long distance, ResetStart start, LogBounds bounds) {
     if (start.committed().isEmpty()) {
-      return Aim.nowhere("no committed offset to shift");
+      return TargetOffset.nowhere("no committed offset to shift");
     }
     long committed = start.committed().get().nextOffset();
     // The committed offset is not negative, so only a shift forward can pass the largest number.
@@ -103,28 +103,28 @@ final class TargetFinder {
     return within(bounds, shifted, place + committed);
   }
 
-  private static Aim current(ResetStart start) {
+  private static TargetOffset current(ResetStart start) {
     return start
         .committed()
-        .map(committed -> Aim.hit(committed.nextOffset(), "the committed offset"))
-        .orElseGet(() -> Aim.nowhere("no committed offset"));
+        .map(committed -> TargetOffset.hit(committed.nextOffset(), "the committed offset"))
+        .orElseGet(() -> TargetOffset.nowhere("no committed offset"));
   }
 
-  private static Aim ofGroup(Group group, ResetStart start, LogBounds bounds) {
+  private static TargetOffset ofGroup(Group group, ResetStart start, LogBounds bounds) {
     Optional<CommittedOffset> other = group.offset(start.partition());
     String name = "group '" + group.name() + "'";
     if (other.isEmpty()) {
-      return Aim.nowhere(name + " has no committed offset for this partition");
+      return TargetOffset.nowhere(name + " has no committed offset for this partition");
     }
     long offset = other.get().nextOffset();
     if (other.get().isStaleFor(Optional.ofNullable(start.topicId()))) {
       String warning = "offset " + offset + " of " + name + " predates the recreation of the topic";
-      return Aim.nowhere(name + " has no committed offset for this topic", warning);
+      return TargetOffset.nowhere(name + " has no committed offset for this topic", warning);
     }
     return within(bounds, offset, "offset " + offset + ", committed by " + name + ",");
   }
 
-  private static Aim ofList(
+  private static TargetOffset ofList(
       Map<TopicPartition, Long> offsets, TopicPartition partition, LogBounds bounds) {
     Long offset = offsets.get(partition);
     if (offset == null) {
@@ -134,9 +134,9 @@ final class TargetFinder {
   }
 
   /** The place itself if it lies inside the log, whose end is a place, too; else the nearest. */
-  private static Aim within(LogBounds bounds, long offset, String place) {
+  private static TargetOffset within(LogBounds bounds, long offset, String place) {
     if (offset < bounds.logStartOffset()) {
-      return Aim.nearest(
+      return TargetOffset.nearest(
           bounds.logStartOffset(),
           place
               + " is below the log start; falls back to the log start, "
@@ -145,11 +145,12 @@ final class TargetFinder {
     if (offset > bounds.endOffset()) {
       return end(bounds, place + " is beyond the log end");
     }
-    return Aim.hit(offset, place.endsWith(",") ? place.substring(0, place.length() - 1) : place);
+    return TargetOffset.hit(
+        offset, place.endsWith(",") ? place.substring(0, place.length() - 1) : place);
   }
 
-  private static Aim end(LogBounds bounds, String problem) {
-    return Aim.nearest(
+  private static TargetOffset end(LogBounds bounds, String problem) {
+    return TargetOffset.nearest(
         bounds.endOffset(), problem + "; falls back to the log end, " + bounds.endOffset());
   }
 }

@@ -4,7 +4,7 @@ import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.Group;
-import io.whence.commit.format.AnsweredRequest;
+import io.whence.commit.format.StoredResponse;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
 import java.util.List;
@@ -44,6 +44,6 @@ public final class CommitRules {
 
   /** Returns a number that tells requests apart; the same for the same request, in any process. */
   public static long fingerprint(CommitRequest request) {
-    return AnsweredRequest.fingerprintOf(request);
+    return StoredResponse.fingerprintOf(request);
   }
 }

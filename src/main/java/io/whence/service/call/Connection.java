@@ -8,7 +8,7 @@ public final class Connection {
 
   private final AtomicLong unreadBytesOfAll;
   private final AtomicLong heldBytesOfAll;
-  private final UnreadAnswers unread;
+  private final UnreadResponses unread;
   private final HeldRequests held;
   private final AtomicInteger callsInFlight = new AtomicInteger();
   private final AtomicInteger watches = new AtomicInteger();
@@ -23,7 +23,7 @@ public final class Connection {
   public Connection(AtomicLong unreadBytesOfAll, AtomicLong heldBytesOfAll) {
     this.unreadBytesOfAll = unreadBytesOfAll;
     this.heldBytesOfAll = heldBytesOfAll;
-    unread = new UnreadAnswers(unreadBytesOfAll);
+    unread = new UnreadResponses(unreadBytesOfAll);
     held = new HeldRequests(heldBytesOfAll);
   }
 
@@ -32,7 +32,7 @@ public final class Connection {
     return new Connection(unreadBytesOfAll, heldBytesOfAll);
   }
 
-  public UnreadAnswers unread() {
+  public UnreadResponses unread() {
     return unread;
   }
 

@@ -147,7 +147,7 @@ public final class ApplyResetHandler {
       ResetPlan plan, List<AppliedReset> applied, List<String> warnings) {
     ApplyResetResponse.Builder response =
         ApplyResetResponse.newBuilder().setSource(plan.source()).setGroup(plan.group());
-    applied.forEach(reset -> response.addPartitions(PlanAnswers.applied(reset)));
+    applied.forEach(reset -> response.addPartitions(PlanProtos.applied(reset)));
     return response.addAllWarnings(warnings).build();
   }
 }

@@ -41,7 +41,7 @@ public final class CommitHandler {
   private final CallScope scope;
   private final GroupOffsets groups;
   private final CommitBatches batches;
-  private final CommitAnswers answers;
+  private final CommitEncoder answers;
   private final String writer;
 
   private CommitHandler(CommitOffsetRequest request, CallScope scope, CommitBatches batches) {
@@ -50,7 +50,7 @@ public final class CommitHandler {
     this.scope = scope;
     this.batches = batches;
     groups = scope.groupOffsets(source);
-    answers = new CommitAnswers(request, scope, source.name(), batches);
+    answers = new CommitEncoder(request, scope, source.name(), batches);
     writer = request.getWriter().isEmpty() ? scope.caller().name() : request.getWriter();
   }
 
@@ -63,21 +63,21 @@ public final class CommitHandler {
   }
 
   private Uni<EncodedMessage> result() {
-    List<GroupAnswer> predicted = new ArrayList<>(batches.all().size());
-    List<CompletableFuture<GroupAnswer>> durable = new ArrayList<>(batches.all().size());
+    List<GroupCommitResult> predicted = new ArrayList<>(batches.all().size());
+    List<CompletableFuture<GroupCommitResult>> durable = new ArrayList<>(batches.all().size());
     boolean predictable = true;
     for (CommitBatches.Batch batch : batches.all()) {
       scope.cancellation().check();
       try {
         CommitReply reply = groups.commit(request(batch), scope.cancellation());
         if (reply.isForeseen()) {
-          predicted.add(GroupAnswer.of(reply));
+          predicted.add(GroupCommitResult.of(reply));
         } else {
           predictable = false;
         }
         durable.add(durable(batch, reply));
       } catch (RuntimeException e) {
-        GroupAnswer rejected = rejected(batch, e);
+        GroupCommitResult rejected = rejected(batch, e);
         predicted.add(rejected);
         durable.add(CompletableFuture.completedFuture(rejected));
       }
@@ -91,14 +91,14 @@ public final class CommitHandler {
     return allOf(durable).map(done -> confirmedResponse(response, predicted, durable));
   }
 
-  private static Uni<Void> allOf(List<CompletableFuture<GroupAnswer>> durable) {
+  private static Uni<Void> allOf(List<CompletableFuture<GroupCommitResult>> durable) {
     return Uni.createFrom()
         .completionStage(CompletableFuture.allOf(durable.toArray(CompletableFuture<?>[]::new)));
   }
 
   /** Builds the response when the results could not be predicted. */
-  private EncodedMessage actualResponse(List<CompletableFuture<GroupAnswer>> durable) {
-    List<GroupAnswer> actual = durable.stream().map(CompletableFuture::join).toList();
+  private EncodedMessage actualResponse(List<CompletableFuture<GroupCommitResult>> durable) {
+    List<GroupCommitResult> actual = durable.stream().map(CompletableFuture::join).toList();
     failIfAllRejected(actual);
     answers.count(actual);
     return answers.response(actual);
@@ -106,12 +106,12 @@ public final class CommitHandler {
 
   private EncodedMessage confirmedResponse(
       EncodedMessage response,
-      List<GroupAnswer> predicted,
-      List<CompletableFuture<GroupAnswer>> durable) {
-    List<GroupAnswer> actual = new ArrayList<>(durable.size());
+      List<GroupCommitResult> predicted,
+      List<CompletableFuture<GroupCommitResult>> durable) {
+    List<GroupCommitResult> actual = new ArrayList<>(durable.size());
     boolean same = true;
     for (int i = 0; i < durable.size(); i++) {
-      GroupAnswer result = durable.get(i).join();
+      GroupCommitResult result = durable.get(i).join();
       same &= result.isRejected() == predicted.get(i).isRejected();
       actual.add(result);
     }
@@ -131,19 +131,21 @@ public final class CommitHandler {
         ChangeCause.COMMIT);
   }
 
-  private CompletableFuture<GroupAnswer> durable(CommitBatches.Batch batch, CommitReply reply) {
+  private CompletableFuture<GroupCommitResult> durable(
+      CommitBatches.Batch batch, CommitReply reply) {
     return reply
         .durable()
         .handle(
-            (done, failure) -> failure == null ? GroupAnswer.of(reply) : rejected(batch, failure))
+            (done, failure) ->
+                failure == null ? GroupCommitResult.of(reply) : rejected(batch, failure))
         .toCompletableFuture();
   }
 
-  private GroupAnswer rejected(CommitBatches.Batch batch, Throwable failure) {
+  private GroupCommitResult rejected(CommitBatches.Batch batch, Throwable failure) {
     WhenceException rejection = known(batch, failure);
     Optional<Group> current =
         SKIP_READ_BACK.contains(rejection.reason()) ? Optional.empty() : readBack(batch.group());
-    return GroupAnswer.rejected(batch.entries(), current, rejection);
+    return GroupCommitResult.rejected(batch.entries(), current, rejection);
   }
 
   /**
@@ -170,9 +172,9 @@ public final class CommitHandler {
   }
 
   /** Fails the whole call, so that status-based client retries apply. */
-  private void failIfAllRejected(List<GroupAnswer> groups) {
+  private void failIfAllRejected(List<GroupCommitResult> groups) {
     WhenceException first = groups.get(0).rejection();
-    if (first != null && groups.stream().allMatch(GroupAnswer::isRejected)) {
+    if (first != null && groups.stream().allMatch(GroupCommitResult::isRejected)) {
       answers.count(groups);
       throw first;
     }

@@ -29,7 +29,7 @@ public final class FetchHandler {
   private final FetchOffsetRequest request;
   private final CallScope scope;
   private final FetchedGroups groups;
-  private final OffsetAnswers answers;
+  private final OffsetProtos answers;
 
   /** Also counts partitions that a query selects implicitly. */
   private final PartitionBudget partitions;
@@ -46,7 +46,7 @@ public final class FetchHandler {
     this.scope = scope;
     this.groups = groups;
     answers =
-        new OffsetAnswers(
+        new OffsetProtos(
             scope, source, scope.groupOffsets(source), request.getHistory(), epochEnds);
     partitions = new PartitionBudget(scope.limits().partitions(), "partitions");
     changes =

@@ -168,7 +168,7 @@ public final class LagHandler {
           sum.add(row.lag());
         }
       }
-      return result.setSum(LagAnswers.sum(sum, allowBounded)).build();
+      return result.setSum(LagProtos.sum(sum, allowBounded)).build();
     }
 
     private Row row(Lookup lookup, Function<Lookup, PartitionLag> lags) {
@@ -179,11 +179,11 @@ public final class LagHandler {
           partition.partition(),
           () -> {
             PartitionLag lag = lags.apply(lookup);
-            return new Row(lag, LagAnswers.partition(partition, lag).build());
+            return new Row(lag, LagProtos.partition(partition, lag).build());
           },
           (PartitionError error) -> {
             PartitionLag lag = PartitionLag.none(LagStatus.FAILED, lookup.committed());
-            return new Row(lag, LagAnswers.partition(partition, lag).setError(error).build());
+            return new Row(lag, LagProtos.partition(partition, lag).setError(error).build());
           });
     }
 

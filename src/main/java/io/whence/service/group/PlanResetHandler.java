@@ -123,7 +123,7 @@ public final class PlanResetHandler {
     if (target instanceof ResetTarget.AtOrAfter time) {
       response.setTargetTimestampMs(time.targetTimestampMs());
     }
-    plan.partitions().forEach(reset -> response.addPartitions(PlanAnswers.planned(reset)));
+    plan.partitions().forEach(reset -> response.addPartitions(PlanProtos.planned(reset)));
     return response.build();
   }
 }

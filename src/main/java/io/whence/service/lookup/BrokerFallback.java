@@ -59,7 +59,7 @@ final class BrokerFallback {
   private TimestampAnswer resolve(Lookup lookup) {
     TopicPartition partition = lookup.partition();
     if (lookup.target().position() instanceof Position.Tiered boundary) {
-      return new TimestampAnswers(serverTimeMs, 0)
+      return new TimestampProtos(serverTimeMs, 0)
           .answer(
               partition.partition(),
               lookup.target(),
@@ -72,7 +72,7 @@ final class BrokerFallback {
         .reads()
         .requireFresh(partition, lookup.target().position(), result.value().outcome(), stalenessMs);
     TimestampAnswer answer =
-        new TimestampAnswers(serverTimeMs, stalenessMs)
+        new TimestampProtos(serverTimeMs, stalenessMs)
             .answer(partition.partition(), lookup.target(), result.value());
     return ScanProtos.bounded(result)
         .map(bounded -> answer.toBuilder().setBounded(bounded).build())

@@ -9,11 +9,11 @@ import io.whence.model.TopicPartition;
 import io.whence.remote.ScanLimits;
 import io.whence.resolve.Histogram;
 import io.whence.service.call.CallScope;
-import io.whence.service.request.AnswerTally;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
+import io.whence.service.request.ResultTally;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
@@ -100,7 +100,7 @@ public final class HistogramHandler {
             .setFromMs(buckets.fromMs())
             .setToMs(buckets.toMs())
             .setBucketMs(buckets.widthMs());
-    AnswerTally tally = new AnswerTally();
+    ResultTally tally = new ResultTally();
     long[] totals = new long[buckets.count()];
     int incomplete = 0;
     for (TopicPartition partition : partitions) {

@@ -11,13 +11,13 @@ import io.whence.model.TopicPartition;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallScope;
-import io.whence.service.request.AnswerTally;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
+import io.whence.service.request.ResultTally;
 import io.whence.service.request.ScanProtos;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogViews;
@@ -92,7 +92,7 @@ public final class OffsetHandler {
     private final PartitionReads logs;
     private final LogViews views;
     private final IsolationLevel isolation;
-    private final AnswerTally tally = new AnswerTally();
+    private final ResultTally tally = new ResultTally();
 
     Call(CallScope scope, LogViews views, IsolationLevel isolation) {
       this.scope = scope;

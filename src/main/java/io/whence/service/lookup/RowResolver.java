@@ -9,7 +9,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.remote.ScanLimits;
 import io.whence.resolve.PartitionResolver;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.TimeSlice;
 import io.whence.service.request.PartitionGuard;
@@ -36,7 +36,7 @@ final class RowResolver {
   private final TimestampResults results;
   private final IsolationLevel isolation;
   private final ScanLimits scanLimits;
-  private final PositionAnswer answer = new PositionAnswer();
+  private final PositionResult answer = new PositionResult();
   private final RowBatch batch;
   private @Nullable BrokerFallback fallback;
 
@@ -168,6 +168,6 @@ final class RowResolver {
     }
     PartitionError error =
         PartitionGuard.error(scope, query.query().getTopic(), partition, failure);
-    results.set(row, TimestampAnswers.failed(partition, error));
+    results.set(row, TimestampProtos.failed(partition, error));
   }
 }

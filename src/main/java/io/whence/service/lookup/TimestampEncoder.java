@@ -104,7 +104,7 @@ public final class TimestampEncoder {
             rows.logStartOffset[row],
             rows.endOffset[row]);
     if (found && target.timed() && recordMs >= 0) {
-      long distanceMs = TimestampAnswers.distance(recordMs, target.timestampMs());
+      long distanceMs = TimestampProtos.distance(recordMs, target.timestampMs());
       at = number(to, at, TimestampAnswer.DISTANCE_MS_FIELD_NUMBER, distanceMs);
     }
     at = flags(to, at, rows, row, target);

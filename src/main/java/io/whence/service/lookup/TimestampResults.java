@@ -5,7 +5,7 @@ import static io.whence.v1.TimestampType.TIMESTAMP_TYPE_LOG_APPEND_TIME_VALUE;
 
 import io.whence.model.Outcome;
 import io.whence.model.Position;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.resolve.SearchBatch;
 import io.whence.service.request.Protos;
 import io.whence.v1.Origin;
@@ -71,7 +71,7 @@ final class TimestampResults {
   }
 
   /** Stores a local result without allocating. */
-  void set(int row, int partitionNumber, PositionAnswer answer, long ageMs) {
+  void set(int row, int partitionNumber, PositionResult answer, long ageMs) {
     boolean record = answer.hasRecord();
     content[row] = record ? HAS_RECORD : NO_RECORD;
     partition[row] = partitionNumber;

@@ -131,7 +131,7 @@ final class TimestampRouter {
         TopicPartition name = new TopicPartition(partition.topic().name(), partition.number());
         PartitionError error =
             cell == null ? CallErrors.partitionError(PeerProtos.noReplica(name)) : cell.error();
-        results.set(row, TimestampAnswers.failed(partition.number(), error));
+        results.set(row, TimestampProtos.failed(partition.number(), error));
       }
     }
   }

@@ -54,7 +54,7 @@ final class WindowEncoder {
     out.message(WindowQueryResult.ANSWERS_FIELD_NUMBER, answer);
   }
 
-  /** Writes the same bytes as {@link WindowAnswers#answer} for an exact result. */
+  /** Writes the same bytes as {@link WindowProtos#answer} for an exact result. */
   void answer(int partition, WindowResolution window, long stalenessMs) {
     int begun = out.beginMessage(WindowQueryResult.ANSWERS_FIELD_NUMBER, MAX_ANSWER_BYTES);
     byte[] to = out.array();

@@ -11,11 +11,11 @@ import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
 import io.whence.service.encoding.EncodedMessage;
-import io.whence.service.request.AnswerTally;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
+import io.whence.service.request.ResultTally;
 import io.whence.source.LogViews;
 import io.whence.source.PartitionReads;
 import io.whence.source.SnapshotTable;
@@ -42,7 +42,7 @@ final class WindowLookup {
   private final LogViews views;
   private final PartitionReads reads;
   private final IsolationLevel isolation;
-  private final AnswerTally tally = new AnswerTally();
+  private final ResultTally tally = new ResultTally();
   private final List<Query> queries = new ArrayList<>();
   private int rows;
 
@@ -165,7 +165,7 @@ final class WindowLookup {
 
   private WindowAnswer resolveInView(Lookup lookup) {
     TopicPartition partition = lookup.partition();
-    return WindowAnswers.answer(
+    return WindowProtos.answer(
         partition.partition(),
         views.confirmed(partition, isolation).window(resolver, lookup.window()),
         views.stalenessMs(partition, isolation));
@@ -205,7 +205,7 @@ final class WindowLookup {
             query.request.getTopic(),
             partition,
             () -> fromViews.apply(query.lookup(index)),
-            error -> WindowAnswers.failed(partition, error));
+            error -> WindowProtos.failed(partition, error));
     encoder.answer(answer);
     tally.count(none, answer.getOutcome(), answer.getOrigin());
   }

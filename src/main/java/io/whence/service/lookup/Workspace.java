@@ -1,7 +1,7 @@
 package io.whence.service.lookup;
 
 import io.whence.resolve.SearchBatch;
-import io.whence.service.request.AnswerTally;
+import io.whence.service.request.ResultTally;
 import io.whence.source.SnapshotTable;
 
 /** Reusable buffers for timestamp lookups. Thread safety: one thread at a time. */
@@ -12,7 +12,7 @@ public final class Workspace {
   private final TimestampEncoder encoder = new TimestampEncoder();
   private final TimestampResults results = new TimestampResults();
   private final SnapshotTable snapshots = new SnapshotTable();
-  private final AnswerTally tally = new AnswerTally();
+  private final ResultTally tally = new ResultTally();
   private final int[] partitions = new int[256];
   private final SearchBatch batch = new SearchBatch();
   private boolean batchUsed;
@@ -34,7 +34,7 @@ public final class Workspace {
     return snapshots;
   }
 
-  AnswerTally tally() {
+  ResultTally tally() {
     return tally;
   }
 

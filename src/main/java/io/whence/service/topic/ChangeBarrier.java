@@ -2,7 +2,7 @@ package io.whence.service.topic;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
-import io.whence.model.ClusterWait;
+import io.whence.model.KafkaWait;
 import io.whence.model.TopicId;
 import io.whence.model.TopicName;
 import io.whence.model.TopicPartition;
@@ -69,15 +69,15 @@ public record ChangeBarrier<Q extends Message>(
                         .call(method, change, MAX_WAIT)
                         .handle((response, failure) -> true))
             .toArray(CompletableFuture<?>[]::new);
-    try (ClusterWait unused = beginWait()) {
+    try (KafkaWait unused = beginWait()) {
       source.awaitChange(decode.apply(change), MAX_WAIT);
       CompletableFuture.allOf(peers).join();
     }
   }
 
-  private static @Nullable ClusterWait beginWait() {
+  private static @Nullable KafkaWait beginWait() {
     try {
-      return ClusterWait.begin();
+      return KafkaWait.begin();
     } catch (WhenceException overloaded) {
       return null; // Keep the pool slot: a completed write must not be reported as rejected.
     }

@@ -1,7 +1,7 @@
 package io.whence.service.topic;
 
 import io.whence.model.Cancellation;
-import io.whence.model.ClusterWait;
+import io.whence.model.KafkaWait;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.PartitionReads;
@@ -22,7 +22,7 @@ final class ReadYourWrites {
     PartitionReads reads =
         new PartitionReads(source, source.writer().isEmpty(), PartitionReads.ANY_STALENESS);
     if (reads.usesBrokers()) {
-      try (ClusterWait unused = ClusterWait.begin()) {
+      try (KafkaWait unused = KafkaWait.begin()) {
         BrokerWait.block(
             cancellation, wait -> reads.confirm(() -> reads.topic(topic).select(partitions), wait));
       }

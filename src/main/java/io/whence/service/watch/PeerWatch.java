@@ -3,7 +3,7 @@ package io.whence.service.watch;
 import io.whence.cluster.Member;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
-import io.whence.service.lookup.TimestampAnswers;
+import io.whence.service.lookup.TimestampProtos;
 import io.whence.service.peer.Peer;
 import io.whence.service.peer.PeerMethod;
 import io.whence.service.routing.PeerProtos;
@@ -77,7 +77,7 @@ final class PeerWatch {
                   target ->
                       events.accept(
                           new Event(
-                              this, target, TimestampAnswers.failed(key.partition(), error)))));
+                              this, target, TimestampProtos.failed(key.partition(), error)))));
     }
   }
 

@@ -5,11 +5,11 @@ import io.whence.model.ErrorReason;
 import io.whence.model.Outcome;
 import io.whence.model.Resolution;
 import io.whence.model.WhenceException;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.Connection;
-import io.whence.service.lookup.TimestampAnswers;
+import io.whence.service.lookup.TimestampProtos;
 import io.whence.service.request.PartitionGuard;
 import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampAnswer;
@@ -46,7 +46,7 @@ final class TimestampWatch implements WatchRouter.Owner {
   private final AtomicBoolean ended = new AtomicBoolean();
   private final AtomicBoolean healthCheckDue = new AtomicBoolean();
   private final AtomicBoolean released = new AtomicBoolean();
-  private final PositionAnswer memory = new PositionAnswer();
+  private final PositionResult memory = new PositionResult();
   private volatile @Nullable WatchPlan plan;
 
   /** Null unless the partitions may be on other nodes. */
@@ -209,7 +209,7 @@ final class TimestampWatch implements WatchRouter.Owner {
             () ->
                 target.check(
                     current.source(), () -> mark(target), log -> answer(target, log, current)),
-            error -> Optional.of(TimestampAnswers.failed(partition, error)));
+            error -> Optional.of(TimestampProtos.failed(partition, error)));
     answer
         .filter(result -> !isRetried(target, result))
         .ifPresent(result -> complete(target, result));
@@ -223,7 +223,7 @@ final class TimestampWatch implements WatchRouter.Owner {
                 ErrorReason.NOT_READY, "the replica is not in sync with its leader"));
     for (WatchTarget target : current.targets()) {
       if (!target.isClosed() && !target.hasHealthyReplica(current.source())) {
-        complete(target, TimestampAnswers.failed(target.partition().partition(), stalled));
+        complete(target, TimestampProtos.failed(target.partition().partition(), stalled));
       }
     }
   }
@@ -256,8 +256,8 @@ final class TimestampWatch implements WatchRouter.Owner {
                 .resolver()
                 .resolveFromLog(
                     log, target.target().position(), current.isolation(), scope.cancellation());
-    TimestampAnswers answers =
-        new TimestampAnswers(
+    TimestampProtos answers =
+        new TimestampProtos(
             watches.clock().millis(), current.source().stalenessMs(target.partition()));
     return resolution.outcome() == Outcome.FOUND
         ? Optional.of(answers.answer(target.partition().partition(), target.target(), resolution))

@@ -41,7 +41,7 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
 
   private final FollowedPartition followed;
   private final TopicPartition partition;
-  private final CleaningQuestions questions;
+  private final CleanerQueries questions;
   private final Duration limit;
   private final CountDownLatch stopping;
   private final KafkaConsumer<Void, Void> consumer;
@@ -68,7 +68,7 @@ final class CleaningPass implements LeaderRecords, AutoCloseable {
    */
   CleaningPass(
       FollowedPartition followed,
-      CleaningQuestions questions,
+      CleanerQueries questions,
       Map<String, Object> client,
       Duration limit,
       CountDownLatch stopping,

@@ -4,8 +4,8 @@ import io.whence.kafka.Bandwidth;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.CleaningQuestions.LeaderSize;
-import io.whence.source.kafka.CleaningQuestions.Policies;
+import io.whence.source.kafka.CleanerQueries.LeaderSize;
+import io.whence.source.kafka.CleanerQueries.Policies;
 import io.whence.source.kafka.replica.Fetched;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.LeaderOffset;
@@ -55,8 +55,8 @@ final class Compactions implements AutoCloseable {
   private final Bandwidth bandwidth;
   private final String source;
   private final Supplier<List<FollowedPartition>> partitions;
-  private final ClusterAdmin admin;
-  private final CleaningQuestions questions;
+  private final KafkaMetadataClient admin;
+  private final CleanerQueries questions;
   private final KafkaOptions options;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final Thread thread;
@@ -97,7 +97,7 @@ final class Compactions implements AutoCloseable {
   Compactions(
       String source,
       Supplier<List<FollowedPartition>> partitions,
-      ClusterAdmin admin,
+      KafkaMetadataClient admin,
       KafkaOptions options,
       Bandwidth bandwidth) {
     this.bandwidth = bandwidth;

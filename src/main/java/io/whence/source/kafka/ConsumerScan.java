@@ -3,10 +3,10 @@ package io.whence.source.kafka;
 import io.whence.kafka.GrouplessConsumer;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
-import io.whence.model.ClusterWait;
 import io.whence.model.Durations;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
+import io.whence.model.KafkaWait;
 import io.whence.model.WhenceException;
 import io.whence.source.RecordScan;
 import io.whence.source.RecordScan.Chunk;
@@ -89,7 +89,7 @@ final class ConsumerScan implements RecordScan {
 
   @Override
   public Chunk next() {
-    try (ClusterWait unused = ClusterWait.begin()) {
+    try (KafkaWait unused = KafkaWait.begin()) {
       long deadline = System.nanoTime() + timeout.toNanos();
       while (chunks.isEmpty()) {
         cancellation.check();
@@ -170,11 +170,11 @@ final class ConsumerScan implements RecordScan {
       if (record.offset() >= end) {
         break;
       }
-      long size = ClusterReader.sizeOf(record);
+      long size = KafkaRecordReader.sizeOf(record);
       if (size > StoredRecord.LARGEST_BYTES) {
         throw StoredRecord.tooLarge(record.offset(), size, StoredRecord.LARGEST_BYTES);
       }
-      records.add(ClusterReader.stored(record));
+      records.add(KafkaRecordReader.stored(record));
     }
     chunks.add(new Chunk(cursor.rangeIndex(), records, Math.min(position, end)));
     if (position < end) {
@@ -190,7 +190,7 @@ final class ConsumerScan implements RecordScan {
 
   @Override
   public void verifyTopics() {
-    try (ClusterWait unused = ClusterWait.begin()) {
+    try (KafkaWait unused = KafkaWait.begin()) {
       topicCheck.run();
     }
     checkedNanos = System.nanoTime();

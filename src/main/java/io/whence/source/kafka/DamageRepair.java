@@ -2,7 +2,7 @@ package io.whence.source.kafka;
 
 import io.whence.log.FoundDamage;
 import io.whence.source.kafka.replica.FollowedPartition;
-import io.whence.source.kafka.replica.Lanes;
+import io.whence.source.kafka.replica.ReplicaFetchers;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -19,7 +19,7 @@ final class DamageRepair {
 
   private final String source;
   private final Supplier<List<FollowedPartition>> partitions;
-  private final Lanes lanes;
+  private final ReplicaFetchers lanes;
   private final KafkaEvents events;
 
   /**
@@ -31,7 +31,7 @@ final class DamageRepair {
   DamageRepair(
       String source,
       Supplier<List<FollowedPartition>> partitions,
-      Lanes lanes,
+      ReplicaFetchers lanes,
       KafkaEvents events) {
     this.source = source;
     this.partitions = partitions;

@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 
 /** Reports the {@link ExpectedDownload} once at startup, on a thread of its own. */
 record DownloadForecast(
-    String source, CleaningQuestions cluster, IndexDemand demand, KafkaOptions options) {
+    String source, CleanerQueries cluster, IndexDemand demand, KafkaOptions options) {
   private record Replica(OffsetRange indexed, long fromMs) {
     OffsetSpec start() {
       if (fromMs == IndexDemand.LOG_END) {

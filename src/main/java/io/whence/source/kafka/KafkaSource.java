@@ -14,9 +14,9 @@ import io.whence.log.preload.PreloadSource;
 import io.whence.log.segment.DelayedDeleter;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.Cancellation;
-import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
+import io.whence.model.KafkaWait;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -34,8 +34,8 @@ import io.whence.source.SourceKind;
 import io.whence.source.SourceWriter;
 import io.whence.source.TopicChange;
 import io.whence.source.TopicInfo;
-import io.whence.source.kafka.fetch.FetchLane;
 import io.whence.source.kafka.fetch.FetchLimits;
+import io.whence.source.kafka.fetch.ReplicaFetcher;
 import io.whence.source.kafka.fetch.direct.LeaderClient;
 import io.whence.source.kafka.fetch.direct.LogEndClient;
 import io.whence.source.kafka.fetch.produce.BatchProducer;
@@ -44,15 +44,15 @@ import io.whence.source.kafka.index.Backfills;
 import io.whence.source.kafka.index.IndexDemand;
 import io.whence.source.kafka.index.Indexer;
 import io.whence.source.kafka.membership.ClusterOptions;
-import io.whence.source.kafka.replica.BoundsQuestion;
 import io.whence.source.kafka.replica.CatchUp;
-import io.whence.source.kafka.replica.ClusterPartition;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.HeadProofs;
-import io.whence.source.kafka.replica.Lanes;
+import io.whence.source.kafka.replica.KafkaPartition;
 import io.whence.source.kafka.replica.LeaderBounds;
 import io.whence.source.kafka.replica.LeaderResponses;
+import io.whence.source.kafka.replica.ReplicaFetchers;
+import io.whence.source.kafka.replica.ResetOffsetLookup;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
 import io.whence.source.kafka.replica.Starts;
@@ -92,16 +92,16 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private final String name;
   private final KafkaOptions options;
-  private final ClusterAdmin admin;
-  private final ClusterReader reader;
+  private final KafkaMetadataClient admin;
+  private final KafkaRecordReader reader;
   private final LeaderClient leaders;
   private final LogEndClient logEnds;
   private final SourceTasks tasks;
-  private final Lanes lanes;
+  private final ReplicaFetchers lanes;
   private final StartOffsets configured;
   private final StartOffsets earliest;
   private final Starts starts;
-  private final ClusterTopics topics;
+  private final KafkaTopicCache topics;
   private final TopicFilter filter;
   private final TopicIdSupport topicIds;
   private final TopicRefresh refresh;
@@ -129,8 +129,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.name = name;
     this.processLock = processLock;
     this.options = options;
-    this.admin = new ClusterAdmin(options.client(), options.timing().request());
-    this.reader = new ClusterReader(name, options.client(), options.timing().request());
+    this.admin = new KafkaMetadataClient(options.client(), options.timing().request());
+    this.reader = new KafkaRecordReader(name, options.client(), options.timing().request());
     this.leaders = newLeaderClient(options);
     this.logEnds = newLogEndClient();
     this.health = new FollowingHealth(options.timing().maxStaleness(), System::nanoTime);
@@ -144,12 +144,13 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
             options.directory(), options.start(), options.limits(), options.resources().clock());
     int laneCount = processLock == null ? 0 : options.lanes();
     this.lanes =
-        new Lanes(IntStream.range(0, laneCount).mapToObj(i -> startLane("-" + i)).toList());
+        new ReplicaFetchers(
+            IntStream.range(0, laneCount).mapToObj(i -> startLane("-" + i)).toList());
     this.configured = starting(options.limits().clamp(options.start()));
     this.earliest = starting(new StartPoint.Earliest());
     this.starts = new Starts(admin, configured, lanes, tasks);
     this.topics =
-        new ClusterTopics(
+        new KafkaTopicCache(
             name, options.directory(), environment(), this::partition, starts, demand::includes);
     this.filter = new TopicFilter(name, options.topics());
     this.topicIds = new TopicIdSupport(name, topics, lanes::fetchesByName);
@@ -203,8 +204,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         options.client(), options.timing().request(), options.resources().threads());
   }
 
-  private FetchLane startLane(String suffix) {
-    return FetchLane.start(
+  private ReplicaFetcher startLane(String suffix) {
+    return ReplicaFetcher.start(
         name + suffix,
         options.client(),
         FetchLimits.configured(options.client(), options.timing().request()),
@@ -236,7 +237,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         name,
         id,
         log,
-        new BoundsQuestion(isOld ? configured : earliest, lanes),
+        new ResetOffsetLookup(isOld ? configured : earliest, lanes),
         options.timing().maxStaleness(),
         hasLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
         !hasLimit);
@@ -451,7 +452,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public RecordScan scan(
       List<RecordScan.Range> ranges, IsolationLevel isolation, Cancellation cancellation) {
-    Map<String, ClusterPartition> byTopic = new HashMap<>();
+    Map<String, KafkaPartition> byTopic = new HashMap<>();
     for (RecordScan.Range range : ranges) {
       String topic = range.partition().topic();
       byTopic.put(topic, existing(topic).identify(range.partition().partition()));
@@ -466,9 +467,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
-    ClusterPartition partition =
+    KafkaPartition partition =
         existing(range.partition().topic()).identify(range.partition().partition());
-    try (ClusterWait unused = ClusterWait.begin()) {
+    try (KafkaWait unused = KafkaWait.begin()) {
       try {
         List<StoredRecord> records =
             reader.read(range, log.endOffset(range.isolation()), cancellation);
@@ -483,8 +484,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     }
   }
 
-  private void requireSameTopics(
-      Collection<ClusterPartition> partitions, Cancellation cancellation) {
+  private void requireSameTopics(Collection<KafkaPartition> partitions, Cancellation cancellation) {
     List<String> names = partitions.stream().map(each -> each.partition().topic()).toList();
     Duration timeout = limit(cancellation);
     var ids =

@@ -52,7 +52,7 @@ final class Rebalancer {
   private @Nullable Deadline cleanUp;
 
   /** The parts of the source that a placement affects. */
-  record Parts(ClusterTopics topics, TopicRefresh refresh, Indexer indexer, IndexDemand demand) {}
+  record Parts(KafkaTopicCache topics, TopicRefresh refresh, Indexer indexer, IndexDemand demand) {}
 
   Rebalancer(String source, KafkaOptions options, ClusterOptions membership, Parts parts) {
     this.source = source;
@@ -152,7 +152,7 @@ final class Rebalancer {
   }
 
   private void update() throws IOException {
-    ClusterTopics topics = parts.topics();
+    KafkaTopicCache topics = parts.topics();
     Placement placement = cluster.placement();
     if (!placement.equals(applied)) {
       parts.demand().merge(topics.all().values(), cluster.demand());

@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
  * Combines the followed topics with the reasons why others are not served. Thread safety:
  * thread-safe.
  */
-record ServedTopics(ClusterTopics topics, TopicFilter filter, TopicRefresh refresh, Starts starts)
+record ServedTopics(KafkaTopicCache topics, TopicFilter filter, TopicRefresh refresh, Starts starts)
     implements TopicCatalog {
   @Override
   public Optional<FollowedTopic> find(String name) {
@@ -39,7 +39,7 @@ record ServedTopics(ClusterTopics topics, TopicFilter filter, TopicRefresh refre
   @Override
   public void created(String name, TopicId id, int partitionCount) {
     if (refresh.isListed() && exclusionCause(name).isEmpty()) {
-      topics.created(name, new ClusterAdmin.Topic(id, partitionCount), refresh::hasEnded);
+      topics.created(name, new KafkaMetadataClient.Topic(id, partitionCount), refresh::hasEnded);
       starts.ask();
     }
   }

@@ -14,11 +14,11 @@ final class TopicIdSupport {
   private static final Logger LOG = Logger.getLogger("io.whence");
 
   private final String source;
-  private final ClusterTopics topics;
+  private final KafkaTopicCache topics;
   private final BooleanSupplier fetchesByName;
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
-  TopicIdSupport(String source, ClusterTopics topics, BooleanSupplier fetchesByName) {
+  TopicIdSupport(String source, KafkaTopicCache topics, BooleanSupplier fetchesByName) {
     this.source = source;
     this.topics = topics;
     this.fetchesByName = fetchesByName;

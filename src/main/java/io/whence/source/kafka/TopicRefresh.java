@@ -33,7 +33,7 @@ final class TopicRefresh implements AutoCloseable {
   private final String source;
   private final KafkaOptions options;
   private final Question question;
-  private final ClusterTopics topics;
+  private final KafkaTopicCache topics;
   private final Starts starts;
   private final ForgottenTopics forgotten;
 
@@ -69,7 +69,7 @@ final class TopicRefresh implements AutoCloseable {
       String source,
       KafkaOptions options,
       Question question,
-      ClusterTopics topics,
+      KafkaTopicCache topics,
       Starts starts,
       ForgottenTopics forgotten) {
     this.source = source;
@@ -85,7 +85,7 @@ final class TopicRefresh implements AutoCloseable {
   @FunctionalInterface
   interface Question {
     /** Returns the topics, by name. */
-    Map<String, ClusterAdmin.Topic> ask()
+    Map<String, KafkaMetadataClient.Topic> ask()
         throws InterruptedException, ExecutionException, TimeoutException;
   }
 
@@ -121,7 +121,7 @@ final class TopicRefresh implements AutoCloseable {
 
   private void run() throws InterruptedException {
     try {
-      Map<String, ClusterAdmin.Topic> cluster = question.ask();
+      Map<String, KafkaMetadataClient.Topic> cluster = question.ask();
       reachable = true;
       if (!told) {
         problem = null; // It was that the cluster had not told them.
@@ -159,7 +159,7 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /** Returns what could not be deleted, and why; null if nothing. */
-  private @Nullable String deleteForgotten(Map<String, ClusterAdmin.Topic> cluster)
+  private @Nullable String deleteForgotten(Map<String, KafkaMetadataClient.Topic> cluster)
       throws InterruptedException {
     Set<TopicId> followed = new HashSet<>();
     cluster.values().forEach(topic -> followed.add(topic.id()));

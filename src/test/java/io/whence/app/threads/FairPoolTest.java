@@ -3,8 +3,8 @@ package io.whence.app.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
+import io.whence.model.KafkaWait;
 import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.util.List;
@@ -145,8 +145,8 @@ class FairPoolTest {
   }
 
   private void waitForCluster(CountDownLatch began) {
-    try (ClusterWait outer = ClusterWait.begin();
-        ClusterWait inner = ClusterWait.begin()) {
+    try (KafkaWait outer = KafkaWait.begin();
+        KafkaWait inner = KafkaWait.begin()) {
       began.countDown();
       assertThat(outer).isNotSameAs(inner);
       assertThat(gate.await(60, TimeUnit.SECONDS)).isTrue();

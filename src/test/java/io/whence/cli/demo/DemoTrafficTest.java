@@ -23,9 +23,9 @@ class DemoTrafficTest {
   @ValueSource(strings = {"2026-03-09T16:00:01Z", "2026-03-10T15:59:59Z", "2026-03-10T08:30:00Z"})
   void anyHourOfTheDay_fillsYesterdaysWindowAsPromised(Instant now) {
     Map<Integer, List<Long>> times = timesByPartition(now);
-    LocalDate day = DemoQuestions.yesterday(now);
-    ZoneId zone = ZoneId.of(DemoQuestions.ZONE);
-    long from = DemoQuestions.start(day).atZone(zone).toInstant().toEpochMilli();
+    LocalDate day = DemoQueries.yesterday(now);
+    ZoneId zone = ZoneId.of(DemoQueries.ZONE);
+    long from = DemoQueries.start(day).atZone(zone).toInstant().toEpochMilli();
 
     for (int p = 0; p < DemoTraffic.CLOSED; p++) {
       assertThat(times.get(p)).as("partition %d", p).anyMatch(t -> isIn(t, from));

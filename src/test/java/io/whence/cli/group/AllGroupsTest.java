@@ -129,7 +129,7 @@ class AllGroupsTest extends CommandFixture {
   void reset_plansEveryConsumerGroup() {
     List<String> groups = List.of("busy", "stuck");
     groups.forEach(
-        group -> server.answer(ResetAnswers.plan(group, ResetAnswers.move(0, 9, 1)).build()));
+        group -> server.answer(ResetResponses.plan(group, ResetResponses.move(0, 9, 1)).build()));
 
     assertThat(run("reset", "--all-groups", "--to-earliest", "--format", "csv")).isZero();
     assertThat(server.requests(PlanResetRequest.class))
@@ -147,7 +147,7 @@ class AllGroupsTest extends CommandFixture {
     server.answer(offsets.build());
     orders.getCommittedBuilder().setNextOffset(9);
     server.answer(offsets.build());
-    server.answer(ResetAnswers.plan("stuck", ResetAnswers.move(0, 9, 1)).build());
+    server.answer(ResetResponses.plan("stuck", ResetResponses.move(0, 9, 1)).build());
 
     assertThat(run("reset --all-groups --topic orders,other --to-earliest --dry-run".split(" ")))
         .isZero();

@@ -61,9 +61,9 @@ class GroupOutputTest extends CommandFixture {
   void uncountedPlan_showsUpperBoundAndFits(int width) {
     System.setProperty("whence.columns", "" + width);
     server.answer(
-        ResetAnswers.plan(
+        ResetResponses.plan(
                 "billing",
-                ResetAnswers.move(0, 9_000_000_000L, 42)
+                ResetResponses.move(0, 9_000_000_000L, 42)
                     .setTopic("payments.settlement.events.v2")
                     .setRecordsSkipped(0)
                     .setRecord(RecordInfo.newBuilder().setTimestampMs(1))

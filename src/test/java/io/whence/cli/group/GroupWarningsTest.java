@@ -1,8 +1,8 @@
 package io.whence.cli.group;
 
-import static io.whence.cli.group.ResetAnswers.move;
-import static io.whence.cli.group.ResetAnswers.plan;
-import static io.whence.cli.group.ResetAnswers.reset;
+import static io.whence.cli.group.ResetResponses.move;
+import static io.whence.cli.group.ResetResponses.plan;
+import static io.whence.cli.group.ResetResponses.reset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.cli.CommandFixture;

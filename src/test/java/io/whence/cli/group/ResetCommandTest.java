@@ -1,10 +1,10 @@
 package io.whence.cli.group;
 
-import static io.whence.cli.group.ResetAnswers.applied;
-import static io.whence.cli.group.ResetAnswers.fallback;
-import static io.whence.cli.group.ResetAnswers.move;
-import static io.whence.cli.group.ResetAnswers.plan;
-import static io.whence.cli.group.ResetAnswers.reset;
+import static io.whence.cli.group.ResetResponses.applied;
+import static io.whence.cli.group.ResetResponses.fallback;
+import static io.whence.cli.group.ResetResponses.move;
+import static io.whence.cli.group.ResetResponses.plan;
+import static io.whence.cli.group.ResetResponses.reset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;

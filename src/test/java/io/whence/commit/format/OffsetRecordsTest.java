@@ -135,7 +135,7 @@ class OffsetRecordsTest {
             9,
             WhenceException.of(ErrorReason.REGRESSION, "back", "topic", "t", "offset", 3)));
     results.add(new CommitResult(CommitOutcome.NOT_APPLIED, 5, 5, null));
-    AnsweredRequest read = AnsweredRequest.parse(new AnsweredRequest(-42, results).toBytes());
+    StoredResponse read = StoredResponse.parse(new StoredResponse(-42, results).toBytes());
     assertThat(read.fingerprint()).isEqualTo(-42);
     assertThat(read.results().get(0)).isEqualTo(results.get(0));
     assertThat(read.results().get(2)).isEqualTo(results.get(2));

@@ -36,7 +36,7 @@ public record OffsetsFuzzTarget(Path scratch) implements FuzzTarget {
     seeds.add(
         encode(
             OffsetsKey.request(new byte[] {'g'}, "id"),
-            new AnsweredRequest(1, List.of(result)).toBytes()));
+            new StoredResponse(1, List.of(result)).toBytes()));
     try (Stream<Path> files =
         Files.walk(Fixtures.unpack("consumer-offsets", scratch.resolve("broker")))) {
       for (Path log :
@@ -82,7 +82,7 @@ public record OffsetsFuzzTarget(Path scratch) implements FuzzTarget {
     try {
       OffsetsKey parsed = OffsetsKey.parse(key);
       if (parsed instanceof OffsetsKey.Request) {
-        AnsweredRequest.parse(value);
+        StoredResponse.parse(value);
       }
       OffsetsFold fold = new OffsetsFold();
       fold.add(0, parsed, value, List.of(new SourceRecord.Header(ChangeNote.HEADER, note)));

@@ -1,8 +1,8 @@
 package io.whence.commit.kafka;
 
-import static io.whence.commit.kafka.GroupCluster.await;
-import static io.whence.commit.kafka.GroupCluster.commit;
-import static io.whence.commit.kafka.GroupCluster.committed;
+import static io.whence.commit.kafka.GroupBroker.await;
+import static io.whence.commit.kafka.GroupBroker.commit;
+import static io.whence.commit.kafka.GroupBroker.committed;
 import static io.whence.commit.kafka.Writes.anywhere;
 import static io.whence.commit.kafka.Writes.named;
 import static io.whence.commit.kafka.Writes.request;
@@ -72,12 +72,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterCommitsIT {
   private static final String STATE = "__whence-state-test";
 
-  private static GroupCluster kafka;
+  private static GroupBroker kafka;
   private static KafkaGroupOffsets owner;
 
   @BeforeAll
   static void start() {
-    kafka = GroupCluster.start(Map.of());
+    kafka = GroupBroker.start(Map.of());
     owner = node(null);
     commit(owner, request("first", write(0, 1)));
   }
@@ -164,7 +164,7 @@ class ClusterCommitsIT {
   void retryQueuedBehindItsOriginal_isReplayed() {
     CommitRequest request = named(request("queued", swap(0, Expected.NOTHING, 1)), "r");
 
-    assertThat(GroupCluster.enqueueTogether(owner, request, request))
+    assertThat(GroupBroker.enqueueTogether(owner, request, request))
         .allMatch(reply -> reply.results().get(0).isApplied())
         .map(CommitReply::replayed)
         .containsExactly(false, true);

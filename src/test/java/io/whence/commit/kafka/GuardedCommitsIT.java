@@ -1,8 +1,8 @@
 package io.whence.commit.kafka;
 
-import static io.whence.commit.kafka.GroupCluster.await;
-import static io.whence.commit.kafka.GroupCluster.commit;
-import static io.whence.commit.kafka.GroupCluster.committed;
+import static io.whence.commit.kafka.GroupBroker.await;
+import static io.whence.commit.kafka.GroupBroker.commit;
+import static io.whence.commit.kafka.GroupBroker.committed;
 import static io.whence.commit.kafka.Writes.TOPIC;
 import static io.whence.commit.kafka.Writes.anywhere;
 import static io.whence.commit.kafka.Writes.atomic;
@@ -54,12 +54,12 @@ class GuardedCommitsIT {
 
   private static final TopicPartition P0 = new TopicPartition(TOPIC, 0);
 
-  private static GroupCluster cluster;
+  private static GroupBroker cluster;
   private final ExecutorService threads = Executors.newFixedThreadPool(4);
 
   @BeforeAll
   static void start() {
-    cluster = GroupCluster.start(Map.of("offset.metadata.max.bytes", "100"));
+    cluster = GroupBroker.start(Map.of("offset.metadata.max.bytes", "100"));
   }
 
   @AfterEach
@@ -90,7 +90,7 @@ class GuardedCommitsIT {
 
     KafkaGroupOffsets after = cluster.open();
     long sum = 0;
-    for (int i = 0; i < GroupCluster.PARTITIONS; i++) {
+    for (int i = 0; i < GroupBroker.PARTITIONS; i++) {
       long made = first.made[i] + second.made[i];
       assertThat(committed(after, "counter", i))
           .as("partition %d, seed %d", i, seed)
@@ -102,18 +102,18 @@ class GuardedCommitsIT {
 
   /** What one server has counted, by partition. Thread safety: single-writer. */
   private static final class Tally {
-    private final long[] made = new long[GroupCluster.PARTITIONS];
+    private final long[] made = new long[GroupBroker.PARTITIONS];
 
     /** Those of which the cluster didn't say; rare. */
-    private final long[] untold = new long[GroupCluster.PARTITIONS];
+    private final long[] untold = new long[GroupBroker.PARTITIONS];
   }
 
   /** Increments two partitions at a time, all or nothing. */
   private static Tally count(KafkaGroupOffsets offsets, Random random) {
     Tally tally = new Tally();
     for (int done = 0; done < INCREMENTS; ) {
-      int first = random.nextInt(GroupCluster.PARTITIONS);
-      int second = (first + 1) % GroupCluster.PARTITIONS;
+      int first = random.nextInt(GroupBroker.PARTITIONS);
+      int second = (first + 1) % GroupBroker.PARTITIONS;
       CommitRequest increment =
           atomic(request("counter", increment(offsets, first), increment(offsets, second)));
       try {
@@ -212,7 +212,7 @@ class GuardedCommitsIT {
       stranger.initTransactions();
       stranger.beginTransaction();
       stranger.sendOffsetsToTransaction(
-          Map.of(P0, new OffsetAndMetadata(8)), GroupCluster.nonMember("open"));
+          Map.of(P0, new OffsetAndMetadata(8)), GroupBroker.nonMember("open"));
 
       assertThat(committed(offsets, "open", 0)).isEqualTo(3);
       assertThatThrownBy(
@@ -244,7 +244,7 @@ class GuardedCommitsIT {
     var dead = cluster.producerOfEarlierRelease("dead");
     dead.beginTransaction();
     dead.sendOffsetsToTransaction(
-        Map.of(P0, new OffsetAndMetadata(9)), GroupCluster.nonMember("dead"));
+        Map.of(P0, new OffsetAndMetadata(9)), GroupBroker.nonMember("dead"));
 
     CommitResult result = commit(offsets, request("dead", write(0, 4))).get(0);
 
@@ -261,7 +261,7 @@ class GuardedCommitsIT {
     int epoch = cluster.producerEpoch("queued");
 
     List<CommitReply> replies =
-        GroupCluster.enqueueTogether(
+        GroupBroker.enqueueTogether(
             offsets,
             request("queued", swap(0, new Expected.Offset(1), 2)),
             request("queued", swap(0, new Expected.Offset(1), 3)),
@@ -287,7 +287,7 @@ class GuardedCommitsIT {
         Writes.entry(write(0, 0).partition(), 3, -1, "m".repeat(101), Expected.ANYTHING, false);
 
     List<CommitReply> replies =
-        GroupCluster.enqueueTogether(
+        GroupBroker.enqueueTogether(
             offsets,
             request("large", write(0, 2)),
             request("large", large, write(1, 3)),

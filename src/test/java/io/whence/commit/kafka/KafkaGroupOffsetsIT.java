@@ -1,8 +1,8 @@
 package io.whence.commit.kafka;
 
-import static io.whence.commit.kafka.GroupCluster.await;
-import static io.whence.commit.kafka.GroupCluster.commit;
-import static io.whence.commit.kafka.GroupCluster.committed;
+import static io.whence.commit.kafka.GroupBroker.await;
+import static io.whence.commit.kafka.GroupBroker.commit;
+import static io.whence.commit.kafka.GroupBroker.committed;
 import static io.whence.commit.kafka.Writes.TOPIC;
 import static io.whence.commit.kafka.Writes.anywhere;
 import static io.whence.commit.kafka.Writes.atomic;
@@ -59,13 +59,13 @@ class KafkaGroupOffsetsIT {
   private static final TopicPartition P0 = new TopicPartition(TOPIC, 0);
   private static final TopicPartition P1 = new TopicPartition(TOPIC, 1);
 
-  private static GroupCluster cluster;
+  private static GroupBroker cluster;
   private static KafkaGroupOffsets offsets;
 
   @BeforeAll
   static void start() {
     cluster =
-        GroupCluster.start(
+        GroupBroker.start(
             Map.of(
                 "group.streams.initial.rebalance.delay.ms",
                 "0",
@@ -282,7 +282,7 @@ class KafkaGroupOffsetsIT {
           .until(
               () -> {
                 consumer.poll(Duration.ofMillis(100));
-                return consumer.assignment().size() == GroupCluster.PARTITIONS;
+                return consumer.assignment().size() == GroupBroker.PARTITIONS;
               });
 
       assertOneStableMember(

@@ -1,8 +1,8 @@
 package io.whence.commit.kafka;
 
-import static io.whence.commit.kafka.GroupCluster.await;
-import static io.whence.commit.kafka.GroupCluster.commit;
-import static io.whence.commit.kafka.GroupCluster.committed;
+import static io.whence.commit.kafka.GroupBroker.await;
+import static io.whence.commit.kafka.GroupBroker.commit;
+import static io.whence.commit.kafka.GroupBroker.committed;
 import static io.whence.commit.kafka.Writes.anywhere;
 import static io.whence.commit.kafka.Writes.named;
 import static io.whence.commit.kafka.Writes.request;
@@ -38,7 +38,7 @@ class KafkaGroupOutageIT {
 
   @Test
   void brokerAway_answersInTimeAndHeals() {
-    try (GroupCluster cluster = GroupCluster.start(Map.of())) {
+    try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       KafkaGroupOffsets offsets = cluster.open(TIME_OUT, "whence-");
       commit(cluster.open(), request("g", write(0, 3)));
       // A broker of Kafka 4.4 that is killed before it has written the end of a transaction, and is
@@ -72,7 +72,7 @@ class KafkaGroupOutageIT {
   /** Judged is right before it is written. */
   @Test
   void brokerThatHangsWhenACommitIsJudged_leavesOpenOnlyWhatItMayHaveMade() {
-    try (GroupCluster cluster = GroupCluster.start(Map.of())) {
+    try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       AtomicBoolean hangs = new AtomicBoolean();
       InstantSource clock =
           () -> {
@@ -109,7 +109,7 @@ class KafkaGroupOutageIT {
 
   @Test
   void brokerThatHangsWhileAHistoryIsRead_endsTheRead() {
-    try (GroupCluster cluster = GroupCluster.start(Map.of())) {
+    try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       // A batch an answer, so that there is a middle.
       KafkaGroupOffsets offsets =
           cluster.open(TIME_OUT, "whence-", Map.of("max.partition.fetch.bytes", 1));
@@ -142,7 +142,7 @@ class KafkaGroupOutageIT {
 
   @Test
   void whatNobodyWaitsForAtItsTurn_isNotBegun() {
-    try (GroupCluster cluster = GroupCluster.start(Map.of())) {
+    try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       KafkaGroupOffsets offsets = cluster.open();
       Cancellation gone =
           () -> {
@@ -172,7 +172,7 @@ class KafkaGroupOutageIT {
 
   @Test
   void close_refusesWhatComesThen() {
-    try (GroupCluster cluster = GroupCluster.start(Map.of())) {
+    try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       KafkaGroupOffsets offsets = cluster.open();
       offsets.close();
       assertThatThrownBy(() -> offsets.commit(request("g", write(0, 1)), Cancellation.NONE))

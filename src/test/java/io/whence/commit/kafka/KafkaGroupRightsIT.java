@@ -1,8 +1,8 @@
 package io.whence.commit.kafka;
 
-import static io.whence.commit.kafka.GroupCluster.await;
-import static io.whence.commit.kafka.GroupCluster.commit;
-import static io.whence.commit.kafka.GroupCluster.committed;
+import static io.whence.commit.kafka.GroupBroker.await;
+import static io.whence.commit.kafka.GroupBroker.commit;
+import static io.whence.commit.kafka.GroupBroker.committed;
 import static io.whence.commit.kafka.Writes.anywhere;
 import static io.whence.commit.kafka.Writes.inTopic;
 import static io.whence.commit.kafka.Writes.request;
@@ -45,12 +45,12 @@ class KafkaGroupRightsIT {
   private static final String CLOSED_GROUP = "secret";
   private static final String CLOSED_PREFIX = "forbidden-";
 
-  private static GroupCluster cluster;
+  private static GroupBroker cluster;
 
   @BeforeAll
   static void start() throws Exception {
     cluster =
-        GroupCluster.start(
+        GroupBroker.start(
             Map.of(
                 "authorizer.class.name",
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -86,7 +86,7 @@ class KafkaGroupRightsIT {
 
   @Test
   void noTransactions_commitsByReadingAndWritingAndSaysSo() {
-    KafkaGroupOffsets offsets = cluster.open(GroupCluster.TIME_OUT, CLOSED_PREFIX);
+    KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIME_OUT, CLOSED_PREFIX);
     assertThat(offsets.warnings()).isEmpty();
 
     assertThat(commit(offsets, request("plain", write(0, 5))).get(0).outcome())
@@ -104,7 +104,7 @@ class KafkaGroupRightsIT {
 
   @Test
   void transactionsNotWanted_guardsHoldAndOnlyCallersAreWarned() {
-    KafkaGroupOffsets offsets = cluster.open(GroupCluster.TIME_OUT, "");
+    KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIME_OUT, "");
     commit(offsets, request("unwanted", write(0, 5)));
     CommitResult refused = commit(offsets, request("unwanted", write(0, 4))).get(0);
     assertThat(refused.failure().orElseThrow().reason()).isEqualTo(ErrorReason.REGRESSION);

@@ -1,7 +1,7 @@
 package io.whence.commit.kafka;
 
-import static io.whence.commit.kafka.GroupCluster.await;
-import static io.whence.commit.kafka.GroupCluster.commit;
+import static io.whence.commit.kafka.GroupBroker.await;
+import static io.whence.commit.kafka.GroupBroker.commit;
 import static io.whence.commit.kafka.Writes.TOPIC;
 import static io.whence.commit.kafka.Writes.anywhere;
 import static io.whence.commit.kafka.Writes.request;
@@ -23,12 +23,12 @@ class OffsetsHistoryIT {
   private static final TopicPartition P0 = new TopicPartition(TOPIC, 0);
   private static final TopicPartition P1 = new TopicPartition(TOPIC, 1);
 
-  private static GroupCluster cluster;
+  private static GroupBroker cluster;
   private static KafkaGroupOffsets offsets;
 
   @BeforeAll
   static void start() {
-    cluster = GroupCluster.start(Map.of("offsets.topic.num.partitions", "7"));
+    cluster = GroupBroker.start(Map.of("offsets.topic.num.partitions", "7"));
     offsets = cluster.open();
   }
 

@@ -19,7 +19,7 @@ final class OffsetsLog {
   private OffsetsLog() {}
 
   /** Returns the committed offsets, oldest first; those of transactions that failed are not in. */
-  static List<Long> read(GroupCluster cluster, String group, TopicPartition partition) {
+  static List<Long> read(GroupBroker cluster, String group, TopicPartition partition) {
     List<Long> offsets = new ArrayList<>();
     try (KafkaConsumer<byte[], byte[]> consumer =
         cluster.consumer("log-reader", Map.of("isolation.level", "read_committed"))) {

@@ -19,7 +19,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
-import io.whence.testkit.ExactAnswers;
+import io.whence.testkit.ExactResults;
 import io.whence.testkit.OracleRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -239,7 +239,7 @@ public final class OwnedLog implements AutoCloseable {
   }
 
   public static void assertExact(LogSnapshot snapshot, List<OracleRecord> records) {
-    ExactAnswers.assertExact(snapshot, records, new Random(1));
+    ExactResults.assertExact(snapshot, records, new Random(1));
     List<OracleRecord> visible =
         records.stream().filter(r -> r.offset() >= snapshot.logStartOffset()).toList();
     assertThat(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.whence.grpc.GrpcCalls;
-import io.whence.grpc.KeptAnswers;
+import io.whence.grpc.RecordedResponses;
 import io.whence.service.lookup.TimestampLookupFixture;
 import io.whence.service.lookup.Workspace;
 import io.whence.v1.ResolveTimestampRequest;
@@ -41,29 +41,29 @@ class LoopQueueTest extends TimestampLookupFixture {
     ask(greedy, "files", 2 * LoopQueue.MAX_AT_WORKERS);
     loop.runTurns();
 
-    List<KeptAnswers> ofOther = ask(modest, "memory", 2);
-    List<KeptAnswers> ofSame = ask(greedy, "memory", 2);
+    List<RecordedResponses> ofOther = ask(modest, "memory", 2);
+    List<RecordedResponses> ofSame = ask(greedy, "memory", 2);
     loop.runTurns();
 
-    assertThat(ofOther).extracting(KeptAnswers::status).containsOnly("OK");
-    assertThat(ofSame).extracting(KeptAnswers::status).containsOnly("OK");
+    assertThat(ofOther).extracting(RecordedResponses::status).containsOnly("OK");
+    assertThat(ofSame).extracting(RecordedResponses::status).containsOnly("OK");
     assertThat(loop.work).isNotEmpty();
   }
 
   @Test
   void oneConnection_hasAFewAtTheWorkers_andLeavesRoomForOthers() {
-    List<KeptAnswers> first = ask(greedy, "files", 10);
+    List<RecordedResponses> first = ask(greedy, "files", 10);
     loop.runTurns();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS_OF_ONE);
 
-    List<KeptAnswers> second = ask(modest, "files", 10);
+    List<RecordedResponses> second = ask(modest, "files", 10);
     ask(new Connection(), "files", 1);
     loop.runTurns();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
 
     loop.runAll();
-    assertThat(first).extracting(KeptAnswers::status).containsOnly("OK");
-    assertThat(second).extracting(KeptAnswers::status).containsOnly("OK");
+    assertThat(first).extracting(RecordedResponses::status).containsOnly("OK");
+    assertThat(second).extracting(RecordedResponses::status).containsOnly("OK");
     assertThat(many.callsInFlight()).isZero();
   }
 
@@ -71,9 +71,9 @@ class LoopQueueTest extends TimestampLookupFixture {
   void workersThatGetFree_takeThoseThatWait_byConnectionsInTurn() {
     ask(greedy, "files", 10);
     loop.runTurns();
-    List<KeptAnswers> second = ask(modest, "files", 1);
+    List<RecordedResponses> second = ask(modest, "files", 1);
     ask(new Connection(), "files", 1);
-    List<KeptAnswers> third = ask(new Connection(), "files", 1);
+    List<RecordedResponses> third = ask(new Connection(), "files", 1);
     loop.runTurns();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
 
@@ -93,7 +93,7 @@ class LoopQueueTest extends TimestampLookupFixture {
     ask(greedy, "files", LoopQueue.MAX_AT_WORKERS_OF_ONE);
     loop.runTurns();
 
-    List<KeptAnswers> late = ask(greedy, "late files", 3);
+    List<RecordedResponses> late = ask(greedy, "late files", 3);
     loop.runTurns();
     int fromMemory = resolver.fromMemory;
     assertThat(fromMemory).isEqualTo(3 * 299);
@@ -104,7 +104,7 @@ class LoopQueueTest extends TimestampLookupFixture {
     loop.runAll();
 
     assertThat(resolver.fromMemory).isEqualTo(2 * fromMemory);
-    assertThat(late).extracting(KeptAnswers::status).containsOnly("OK");
+    assertThat(late).extracting(RecordedResponses::status).containsOnly("OK");
     answers.messages.addAll(late.get(2).messages);
     assertThat(partitions()).hasSize(300).isSorted();
     assertThat(late.get(0).messages.get(0)).isEqualTo(late.get(2).messages.get(0));
@@ -114,7 +114,7 @@ class LoopQueueTest extends TimestampLookupFixture {
   void clientThatLeavesWhileItsCallWaitsForAWorker_countsNoLonger() {
     ask(modest, "files", LoopQueue.MAX_AT_WORKERS_OF_ONE);
     try (Context.CancellableContext gone = Context.current().withCancellation()) {
-      List<KeptAnswers> left = new ArrayList<>();
+      List<RecordedResponses> left = new ArrayList<>();
       gone.run(() -> left.addAll(ask(modest, "files", 5)));
       loop.runTurns();
       assertThat(many.callsInFlight()).isEqualTo(7);
@@ -123,7 +123,7 @@ class LoopQueueTest extends TimestampLookupFixture {
       loop.runTurns();
 
       assertThat(many.callsInFlight()).isEqualTo(2);
-      assertThat(left).extracting(KeptAnswers::status).containsOnly("DEADLINE_EXCEEDED");
+      assertThat(left).extracting(RecordedResponses::status).containsOnly("DEADLINE_EXCEEDED");
     }
     assertThat(loop.timers).hasSize(2);
     loop.runAll();
@@ -136,7 +136,7 @@ class LoopQueueTest extends TimestampLookupFixture {
   void clientThatLeavesWhileItsCallWaitsForTheLoop_countsNoLonger() {
     resolver.beforeMemory(() -> loop.nanos += 10_000);
     ask(greedy, "memory", 1);
-    List<KeptAnswers> left = new ArrayList<>();
+    List<RecordedResponses> left = new ArrayList<>();
     try (Context.CancellableContext gone = Context.current().withCancellation()) {
       gone.run(() -> left.addAll(ask(greedy, "memory", 5)));
       loop.turns.remove().run();
@@ -148,7 +148,7 @@ class LoopQueueTest extends TimestampLookupFixture {
     }
 
     assertThat(many.callsInFlight()).isEqualTo(1);
-    assertThat(left).extracting(KeptAnswers::status).containsOnly("DEADLINE_EXCEEDED");
+    assertThat(left).extracting(RecordedResponses::status).containsOnly("DEADLINE_EXCEEDED");
     assertThat(resolver.fromMemory).isLessThan(1_000);
   }
 
@@ -169,7 +169,7 @@ class LoopQueueTest extends TimestampLookupFixture {
   @Test
   void callWhoseDeadlinePassesWhileItWaits_isTold() {
     ask(greedy, "files", LoopQueue.MAX_AT_WORKERS_OF_ONE);
-    List<KeptAnswers> waits = ask(greedy, "files", 1);
+    List<RecordedResponses> waits = ask(greedy, "files", 1);
     loop.runTurns();
     assertThat(loop.timers).hasSize(3);
 
@@ -188,12 +188,12 @@ class LoopQueueTest extends TimestampLookupFixture {
   @ValueSource(strings = {"mixed", "files"})
   void waitForAWorkerBeyondTheDeadline_isNotBegun_whetherLongOrShort(String topic) {
     loop.expectedWaitNanos = TimeUnit.SECONDS.toNanos(50);
-    List<KeptAnswers> hasTime = ask(modest, topic, 1);
+    List<RecordedResponses> hasTime = ask(modest, topic, 1);
     loop.runTurns();
     assertThat(loop.work).hasSize(1);
     loop.expectedWaitNanos = TimeUnit.SECONDS.toNanos(61);
 
-    List<KeptAnswers> refused = ask(modest, topic, 1);
+    List<RecordedResponses> refused = ask(modest, topic, 1);
     loop.runTurns();
 
     assertThat(loop.work).hasSize(1);
@@ -208,16 +208,16 @@ class LoopQueueTest extends TimestampLookupFixture {
   void longWaitForAWorker_keepsNoCallFromMemory() {
     loop.expectedWaitNanos = TimeUnit.HOURS.toNanos(1);
 
-    List<KeptAnswers> asked = ask(modest, "memory", 1);
+    List<RecordedResponses> asked = ask(modest, "memory", 1);
     loop.runTurns();
 
     assertThat(asked.get(0).status()).isEqualTo("OK");
   }
 
-  private List<KeptAnswers> ask(Connection connection, String topic, int count) {
-    List<KeptAnswers> asked = new ArrayList<>();
+  private List<RecordedResponses> ask(Connection connection, String topic, int count) {
+    List<RecordedResponses> asked = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      KeptAnswers answer = new KeptAnswers();
+      RecordedResponses answer = new RecordedResponses();
       asked.add(answer);
       ResolveTimestampRequest request = request(query(topic));
       Context.current()

@@ -76,7 +76,7 @@ class UnindexedGroupsTest {
             true,
             target,
             IsolationLevel.READ_COMMITTED);
-    return PlanAnswers.planned(
+    return PlanProtos.planned(
         new ResetPlanner(CLOCK)
             .plan(
                 request,

@@ -14,7 +14,7 @@ import io.whence.model.TimeWindow;
 import io.whence.model.TimestampType;
 import io.whence.model.WindowResolution;
 import io.whence.resolve.PartitionResolver;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.resolve.SearchBatch;
 import java.util.HashSet;
 import java.util.Set;
@@ -51,7 +51,7 @@ public final class CountingResolver implements PartitionResolver {
 
   @Override
   public boolean resolveFromMemory(
-      LogSnapshot log, Position position, IsolationLevel isolation, PositionAnswer answer) {
+      LogSnapshot log, Position position, IsolationLevel isolation, PositionResult answer) {
     if (!onDisk.isEmpty() && onDisk.contains(log)) {
       return false;
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.whence.grpc.GrpcCalls;
-import io.whence.grpc.KeptAnswers;
+import io.whence.grpc.RecordedResponses;
 import io.whence.log.LogSnapshot;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
@@ -80,7 +80,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
         .build();
   }
 
-  private void send(KeptAnswers client, TimestampQuery... queries) {
+  private void send(RecordedResponses client, TimestampQuery... queries) {
     ResolveTimestampRequest request = request(queries);
     GrpcCalls.sliced(
         many, client, scope -> new TimestampLookup(new LogResolver(), request, scope, workspaces));
@@ -170,7 +170,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
   void callsBeyondTheWaitingBudget_moveToWorkers_andGetTheSameResponse() {
     Context connection =
         Context.current().withValue(GrpcCalls.CALLER, new Caller(null, new Connection()));
-    List<KeptAnswers> clients = Stream.generate(KeptAnswers::new).limit(40).toList();
+    List<RecordedResponses> clients = Stream.generate(RecordedResponses::new).limit(40).toList();
     clients.forEach(client -> connection.run(() -> send(client, atOrBefore("wide"))));
 
     assertThat(logs.confirmations).as("the other calls have not contacted a leader").isEqualTo(17);
@@ -179,7 +179,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
     assertThat(clients).filteredOn(client -> client.completed).hasSize(17);
     loop.runAll();
 
-    assertThat(clients).extracting(KeptAnswers::status).containsOnly("OK");
+    assertThat(clients).extracting(RecordedResponses::status).containsOnly("OK");
     assertThat(clients)
         .extracting(client -> client.messages.get(0))
         .containsOnly(clients.get(0).messages.get(0));
@@ -209,7 +209,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
     logs.put("growing", 2, partition -> growing.remove(0));
 
     send(answers, query("growing", new int[40]));
-    KeptAnswers twoQueries = new KeptAnswers();
+    RecordedResponses twoQueries = new RecordedResponses();
     send(twoQueries, query("growing"), query("growing"));
 
     assertThat(endOffsets(0)).hasSize(40).containsOnly(endOffsets(0).get(0));

@@ -3,7 +3,7 @@ package io.whence.service.lookup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.grpc.GrpcCalls;
-import io.whence.grpc.KeptAnswers;
+import io.whence.grpc.RecordedResponses;
 import io.whence.log.LogSnapshot;
 import io.whence.log.TestLogs;
 import io.whence.resolve.LogResolver;
@@ -103,7 +103,7 @@ class RowBatchTest extends TimestampLookupFixture {
             .setIsolationLevel(isolation)
             .setAllowUnusualTime(true)
             .build();
-    KeptAnswers call = new KeptAnswers();
+    RecordedResponses call = new RecordedResponses();
     GrpcCalls.sliced(
         many, call, scope -> new TimestampLookup(new LogResolver(), request, scope, workspaces));
     loop.runAll();

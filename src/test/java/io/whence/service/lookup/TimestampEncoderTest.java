@@ -13,7 +13,7 @@ import io.whence.model.RecordStamp;
 import io.whence.model.Resolution;
 import io.whence.model.TimestampType;
 import io.whence.model.WhenceException;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.service.call.CallErrors;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.request.Target;
@@ -54,7 +54,7 @@ class TimestampEncoderTest {
   private final TimestampEncoder encoder = new TimestampEncoder();
   private final TimestampResults rows = new TimestampResults();
   private long stalenessMs;
-  private final PositionAnswer answer = new PositionAnswer();
+  private final PositionResult answer = new PositionResult();
 
   @Test
   void anyAnswers_bytesOfTheGeneratedClasses() throws IOException {
@@ -85,7 +85,7 @@ class TimestampEncoderTest {
         new Target(PositionKind.POSITION_KIND_AT_OR_AFTER, new Position.AtOrAfter(5), 5, true);
     Resolution resolution = found(7);
     answer.set(resolution);
-    TimestampAnswers oracle = new TimestampAnswers(3, 4);
+    TimestampProtos oracle = new TimestampProtos(3, 4);
     TimestampQueryResult.Builder result =
         TimestampQueryResult.newBuilder()
             .setTopic("t")
@@ -140,7 +140,7 @@ class TimestampEncoderTest {
         ResolveTimestampResponse.parseFrom(bytes(encoder.response()));
     assertThat(response.getResults(0).getAnswers(0).getSerializedSize()).isLessThan(128);
     assertThat(response.getResults(0).getAnswers(0))
-        .isEqualTo(new TimestampAnswers(0, -1).answer(-1, target, resolution));
+        .isEqualTo(new TimestampProtos(0, -1).answer(-1, target, resolution));
   }
 
   @Test
@@ -172,8 +172,8 @@ class TimestampEncoderTest {
   private TimestampAnswer storeAny(Random random, int row, Target target) {
     Resolution resolution = resolution(random);
     TimestampAnswer message =
-        new TimestampAnswers(3, number(random)).answer((int) number(random), target, resolution);
-    rows.set(row, TimestampAnswers.failed(0, error(random))); // A later pass overwrites rows.
+        new TimestampProtos(3, number(random)).answer((int) number(random), target, resolution);
+    rows.set(row, TimestampProtos.failed(0, error(random))); // A later pass overwrites rows.
     if (random.nextInt(4) > 0) {
       answer.set(resolution);
       rows.set(row, message.getPartition(), answer, message.getStalenessMs());
@@ -181,7 +181,7 @@ class TimestampEncoderTest {
     }
     message =
         random.nextBoolean()
-            ? TimestampAnswers.failed(row, error(random))
+            ? TimestampProtos.failed(row, error(random))
             : message.toBuilder()
                 .setBounded(BoundedResult.newBuilder().setRemainingOffsets(row))
                 .build();
@@ -226,12 +226,12 @@ class TimestampEncoderTest {
     encoder.begin(source, serverTimeMs);
     int results = random.nextInt(5);
     for (int i = 0; i < results; i++) {
-      expected.addResults(encodeResult(random, new TimestampAnswers(serverTimeMs, stalenessMs)));
+      expected.addResults(encodeResult(random, new TimestampProtos(serverTimeMs, stalenessMs)));
     }
     return expected.build();
   }
 
-  private TimestampQueryResult encodeResult(Random random, TimestampAnswers oracle) {
+  private TimestampQueryResult encodeResult(Random random, TimestampProtos oracle) {
     int index = random.nextInt(3) * random.nextInt(1000);
     String topic = text(random);
     Target target = target(random);
@@ -264,16 +264,13 @@ class TimestampEncoderTest {
   }
 
   private void encodeAnswer(
-      Random random,
-      Target target,
-      TimestampAnswers oracle,
-      TimestampQueryResult.Builder expected) {
+      Random random, Target target, TimestampProtos oracle, TimestampQueryResult.Builder expected) {
     int partition = (int) number(random);
     if (random.nextInt(10) == 0) {
       PartitionError error = error(random);
-      rows.set(0, TimestampAnswers.failed(partition, error));
+      rows.set(0, TimestampProtos.failed(partition, error));
       encoder.answer(rows, 0, target);
-      expected.addAnswers(TimestampAnswers.failed(partition, error));
+      expected.addAnswers(TimestampProtos.failed(partition, error));
     } else {
       Resolution resolution = resolution(random);
       answer.set(resolution);

@@ -2,7 +2,7 @@ package io.whence.service.lookup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.whence.grpc.GrpcCalls;
-import io.whence.grpc.KeptAnswers;
+import io.whence.grpc.RecordedResponses;
 import io.whence.log.LogSnapshot;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
@@ -40,7 +40,7 @@ public abstract class TimestampLookupFixture {
 
   public final SharedLogs logs = new SharedLogs();
 
-  public final KeptAnswers answers = new KeptAnswers();
+  public final RecordedResponses answers = new RecordedResponses();
 
   public final Workspaces workspaces = new Workspaces();
 

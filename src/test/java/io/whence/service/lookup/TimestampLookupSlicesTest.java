@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.whence.grpc.GrpcCalls;
-import io.whence.grpc.KeptAnswers;
+import io.whence.grpc.RecordedResponses;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallLimits;
@@ -148,7 +148,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   void callsBeyondTheLimit_overloaded_evenFromMemory() {
     ask(query("mixed"));
     ask(query("mixed"));
-    KeptAnswers third = new KeptAnswers();
+    RecordedResponses third = new RecordedResponses();
 
     GrpcCalls.sliced(runner, third, scope -> call(request(query("memory", 1)), scope));
 
@@ -161,7 +161,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
     ask(query("memory"), query("gone", 1), query("mixed", 1, 2));
     loop.runTurns();
     byte[] first = answers.messages.get(0);
-    KeptAnswers second = new KeptAnswers();
+    RecordedResponses second = new RecordedResponses();
 
     GrpcCalls.sliced(
         runner,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.whence.grpc.GrpcCalls;
-import io.whence.grpc.KeptAnswers;
+import io.whence.grpc.RecordedResponses;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
 import io.whence.service.call.LoopQueue;
@@ -79,9 +79,9 @@ class TimestampLookupTest extends TimestampLookupFixture {
   @Test
   void largeCalls_oneAfterTheOther_whileSmallOnesGoOn() {
     resolver.beforeMemory(() -> loop.nanos += 1_000);
-    List<KeptAnswers> large = new ArrayList<>();
+    List<RecordedResponses> large = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
-      KeptAnswers answer = new KeptAnswers();
+      RecordedResponses answer = new RecordedResponses();
       large.add(answer);
       GrpcCalls.sliced(many, answer, scope -> call(request(query("memory")), scope));
     }
@@ -94,23 +94,23 @@ class TimestampLookupTest extends TimestampLookupFixture {
       // Begun and not done is one at the most.
       assertThat(resolver.fromMemory).isBetween(done * 10_000, (done + 1) * 10_000);
       if (turn % 100 == 0) {
-        KeptAnswers small = new KeptAnswers();
+        RecordedResponses small = new RecordedResponses();
         GrpcCalls.sliced(many, small, scope -> call(request(query("memory", 1)), scope));
         assertThat(small.status()).isEqualTo("OK");
         resolver.fromMemory--;
       }
     }
     assertThat(loop.turns).isEmpty();
-    assertThat(large).extracting(KeptAnswers::status).containsOnly("OK");
+    assertThat(large).extracting(RecordedResponses::status).containsOnly("OK");
     assertThat(many.callsInFlight()).isZero();
   }
 
   @Test
   void largeCallsThatNeedFiles_fewAtATimeAtTheWorkers() {
     logs.put("files", 300, partition -> onDisk);
-    List<KeptAnswers> large = new ArrayList<>();
+    List<RecordedResponses> large = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
-      KeptAnswers answer = new KeptAnswers();
+      RecordedResponses answer = new RecordedResponses();
       large.add(answer);
       GrpcCalls.sliced(many, answer, scope -> call(request(query("files")), scope));
     }
@@ -119,7 +119,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
 
     loop.runAll();
 
-    assertThat(large).extracting(KeptAnswers::status).containsOnly("OK");
+    assertThat(large).extracting(RecordedResponses::status).containsOnly("OK");
     assertThat(many.callsInFlight()).isZero();
   }
 
@@ -127,14 +127,14 @@ class TimestampLookupTest extends TimestampLookupFixture {
   void largeCallsThatFail_makeRoomForOthers() {
     logs.put("files", 300, partition -> onDisk);
     loop.workersAreFull = true;
-    List<KeptAnswers> large = new ArrayList<>();
+    List<RecordedResponses> large = new ArrayList<>();
     for (int i = 0; i < 2 * LoopQueue.MAX_AT_WORKERS; i++) {
-      KeptAnswers answer = new KeptAnswers();
+      RecordedResponses answer = new RecordedResponses();
       large.add(answer);
       GrpcCalls.sliced(many, answer, scope -> call(request(query("files")), scope));
     }
     loop.runAll();
-    assertThat(large).extracting(KeptAnswers::status).containsOnly("RESOURCE_EXHAUSTED");
+    assertThat(large).extracting(RecordedResponses::status).containsOnly("RESOURCE_EXHAUSTED");
 
     GrpcCalls.sliced(many, answers, scope -> call(request(query("memory")), scope));
     loop.runAll();
@@ -148,9 +148,9 @@ class TimestampLookupTest extends TimestampLookupFixture {
     Caller first = new Caller(null, new Connection());
     Caller second = new Caller(null, new Connection());
     List<String> ends = new ArrayList<>();
-    List<KeptAnswers> all = new ArrayList<>();
+    List<RecordedResponses> all = new ArrayList<>();
     for (Caller caller : List.of(first, first, first, second)) {
-      KeptAnswers answer = new KeptAnswers();
+      RecordedResponses answer = new RecordedResponses();
       all.add(answer);
       Context.current()
           .withValue(GrpcCalls.CALLER, caller)

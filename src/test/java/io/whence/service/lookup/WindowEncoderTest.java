@@ -52,7 +52,7 @@ class WindowEncoderTest {
       WindowResolution window = window();
       long stalenessMs = number();
       encoder.answer(partition, window, stalenessMs);
-      result.addAnswers(WindowAnswers.answer(partition, new Bounded<>(window, null), stalenessMs));
+      result.addAnswers(WindowProtos.answer(partition, new Bounded<>(window, null), stalenessMs));
     }
     encoder.endResult();
     return result.build();

@@ -7,7 +7,7 @@ import io.whence.model.TopicPartition;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
 import io.whence.source.InternalTopic;
-import io.whence.testkit.ExactAnswers;
+import io.whence.testkit.ExactResults;
 import io.whence.testkit.KafkaRecords;
 import io.whence.testkit.KafkaTools;
 import io.whence.testkit.OracleRecord;
@@ -90,7 +90,7 @@ class CompactedDirectoryIT {
   private void assertReadAlike(EmbeddedSource source, TopicPartition partition) {
     List<OracleRecord> byKafka = KafkaRecords.read(given.resolve(partition.toString()));
     assertThat(byKafka).hasSizeGreaterThan(BATCHES / KEPT);
-    ExactAnswers.assertExact(source.snapshot(partition), byKafka, random);
+    ExactResults.assertExact(source.snapshot(partition), byKafka, random);
   }
 
   private static void dump(Path partition) throws IOException {

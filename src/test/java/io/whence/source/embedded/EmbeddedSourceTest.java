@@ -12,7 +12,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.TopicInfo;
 import io.whence.testkit.Directories;
-import io.whence.testkit.ExactAnswers;
+import io.whence.testkit.ExactResults;
 import io.whence.testkit.KillHarness;
 import io.whence.testkit.OracleRecord;
 import java.io.IOException;
@@ -54,7 +54,7 @@ class EmbeddedSourceTest {
       assertThat(source.topics()).containsExactly(made);
       assertThat(source.topic("t").config()).containsEntry("segment.bytes", "2048");
       assertThat(source.warnings()).isEmpty();
-      ExactAnswers.assertExact(
+      ExactResults.assertExact(
           source.snapshot(new TopicPartition("t", 1)),
           List.of(OracleRecord.data(0, 5), OracleRecord.data(1, 3)),
           new Random(1));
@@ -90,7 +90,7 @@ class EmbeddedSourceTest {
                   1 << 20,
                   IsolationLevel.READ_UNCOMMITTED,
                   Cancellation.NONE));
-      ExactAnswers.assertExact(
+      ExactResults.assertExact(
           before,
           List.of(OracleRecord.data(0, 1), OracleRecord.data(1, 2), OracleRecord.data(2, 3)),
           new Random(1));

@@ -12,7 +12,7 @@ import io.whence.model.WhenceException;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
 import io.whence.source.TopicInfo;
-import io.whence.testkit.ExactAnswers;
+import io.whence.testkit.ExactResults;
 import io.whence.testkit.OracleRecord;
 import io.whence.testkit.Tags;
 import java.io.IOException;
@@ -69,10 +69,10 @@ class FullDiskTest {
         try (EmbeddedSource source = dir.open(data)) {
           source.createTopic("t", 1, Map.of());
           fill(source, records);
-          ExactAnswers.assertExact(source.snapshot(T0), records, new Random(1));
+          ExactResults.assertExact(source.snapshot(T0), records, new Random(1));
         }
         try (EmbeddedSource source = dir.open(data)) {
-          ExactAnswers.assertExact(source.snapshot(T0), records, new Random(1));
+          ExactResults.assertExact(source.snapshot(T0), records, new Random(1));
         }
       }
     }
@@ -86,13 +86,13 @@ class FullDiskTest {
       try (EmbeddedSource source = dir.open(mount.resolve("data"))) {
         source.createTopic("t", 1, Map.of("segment.bytes", "200000"));
         fill(source, records);
-        ExactAnswers.assertExact(source.snapshot(T0), records, new Random(1));
+        ExactResults.assertExact(source.snapshot(T0), records, new Random(1));
         takeAll(rest);
         assertFull(() -> source.createTopic("u", 3, Map.of()));
         assertThat(source.topics()).extracting(TopicInfo::name).containsExactly("t");
         // What frees room must not need some: there is a little in reserve.
         assertThat(source.trim(T0, 1)).isEqualTo(1);
-        ExactAnswers.assertExact(source.snapshot(T0), records, new Random(2));
+        ExactResults.assertExact(source.snapshot(T0), records, new Random(2));
 
         Files.delete(rest);
         Files.delete(filler);
@@ -106,9 +106,9 @@ class FullDiskTest {
       }
       Files.delete(rest);
       try (EmbeddedSource source = dir.open(mount.resolve("data"))) {
-        ExactAnswers.assertExact(source.snapshot(T0), records, new Random(3));
+        ExactResults.assertExact(source.snapshot(T0), records, new Random(3));
         assertThat(source.trim(T0, 100)).isEqualTo(100);
-        ExactAnswers.assertExact(source.snapshot(T0), records, new Random(4));
+        ExactResults.assertExact(source.snapshot(T0), records, new Random(4));
       }
       try (EmbeddedSource source = dir.open(mount.resolve("data"))) {
         takeAll(rest);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.log.LogSnapshot;
 import io.whence.model.TopicPartition;
 import io.whence.testkit.Directories;
-import io.whence.testkit.ExactAnswers;
+import io.whence.testkit.ExactResults;
 import io.whence.testkit.KafkaRecords;
 import io.whence.testkit.KillHarness;
 import io.whence.testkit.OracleRecord;
@@ -116,7 +116,7 @@ class KillAppendsIT {
         if (acknowledged.containsKey(partition)) {
           checkAcknowledged(log, records, acknowledged.get(partition));
         }
-        ExactAnswers.assertExact(log, records, random);
+        ExactResults.assertExact(log, records, random);
       }
     } finally {
       Directories.delete(copy);

@@ -14,7 +14,7 @@ import io.whence.testkit.BrokerComparison;
 import io.whence.testkit.BrokerComparison.Cause;
 import io.whence.testkit.BrokerComparison.Difference;
 import io.whence.testkit.Directories;
-import io.whence.testkit.ExactAnswers;
+import io.whence.testkit.ExactResults;
 import io.whence.testkit.KafkaAdoption;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
@@ -213,7 +213,7 @@ class WhenceDirectoryIT {
         produceToBoth(broker, source, codec);
         TopicPartition partition = new TopicPartition("t", codec.ordinal());
         assertAlike(broker, admin, partition, source.snapshot(partition));
-        ExactAnswers.assertExact(
+        ExactResults.assertExact(
             source.snapshot(partition),
             KafkaRecords.read(broker.logDir().resolve(partition.toString())),
             random);

@@ -58,12 +58,12 @@ final class Campaign implements AutoCloseable {
   /** What is judged as one: a topic that was made again is another one. */
   private record Key(TopicId topic, TopicPartition partition) {}
 
-  private final TroubledCluster cluster;
+  private final FaultyBrokers cluster;
   private final SteadyTraffic traffic;
   private final Path directory;
   private final String lossyTopic;
-  private final SteadyQuestions questions;
-  private final SteadyQuestions liveQuestions;
+  private final SteadyQueries questions;
+  private final SteadyQueries liveQuestions;
   private final Random random;
   private final Random liveRandom;
   private final ScheduledExecutorService asker = Executors.newSingleThreadScheduledExecutor();
@@ -75,7 +75,7 @@ final class Campaign implements AutoCloseable {
   /** Held for reading by who asks, for writing while the source is opened again. */
   private final ReentrantReadWriteLock open = new ReentrantReadWriteLock(true);
 
-  private FollowedCluster followed;
+  private KafkaSourceRig followed;
   private volatile List<Long> times = List.of(0L);
   private int answers;
 
@@ -86,7 +86,7 @@ final class Campaign implements AutoCloseable {
    * @param paceMs how long it waits between two snapshots that it asks, in milliseconds
    */
   Campaign(
-      TroubledCluster cluster,
+      FaultyBrokers cluster,
       SteadyTraffic traffic,
       Path directory,
       String lossyTopic,
@@ -99,9 +99,9 @@ final class Campaign implements AutoCloseable {
     this.lossyTopic = lossyTopic;
     this.random = random;
     this.liveRandom = new Random(random.nextLong());
-    this.questions = new SteadyQuestions(random);
-    this.liveQuestions = new SteadyQuestions(liveRandom);
-    this.followed = FollowedCluster.open(directory, cluster.bootstrapServers());
+    this.questions = new SteadyQueries(random);
+    this.liveQuestions = new SteadyQueries(liveRandom);
+    this.followed = KafkaSourceRig.open(directory, cluster.bootstrapServers());
     Future<?> unused =
         asker.scheduleWithFixedDelay(this::askSomething, 0, paceMs, TimeUnit.MILLISECONDS);
   }
@@ -112,7 +112,7 @@ final class Campaign implements AutoCloseable {
     try {
       followed.close();
       meanwhile.run();
-      followed = FollowedCluster.open(directory, cluster.bootstrapServers());
+      followed = KafkaSourceRig.open(directory, cluster.bootstrapServers());
     } finally {
       open.writeLock().unlock();
     }
@@ -221,7 +221,7 @@ final class Campaign implements AutoCloseable {
   /** A time of any record, or of one near the end of this very log. */
   private long settledTime(PartitionTruth truth, LogSnapshot log) {
     long end = log.highWatermark();
-    List<OracleRecord> newest = truth.records(end - SteadyQuestions.NEAR_END, end);
+    List<OracleRecord> newest = truth.records(end - SteadyQueries.NEAR_END, end);
     return newest.isEmpty() || random.nextBoolean()
         ? someTime(log, random)
         : newest.get(random.nextInt(newest.size())).timestampMs() + random.nextInt(3) - 1;

@@ -2,7 +2,7 @@ package io.whence.source.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.source.kafka.CleaningQuestions.LeaderSize;
+import io.whence.source.kafka.CleanerQueries.LeaderSize;
 import io.whence.source.kafka.replica.Fetched;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

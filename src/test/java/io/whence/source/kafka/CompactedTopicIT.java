@@ -46,10 +46,10 @@ class CompactedTopicIT {
   @TempDir private Path directory;
   private final long seed = System.nanoTime();
   private final Random random = new Random(seed);
-  private final SnapshotQuestions questions = new SnapshotQuestions(seed, random);
+  private final SnapshotQueries questions = new SnapshotQueries(seed, random);
   private KafkaBroker broker;
   private Admin admin;
-  private FollowedCluster cluster;
+  private KafkaSourceRig cluster;
 
   @BeforeEach
   void start() throws Exception {
@@ -61,7 +61,7 @@ class CompactedTopicIT {
                 "log.cleaner.backoff.ms", "100",
                 "log.cleaner.min.cleanable.ratio", "0.01"));
     admin = broker.admin();
-    cluster = FollowedCluster.open(directory, broker.bootstrapServers());
+    cluster = KafkaSourceRig.open(directory, broker.bootstrapServers());
   }
 
   @AfterEach
@@ -80,14 +80,14 @@ class CompactedTopicIT {
     await().atMost(LIMIT).ignoreExceptions().until(() -> snapshot(0) != null);
   }
 
-  private ClusterTraffic traffic() {
-    return new ClusterTraffic(broker, Map.of(TOPIC, PARTITIONS), random);
+  private KafkaTraffic traffic() {
+    return new KafkaTraffic(broker, Map.of(TOPIC, PARTITIONS), random);
   }
 
   @Test
   void cleanedAfterItWasFollowed_answersEqualBruteForce() throws Exception {
     create("compact");
-    try (ClusterTraffic traffic = traffic()) {
+    try (KafkaTraffic traffic = traffic()) {
       for (int round = 0; round < 3; round++) {
         burst(traffic, 4);
         awaitCleaning(traffic, followed());
@@ -104,13 +104,13 @@ class CompactedTopicIT {
   @Test
   void cleanedWhileTheServerIsAway_answersEqualBruteForce() throws Exception {
     create("compact");
-    try (ClusterTraffic traffic = traffic()) {
+    try (KafkaTraffic traffic = traffic()) {
       burst(traffic, 6);
       checkAll();
       List<Set<Long>> followed = followed();
       cluster.close();
       awaitCleaning(traffic, followed);
-      cluster = FollowedCluster.open(directory, broker.bootstrapServers());
+      cluster = KafkaSourceRig.open(directory, broker.bootstrapServers());
       checkAll();
     }
   }
@@ -118,7 +118,7 @@ class CompactedTopicIT {
   @Test
   void compactedOnlyLater_andNoLonger_answersEqualBruteForce() throws Exception {
     create("delete");
-    try (ClusterTraffic traffic = traffic()) {
+    try (KafkaTraffic traffic = traffic()) {
       burst(traffic, 6);
       checkAll();
       setPolicy("compact,delete");
@@ -143,14 +143,14 @@ class CompactedTopicIT {
         .get();
   }
 
-  private void burst(ClusterTraffic traffic, int times) {
+  private void burst(KafkaTraffic traffic, int times) {
     for (int i = 0; i < times; i++) {
       traffic.burst();
     }
   }
 
   /** Until at least half of the given records are gone, however many came since. */
-  private void awaitCleaning(ClusterTraffic traffic, List<Set<Long>> before) {
+  private void awaitCleaning(KafkaTraffic traffic, List<Set<Long>> before) {
     long allowed = before.stream().mapToLong(Set::size).sum() / 2;
     await()
         .atMost(LIMIT)

@@ -14,8 +14,8 @@ import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.SourceHealth.State;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.FetchedBounds;
-import io.whence.source.kafka.replica.BoundsQuestion;
 import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.ResetOffsetLookup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +58,7 @@ class FollowingHealthTest {
               0);
       partitions.add(
           new FollowedPartition(
-              "prod", new TopicId(new UUID(1, 2)), log, new BoundsQuestion(null, null), MAX));
+              "prod", new TopicId(new UUID(1, 2)), log, new ResetOffsetLookup(null, null), MAX));
     }
   }
 

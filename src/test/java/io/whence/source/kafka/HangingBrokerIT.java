@@ -43,20 +43,20 @@ class HangingBrokerIT {
       KafkaTopics.create(admin, new NewTopic("orders", Map.of(0, List.of(3))));
       Map<String, Object> client = Map.of("bootstrap.servers", brokers.bootstrapServers());
       brokers.broker(2).pause();
-      List<ClusterAdmin> clients =
-          Stream.generate(() -> new ClusterAdmin(client, QUESTION)).limit(CLIENTS).toList();
+      List<KafkaMetadataClient> clients =
+          Stream.generate(() -> new KafkaMetadataClient(client, QUESTION)).limit(CLIENTS).toList();
       ExecutorService all = Executors.newFixedThreadPool(CLIENTS);
       try {
-        List<Future<Map<String, ClusterAdmin.Topic>>> answers =
+        List<Future<Map<String, KafkaMetadataClient.Topic>>> answers =
             clients.stream().map(one -> all.submit(() -> topicsInTheEnd(one))).toList();
-        for (Future<Map<String, ClusterAdmin.Topic>> answer : answers) {
+        for (Future<Map<String, KafkaMetadataClient.Topic>> answer : answers) {
           assertThat(answer.get()).containsOnlyKeys("orders");
         }
       } finally {
         all.shutdownNow();
-        clients.forEach(ClusterAdmin::close);
+        clients.forEach(KafkaMetadataClient::close);
       }
-      try (FollowedCluster cluster = FollowedCluster.open(directory, brokers.bootstrapServers())) {
+      try (KafkaSourceRig cluster = KafkaSourceRig.open(directory, brokers.bootstrapServers())) {
         await()
             .atMost(ALL_ANSWERED)
             .ignoreExceptions()
@@ -66,7 +66,7 @@ class HangingBrokerIT {
     }
   }
 
-  private static Map<String, ClusterAdmin.Topic> topicsInTheEnd(ClusterAdmin client) {
+  private static Map<String, KafkaMetadataClient.Topic> topicsInTheEnd(KafkaMetadataClient client) {
     KafkaOptions.Topics all = new KafkaOptions.Topics(Pattern.compile(".*"), Pattern.compile(""));
     return await()
         .atMost(ALL_ANSWERED)
@@ -84,7 +84,7 @@ class HangingBrokerIT {
             "9000",
             "socket.connection.setup.timeout.ms",
             "8000");
-    AdminClientConfig client = new AdminClientConfig(ClusterAdmin.settings(given, QUESTION));
+    AdminClientConfig client = new AdminClientConfig(KafkaMetadataClient.settings(given, QUESTION));
     assertThat(client.getInt("request.timeout.ms")).isEqualTo(9_000);
     assertThat(client.getInt("default.api.timeout.ms")).isGreaterThan(9_000);
     assertThat(client.getLong("socket.connection.setup.timeout.ms")).isEqualTo(8_000);

@@ -75,7 +75,7 @@ class IndexCoverageIT {
   private final AtomicInteger refreshes = new AtomicInteger();
   private final AtomicReference<ExpectedDownload> forecast = new AtomicReference<>();
   private final List<RuntimeException> failures = new CopyOnWriteArrayList<>();
-  private FollowedCluster cluster;
+  private KafkaSourceRig cluster;
   private KafkaSource source;
 
   private final class Events implements KafkaEvents {
@@ -157,7 +157,7 @@ class IndexCoverageIT {
     Map<String, Object> client =
         Map.of("bootstrap.servers", broker.bootstrapServers(), "max.partition.fetch.bytes", 20_000);
     cluster =
-        FollowedCluster.open(
+        KafkaSourceRig.open(
             directory(), client, start, topic, Duration.ofMillis(250), limits, new Events());
     source = cluster.source();
     await().atMost(LIMIT).ignoreExceptions().until(() -> source.topics().size() == 1);
@@ -303,7 +303,7 @@ class IndexCoverageIT {
     restart(new StartPoint.Earliest(), IndexLimits.DEFAULT);
     awaitIndexFrom(0);
     assertThat(fetchedBytes.get()).isBetween(50L * VALUE_BYTES, 150L * VALUE_BYTES);
-    new SnapshotQuestions(nowMs, new Random(nowMs))
+    new SnapshotQueries(nowMs, new Random(nowMs))
         .ask(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 50);
 
     restart(new StartPoint.OnDemand(), IndexLimits.DEFAULT);
@@ -393,7 +393,7 @@ class IndexCoverageIT {
       assertThat(chunks.get(first).fetchedOffsets()).isEqualTo(10_000 - first);
       assertThat(chunks.get(first).remainingOffsets()).isEqualTo(first);
     }
-    new SnapshotQuestions(nowMs, new Random(nowMs))
+    new SnapshotQueries(nowMs, new Random(nowMs))
         .ask(source.snapshot(partition), BrokerComparison.oracle(broker, admin, partition), 20);
   }
 

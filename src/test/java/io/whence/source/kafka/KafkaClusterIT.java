@@ -43,14 +43,14 @@ class KafkaClusterIT {
   @TempDir private Path directory;
   private final long seed = Long.getLong("whence.campaign.seed", System.nanoTime());
   private final Random random = new Random(seed);
-  private TroubledCluster cluster;
+  private FaultyBrokers cluster;
   private SteadyTraffic traffic;
   private Campaign campaign;
   private int losses;
 
   @BeforeEach
   void start() throws Exception {
-    cluster = TroubledCluster.start();
+    cluster = FaultyBrokers.start();
     cluster.create(TRIMMED, 3, Map.of());
     createPayments();
     cluster.create(RETAINED, 2, Map.of("retention.bytes", "20000", "segment.ms", "3000"));

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.whence.log.LogSnapshot;
 import io.whence.model.Cancellation;
-import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
+import io.whence.model.KafkaWait;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -51,12 +51,12 @@ class KafkaSourceIT {
   @TempDir private Path directory;
   private final long seed = System.nanoTime();
   private final Random random = new Random(seed);
-  private final SnapshotQuestions questions = new SnapshotQuestions(seed, random);
+  private final SnapshotQueries questions = new SnapshotQueries(seed, random);
   private final Map<String, Integer> topics = new TreeMap<>(Map.of("orders", 3, "payments", 2));
   private final LogResolver resolver = new LogResolver();
   private KafkaBroker broker;
   private Admin admin;
-  private FollowedCluster cluster;
+  private KafkaSourceRig cluster;
 
   @BeforeEach
   void start() throws Exception {
@@ -68,7 +68,7 @@ class KafkaSourceIT {
                 "group.initial.rebalance.delay.ms", "0"));
     admin = broker.admin();
     topics.forEach((topic, partitions) -> KafkaTopics.create(admin, topic, partitions));
-    cluster = FollowedCluster.open(directory, broker.bootstrapServers());
+    cluster = KafkaSourceRig.open(directory, broker.bootstrapServers());
   }
 
   @AfterEach
@@ -84,7 +84,7 @@ class KafkaSourceIT {
 
   @Test
   void liveTopics_answersEqualBruteForce() throws Exception {
-    try (ClusterTraffic traffic = new ClusterTraffic(broker, topics, random)) {
+    try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       for (int round = 0; round < 8; round++) {
         traffic.burst();
         checkAll();
@@ -99,7 +99,7 @@ class KafkaSourceIT {
 
   @Test
   void trimmedRestartedAndGrownTopics_answersEqualBruteForce() throws Exception {
-    try (ClusterTraffic traffic = new ClusterTraffic(broker, topics, random)) {
+    try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       for (int round = 0; round < 6; round++) {
         traffic.burst();
         trim("orders", round % 3);
@@ -107,7 +107,7 @@ class KafkaSourceIT {
         if (round == 1) {
           cluster.close();
           traffic.burst();
-          cluster = FollowedCluster.open(directory, broker.bootstrapServers());
+          cluster = KafkaSourceRig.open(directory, broker.bootstrapServers());
           checkAll();
         } else if (round == 3) {
           broker.stop();
@@ -119,7 +119,7 @@ class KafkaSourceIT {
     }
     admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(5))).all().get();
     topics.put("orders", 5);
-    try (ClusterTraffic traffic = new ClusterTraffic(broker, topics, random)) {
+    try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       await().atMost(LIMIT).until(() -> cluster.source().topic("orders").partitionCount() == 5);
       traffic.burst();
       checkAll();
@@ -128,7 +128,7 @@ class KafkaSourceIT {
 
   @Test
   void recreatedTopic_neverMixesWithItsPredecessor() throws Exception {
-    try (ClusterTraffic traffic = new ClusterTraffic(broker, topics, random)) {
+    try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();
       checkAll();
       TopicId before = cluster.source().topic("payments").topicId().orElseThrow();
@@ -145,7 +145,7 @@ class KafkaSourceIT {
 
   @Test
   void brokerAway_lookupsSayWhyAndHeal() throws Exception {
-    try (ClusterTraffic traffic = new ClusterTraffic(broker, topics, random)) {
+    try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();
       checkAll();
     }
@@ -170,7 +170,7 @@ class KafkaSourceIT {
   @Test
   void readBelowTheLogStart_looksAtTheTopicWhileItStillWaits() throws Exception {
     TopicPartition partition = new TopicPartition("orders", 0);
-    try (ClusterTraffic traffic = new ClusterTraffic(broker, topics, random)) {
+    try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();
     }
     checkAll();
@@ -181,7 +181,7 @@ class KafkaSourceIT {
     ReadRange range = new ReadRange(partition, 0, 1, 1 << 20, IsolationLevel.READ_UNCOMMITTED);
     ToldOfWaits told = new ToldOfWaits();
 
-    ClusterWait.run(
+    KafkaWait.run(
         () ->
             assertThatThrownBy(() -> cluster.source().read(log, range, told))
                 .isInstanceOfSatisfying(
@@ -195,7 +195,7 @@ class KafkaSourceIT {
   }
 
   /** Counts how often work asks whether somebody waits for it. */
-  private static final class ToldOfWaits implements ClusterWait.Waiter, Cancellation {
+  private static final class ToldOfWaits implements KafkaWait.Waiter, Cancellation {
     private boolean waits;
     private int asked;
     private int askedOutside;
@@ -220,7 +220,7 @@ class KafkaSourceIT {
   @Test
   void fileDamagedUnderReaders_isFetchedAgain() throws Exception {
     TopicPartition partition = new TopicPartition("orders", 1);
-    try (ClusterTraffic traffic = new ClusterTraffic(broker, topics, random)) {
+    try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       for (int i = 0; i < 5; i++) {
         traffic.burst();
       }
@@ -232,7 +232,7 @@ class KafkaSourceIT {
         .isInstanceOfSatisfying(
             WhenceException.class,
             failure -> assertThat(failure.reason()).isEqualTo(ErrorReason.DAMAGED_LOG));
-    try (ClusterTraffic traffic = new ClusterTraffic(broker, topics, random)) {
+    try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       await()
           .atMost(LIMIT)
           .until(

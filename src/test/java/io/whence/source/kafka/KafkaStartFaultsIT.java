@@ -67,12 +67,12 @@ class KafkaStartFaultsIT {
   }
 
   private static Supplier<Resolution> ask(
-      FollowedCluster cluster, TopicPartition partition, long ms) {
+      KafkaSourceRig cluster, TopicPartition partition, long ms) {
     return ask(cluster, List.of(partition), ms).get(0);
   }
 
   private static List<Supplier<Resolution>> ask(
-      FollowedCluster cluster, List<TopicPartition> partitions, long ms) {
+      KafkaSourceRig cluster, List<TopicPartition> partitions, long ms) {
     var results =
         ViewOracle.run(
             cluster.source(),
@@ -93,7 +93,7 @@ class KafkaStartFaultsIT {
     }
   }
 
-  private static boolean isFollowed(FollowedCluster cluster, TopicPartition partition, long end) {
+  private static boolean isFollowed(KafkaSourceRig cluster, TopicPartition partition, long end) {
     try {
       return cluster.source().snapshot(partition).highWatermark() == end;
     } catch (WhenceException e) {
@@ -101,7 +101,7 @@ class KafkaStartFaultsIT {
     }
   }
 
-  private static void awaitWarning(FollowedCluster cluster, String... parts) {
+  private static void awaitWarning(KafkaSourceRig cluster, String... parts) {
     await()
         .atMost(LIMIT)
         .untilAsserted(
@@ -121,8 +121,8 @@ class KafkaStartFaultsIT {
       produce(client, "alone", 0, 1_000);
       produce(client, "alone", 1, 1_000);
       brokers.broker(2).stop();
-      try (FollowedCluster cluster =
-          FollowedCluster.open(directory, client, new StartPoint.Latest())) {
+      try (KafkaSourceRig cluster =
+          KafkaSourceRig.open(directory, client, new StartPoint.Latest())) {
         await().atMost(LIMIT).until(() -> isFollowed(cluster, there, COUNT));
         assertThat(cluster.source().snapshot(there).firstOffset()).isEqualTo(COUNT);
         awaitWarning(cluster, "alone-0", "has no leader");
@@ -146,8 +146,8 @@ class KafkaStartFaultsIT {
     try (KafkaBroker broker = KafkaBroker.start(security.brokerSettings());
         Admin admin = Admin.create(security.clientSettings(broker, "admin"))) {
       makeTopics(admin, security.clientSettings(broker, "admin"));
-      try (FollowedCluster cluster =
-          FollowedCluster.open(
+      try (KafkaSourceRig cluster =
+          KafkaSourceRig.open(
               directory.resolve("followed"),
               security.clientSettings(broker, "reader"),
               new StartPoint.Latest())) {
@@ -192,8 +192,8 @@ class KafkaStartFaultsIT {
       List<Path> logs = logsAfterAStart(followed, reader, "open", "hidden", "gone", "later");
       forbid(admin, "hidden");
       admin.deleteTopics(List.of("gone")).all().get(1, TimeUnit.MINUTES);
-      try (FollowedCluster cluster =
-          FollowedCluster.open(followed, reader, new StartPoint.Earliest())) {
+      try (KafkaSourceRig cluster =
+          KafkaSourceRig.open(followed, reader, new StartPoint.Earliest())) {
         await().atMost(LIMIT).until(() -> !Files.exists(logs.get(2)));
         forbid(admin, "open");
         admin.deleteTopics(List.of("later")).all().get(1, TimeUnit.MINUTES);
@@ -219,8 +219,8 @@ class KafkaStartFaultsIT {
   /** Follows topics once; returns where their logs are. */
   private static List<Path> logsAfterAStart(
       Path directory, Map<String, Object> client, String... topics) throws Exception {
-    try (FollowedCluster cluster =
-        FollowedCluster.open(directory, client, new StartPoint.Earliest())) {
+    try (KafkaSourceRig cluster =
+        KafkaSourceRig.open(directory, client, new StartPoint.Earliest())) {
       await()
           .atMost(LIMIT)
           .ignoreExceptions()

@@ -52,7 +52,7 @@ class KafkaStartIT {
   private KafkaBroker broker;
   private Admin admin;
   private KafkaProducer<byte[], byte[]> producer;
-  private FollowedCluster cluster;
+  private KafkaSourceRig cluster;
 
   @BeforeEach
   void start() throws Exception {
@@ -83,7 +83,7 @@ class KafkaStartIT {
 
   private void open(StartPoint start) throws IOException {
     cluster =
-        FollowedCluster.open(
+        KafkaSourceRig.open(
             directory, Map.of("bootstrap.servers", broker.bootstrapServers()), start);
   }
 
@@ -253,7 +253,7 @@ class KafkaStartIT {
   void lookupsOutsideTheIndex_equalBruteForce() throws Exception {
     Map<String, Integer> topics = Map.of("orders", PARTITIONS);
     int checked = 0;
-    try (ClusterTraffic traffic = new ClusterTraffic(broker, topics, random)) {
+    try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       for (int i = 0; i < 4; i++) {
         traffic.burst();
       }

@@ -66,7 +66,7 @@ class MembershipIT {
 
   @TempDir private Path directory;
   private final String topic = "t" + UUID.randomUUID();
-  private final Map<String, FollowedCluster> nodes = new TreeMap<>();
+  private final Map<String, KafkaSourceRig> nodes = new TreeMap<>();
   private final AtomicLong fetchedRecords = new AtomicLong();
   private final List<String> errors = new CopyOnWriteArrayList<>();
   private final List<RuntimeException> failures = new CopyOnWriteArrayList<>();
@@ -157,7 +157,7 @@ class MembershipIT {
     Map<String, Object> client = Map.of("bootstrap.servers", broker.bootstrapServers());
     nodes.put(
         name,
-        FollowedCluster.join(
+        KafkaSourceRig.join(
             directory.resolve(name), client, start, topic, limits, new Events(), options));
     return source(name);
   }

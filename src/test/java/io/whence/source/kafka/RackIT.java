@@ -52,8 +52,8 @@ class RackIT {
   void recordsComeFromTheFollower_freshnessFromTheLeader() throws Exception {
     try (KafkaCluster cluster = KafkaCluster.start(SETTINGS);
         Admin admin = cluster.admin();
-        FollowedCluster followed =
-            FollowedCluster.open(
+        KafkaSourceRig followed =
+            KafkaSourceRig.open(
                 directory,
                 Map.of("bootstrap.servers", cluster.bootstrapServers(), "client.rack", "rack-3"),
                 new StartPoint.OnDemand(),

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 final class SteadyTraffic implements AutoCloseable {
   private static final long PACE_MS = 120;
 
-  private final List<ClusterTraffic> producers = new ArrayList<>();
+  private final List<KafkaTraffic> producers = new ArrayList<>();
   private final ScheduledExecutorService scheduler;
   private final Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
   private final AtomicInteger bursts = new AtomicInteger();
@@ -40,8 +40,8 @@ final class SteadyTraffic implements AutoCloseable {
     gate.writeLock().lock();
     for (int i = 0; i < count; i++) {
       Random own = new Random(random.nextLong());
-      ClusterTraffic traffic =
-          new ClusterTraffic(
+      KafkaTraffic traffic =
+          new KafkaTraffic(
               bootstrapServers,
               topics,
               own,
@@ -52,7 +52,7 @@ final class SteadyTraffic implements AutoCloseable {
     }
   }
 
-  private void burst(ClusterTraffic traffic) {
+  private void burst(KafkaTraffic traffic) {
     gate.readLock().lock();
     try {
       traffic.burst();
@@ -97,6 +97,6 @@ final class SteadyTraffic implements AutoCloseable {
   @Override
   public void close() {
     scheduler.shutdownNow();
-    producers.forEach(ClusterTraffic::close);
+    producers.forEach(KafkaTraffic::close);
   }
 }

@@ -13,10 +13,10 @@ import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.State;
-import io.whence.source.kafka.replica.BoundsQuestion;
 import io.whence.source.kafka.replica.FakeLeaders;
 import io.whence.source.kafka.replica.FollowedPartition;
-import io.whence.source.kafka.replica.Lanes;
+import io.whence.source.kafka.replica.ReplicaFetchers;
+import io.whence.source.kafka.replica.ResetOffsetLookup;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
 import io.whence.source.kafka.replica.Starts;
@@ -54,7 +54,7 @@ class TopicRefreshTest {
 
   @TempDir private Path directory;
   private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
-  private final Lanes idle = new Lanes(List.of(FollowedCluster.idleLane()));
+  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
   private final FollowingHealth health =
       new FollowingHealth(Duration.ofSeconds(30), System::nanoTime);
   private final AtomicBoolean away = new AtomicBoolean(true);
@@ -69,7 +69,7 @@ class TopicRefreshTest {
   private final Queue<String> toldOf = new ConcurrentLinkedQueue<>();
   private final CountDownLatch mayOpen = new CountDownLatch(1);
   private final FakeLeaders leaders = new FakeLeaders();
-  private ClusterTopics topics;
+  private KafkaTopicCache topics;
   private TopicRefresh refresh;
 
   @BeforeEach
@@ -78,7 +78,7 @@ class TopicRefreshTest {
         new LogEnvironment(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
     topics =
-        new ClusterTopics("prod", directory, environment, this::slowlyOpened, idle, id -> true);
+        new KafkaTopicCache("prod", directory, environment, this::slowlyOpened, idle, id -> true);
     StartOffsets rule =
         new StartOffsets(leaders, new StartPoint.Earliest(), InstantSource.system(), LIMIT);
     refresh =
@@ -123,7 +123,7 @@ class TopicRefreshTest {
             LogMemory.usual()));
   }
 
-  private Map<String, ClusterAdmin.Topic> told() throws TimeoutException {
+  private Map<String, KafkaMetadataClient.Topic> told() throws TimeoutException {
     if (hangs.get()) {
       asking.set(true);
       disk.acquireUninterruptibly();
@@ -132,7 +132,7 @@ class TopicRefreshTest {
     if (away.get()) {
       throw new TimeoutException("nobody answers");
     }
-    return empty.get() ? Map.of() : Map.of("orders", new ClusterAdmin.Topic(ORDERS, 1));
+    return empty.get() ? Map.of() : Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 1));
   }
 
   private FollowedPartition slowlyOpened(TopicId id, FollowedLog log) {
@@ -144,7 +144,7 @@ class TopicRefreshTest {
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
-    return new FollowedPartition("prod", id, log, new BoundsQuestion(null, null), LIMIT);
+    return new FollowedPartition("prod", id, log, new ResetOffsetLookup(null, null), LIMIT);
   }
 
   private SourceHealth look() {

@@ -50,8 +50,8 @@ public final class FollowBenchmark {
   private static void measure(KafkaBroker broker, BenchTopic topic) throws Exception {
     Map<String, Reader> readers = new LinkedHashMap<>();
     readers.put("consumer", new ConsumerReader(broker.bootstrapServers()));
-    readers.put("fetcher, headers", new LaneReader(broker, false));
-    readers.put("fetcher, records", new LaneReader(broker, true));
+    readers.put("fetcher, headers", new FetcherReader(broker, false));
+    readers.put("fetcher, records", new FetcherReader(broker, true));
     readers.put("source, first start", new SourceReader(broker, false));
     readers.put("source, restart", new SourceReader(broker, true));
     Map<String, List<Long>> times = new LinkedHashMap<>();

@@ -4,9 +4,9 @@ import io.whence.log.LogSnapshot;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.resolve.LogResolver;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.source.PartitionLogs;
-import io.whence.source.kafka.FollowedCluster;
+import io.whence.source.kafka.KafkaSourceRig;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaBroker;
 import java.io.IOException;
@@ -26,8 +26,8 @@ final class LookupsWhileFollowing {
 
   static void measure(KafkaBroker broker, BenchTopic asked, BenchTopic followed) throws Exception {
     Path directory = Directories.temporary("whence-bench");
-    try (FollowedCluster cluster =
-        FollowedCluster.open(directory, broker.bootstrapServers(), asked.name())) {
+    try (KafkaSourceRig cluster =
+        KafkaSourceRig.open(directory, broker.bootstrapServers(), asked.name())) {
       SourceReader.awaitReady(cluster.source(), asked);
       PartitionLogs logs = cluster.source().logs(asked.name());
       print("warm-up", lookUp(logs));
@@ -59,7 +59,7 @@ final class LookupsWhileFollowing {
 
   private static long[] lookUp(PartitionLogs logs) {
     LogResolver resolver = new LogResolver();
-    PositionAnswer answer = new PositionAnswer();
+    PositionResult answer = new PositionResult();
     SplittableRandom random = new SplittableRandom(1);
     LogSnapshot some = logs.snapshot(0);
     resolver.resolveFromMemory(

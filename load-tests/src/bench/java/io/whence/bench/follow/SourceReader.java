@@ -1,7 +1,7 @@
 package io.whence.bench.follow;
 
-import io.whence.source.kafka.FollowedCluster;
 import io.whence.source.kafka.KafkaSource;
+import io.whence.source.kafka.KafkaSourceRig;
 import io.whence.testkit.Directories;
 import io.whence.testkit.KafkaBroker;
 import java.io.IOException;
@@ -42,8 +42,8 @@ final class SourceReader implements Reader {
 
   private long follow(BenchTopic topic, Path directory) throws IOException {
     long start = System.nanoTime();
-    try (FollowedCluster cluster =
-        FollowedCluster.open(directory, broker.bootstrapServers(), topic.name())) {
+    try (KafkaSourceRig cluster =
+        KafkaSourceRig.open(directory, broker.bootstrapServers(), topic.name())) {
       awaitReady(cluster.source(), topic);
       return System.nanoTime() - start;
     }

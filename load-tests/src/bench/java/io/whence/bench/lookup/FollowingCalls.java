@@ -306,7 +306,7 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
 
   private static void require(boolean correct, String what) {
     if (!correct) {
-      throw new WrongAnswerException("wrong result: " + what);
+      throw new WrongResultException("wrong result: " + what);
     }
   }
 

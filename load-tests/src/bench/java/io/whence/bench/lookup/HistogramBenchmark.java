@@ -17,7 +17,7 @@ import io.whence.model.WindowResolution;
 import io.whence.record.CompressionCodec;
 import io.whence.resolve.Histogram;
 import io.whence.resolve.LogResolver;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.source.LogSource;
 import io.whence.testkit.Directories;
 import io.whence.v1.GetHistogramRequest;
@@ -82,7 +82,7 @@ public final class HistogramBenchmark {
   private double inProcess(LogSource source) {
     List<LogSnapshot> logs =
         IntStream.range(0, PARTITIONS).mapToObj(source.logs(plan.topic())::snapshot).toList();
-    PositionAnswer answer = new PositionAnswer();
+    PositionResult answer = new PositionResult();
     double[] ms =
         medians(
             List.of(
@@ -107,7 +107,7 @@ public final class HistogramBenchmark {
     require(found.origin() == Origin.MEMORY, "a window read the log");
   }
 
-  private void lookups(LogSnapshot log, TimeBuckets buckets, PositionAnswer answer) {
+  private void lookups(LogSnapshot log, TimeBuckets buckets, PositionResult answer) {
     for (int bucket = 0; bucket < BUCKETS; bucket++) {
       var position = new io.whence.model.Position.AtOrAfter(buckets.endMs(bucket));
       require(

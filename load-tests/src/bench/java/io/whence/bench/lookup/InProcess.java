@@ -8,7 +8,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.resolve.LogResolver;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import java.nio.file.Path;
 import java.util.Random;
 
@@ -43,13 +43,13 @@ final class InProcess {
   }
 
   private static void check(LogPlan plan, LogSnapshot log, Position[] targets) {
-    PositionAnswer answer = new PositionAnswer();
+    PositionResult answer = new PositionResult();
     for (int i = 0; i < TARGETS; i += 64) {
       resolve(new LogResolver(), log, targets[i], answer);
       long ms = ((Position.AtOrAfter) targets[i]).targetTimestampMs();
       long expected = plan.expectedOffset(0, ms).orElseThrow();
       if (answer.offset() != expected) {
-        throw new WrongAnswerException(
+        throw new WrongResultException(
             "in process: %d instead of %d for %d".formatted(answer.offset(), expected, ms));
       }
     }
@@ -57,7 +57,7 @@ final class InProcess {
 
   private static double measure(LogSnapshot log, Position[] targets, long nanos) {
     LogResolver resolver = new LogResolver();
-    PositionAnswer answer = new PositionAnswer();
+    PositionResult answer = new PositionResult();
     long began = System.nanoTime();
     long count = 0;
     long sum = 0;
@@ -76,7 +76,7 @@ final class InProcess {
   }
 
   private static void resolve(
-      LogResolver resolver, LogSnapshot log, Position position, PositionAnswer answer) {
+      LogResolver resolver, LogSnapshot log, Position position, PositionResult answer) {
     if (!resolver.resolveFromMemory(log, position, IsolationLevel.READ_UNCOMMITTED, answer)) {
       answer.set(
           resolver.resolve(log, position, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE));

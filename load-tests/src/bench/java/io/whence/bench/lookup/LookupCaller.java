@@ -43,10 +43,10 @@ final class LookupCaller implements Caller {
     if (!checked.get(next)) {
       try {
         questions.get(next).check(client.offsets(), who);
-      } catch (WrongAnswerException e) {
+      } catch (WrongResultException e) {
         throw e;
       } catch (Exception e) {
-        throw new WrongAnswerException(who + ": cannot parse the response: " + e);
+        throw new WrongResultException(who + ": cannot parse the response: " + e);
       }
       checked.set(next);
     }

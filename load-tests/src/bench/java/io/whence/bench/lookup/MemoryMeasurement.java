@@ -93,7 +93,7 @@ record MemoryMeasurement() implements Measurement {
       timeline.firstAtOrAfter(ms, hit);
       long expected = shape.firstAtOrAfter(ms, records).orElseThrow();
       if (hit.offset() != expected) {
-        throw new WrongAnswerException(
+        throw new WrongResultException(
             "timeline of %s: %d instead of %d".formatted(shape, hit.offset(), expected));
       }
     }

@@ -70,12 +70,12 @@ record Question(LogPlan plan, int firstPartition, int partitions, long timestamp
    */
   void check(long[] offsets, String who) {
     if (offsets.length != partitions) {
-      throw new WrongAnswerException(who + ": " + offsets.length + " results for " + this);
+      throw new WrongResultException(who + ": " + offsets.length + " results for " + this);
     }
     for (int i = 0; i < partitions; i++) {
       long expected = plan.expectedOffset(firstPartition + i, timestampMs).orElseThrow();
       if (offsets[i] != expected) {
-        throw new WrongAnswerException(
+        throw new WrongResultException(
             "%s: returned %d instead of %d for %s of %s"
                 .formatted(who, offsets[i], expected, partition(i), this));
       }

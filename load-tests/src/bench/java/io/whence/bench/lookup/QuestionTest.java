@@ -58,7 +58,7 @@ class QuestionTest {
     long[] offsets = right(question);
     offsets[2]++;
     assertThatThrownBy(() -> question.check(offsets, "it"))
-        .isInstanceOf(WrongAnswerException.class)
+        .isInstanceOf(WrongResultException.class)
         .hasMessageContaining("instead of");
   }
 
@@ -66,6 +66,6 @@ class QuestionTest {
   void answer_thatIsMissing_isWrong() {
     Question question = Question.of(PLAN, 3, 1).get(0);
     assertThatThrownBy(() -> question.check(new long[2], "it"))
-        .isInstanceOf(WrongAnswerException.class);
+        .isInstanceOf(WrongResultException.class);
   }
 }

@@ -8,7 +8,7 @@ import io.whence.model.Position;
 import io.whence.model.RecordStamp;
 import io.whence.model.Resolution;
 import io.whence.model.TimestampType;
-import io.whence.resolve.PositionAnswer;
+import io.whence.resolve.PositionResult;
 import io.whence.service.request.Target;
 import io.whence.v1.PositionKind;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +44,7 @@ public class EncodeBenchmark {
 
   private final TimestampEncoder encoder = new TimestampEncoder();
   private final TimestampResults rows = new TimestampResults();
-  private final PositionAnswer answer = new PositionAnswer();
+  private final PositionResult answer = new PositionResult();
 
   /** Writes a response with 1,000 answers. */
   @Benchmark

@@ -2,9 +2,9 @@ package io.whence.commit.kafka.protocol;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.kafka.Backoff;
+import io.whence.kafka.ClientTimeouts;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.LruCache;
-import io.whence.kafka.QuestionLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -47,7 +47,7 @@ public final class ProtocolClient implements AutoCloseable {
   /** Takes producer settings. Connects on first use. */
   public ProtocolClient(Map<String, Object> settings, Duration requestTimeout) {
     config = new AbstractConfig(ProducerConfig.configDef(), settings, false);
-    attemptTimeout = QuestionLimits.attempt(requestTimeout);
+    attemptTimeout = ClientTimeouts.attempt(requestTimeout);
   }
 
   int transactionTimeoutMs() {

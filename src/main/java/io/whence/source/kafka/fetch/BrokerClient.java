@@ -58,7 +58,7 @@ public final class BrokerClient implements AutoCloseable {
   private final Metrics metrics = new Metrics();
   private final ApiVersions versions = new ApiVersions();
   private final List<Runnable> arrived = new ArrayList<>();
-  private final LaneMetadata metadata;
+  private final FetcherMetadata metadata;
   private final NetworkClient client;
   private final String rack;
 
@@ -68,7 +68,7 @@ public final class BrokerClient implements AutoCloseable {
     LogContext log = new LogContext("[" + clientId + "] ");
     List<String> bootstrap = config.getList(BOOTSTRAP_SERVERS_CONFIG);
     metadata =
-        new LaneMetadata(
+        new FetcherMetadata(
             config.getLong(RETRY_BACKOFF_MS_CONFIG),
             config.getLong(RETRY_BACKOFF_MAX_MS_CONFIG),
             config.getLong(METADATA_MAX_AGE_CONFIG),
@@ -122,7 +122,7 @@ public final class BrokerClient implements AutoCloseable {
     return new BrokerClient(config, limits, onMetadataAsked);
   }
 
-  public LaneMetadata metadata() {
+  public FetcherMetadata metadata() {
     return metadata;
   }
 
@@ -132,7 +132,7 @@ public final class BrokerClient implements AutoCloseable {
         .map(node -> versions.get(node.idString()))
         .filter(Objects::nonNull)
         .map(broker -> broker.apiVersion(ApiKeys.FETCH))
-        .anyMatch(fetch -> fetch != null && fetch.maxVersion() == FetchQuestion.MIN_VERSION);
+        .anyMatch(fetch -> fetch != null && fetch.maxVersion() == FetchRequests.MIN_VERSION);
   }
 
   /** Returns the time that all the waits here are counted in, in ms. */

@@ -1,7 +1,7 @@
 package io.whence.source.kafka.fetch;
 
 import io.whence.model.ErrorReason;
-import io.whence.source.kafka.fetch.Followed.Ticket;
+import io.whence.source.kafka.fetch.PartitionFetchState.Ticket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -30,12 +30,12 @@ final class BrokerFetches {
   private static final long CONNECTING_MS = 20;
   private static final long RACK_SUSPENSION_MS = 30_000;
 
-  private final LaneParts parts;
+  private final FetcherContext parts;
   private final BrokerClient client;
   private final FetchSessionHandler session;
   private final FetchBudget budget;
   private final FetchPacer pacer = new FetchPacer();
-  private final List<Followed> partitions = new ArrayList<>();
+  private final List<PartitionFetchState> partitions = new ArrayList<>();
   private final Map<TopicPartition, FetchedBounds> sessionBounds = new HashMap<>();
   private final Function<Node, BrokerFetches> brokers;
   private Node node;
@@ -53,7 +53,7 @@ final class BrokerFetches {
   private record Sent(Map<TopicPartition, Ticket> tickets, long nanos) {}
 
   BrokerFetches(
-      LaneParts parts, BrokerClient client, Node node, Function<Node, BrokerFetches> brokers) {
+      FetcherContext parts, BrokerClient client, Node node, Function<Node, BrokerFetches> brokers) {
     this.brokers = brokers;
     this.parts = parts;
     this.client = client;
@@ -64,11 +64,11 @@ final class BrokerFetches {
             new LogContext("[" + parts.name() + ", broker " + node.id() + "] "), node.id());
   }
 
-  void add(Followed followed) {
+  void add(PartitionFetchState followed) {
     partitions.add(followed);
   }
 
-  void remove(Followed followed) {
+  void remove(PartitionFetchState followed) {
     partitions.remove(followed);
   }
 
@@ -100,18 +100,18 @@ final class BrokerFetches {
 
   private long soonest(long nowMs) {
     long wait = FOREVER;
-    for (Followed followed : partitions) {
+    for (PartitionFetchState followed : partitions) {
       wait = Math.min(wait, dueInMs(followed, nowMs));
     }
     return wait;
   }
 
-  private long dueInMs(Followed followed, long nowMs) {
+  private long dueInMs(PartitionFetchState followed, long nowMs) {
     long pauseMs = Math.max(pacer.pauseMs(followed, nowMs), followed.pollInMs(this, nowMs));
     return Math.max(followed.fetchableIn(nowMs), pauseMs);
   }
 
-  boolean isPaused(Followed followed, long nowMs) {
+  boolean isPaused(PartitionFetchState followed, long nowMs) {
     return pacer.pauseMs(followed, nowMs) > 0;
   }
 
@@ -123,7 +123,7 @@ final class BrokerFetches {
     rackSuspendedUntilMs = nowMs + RACK_SUSPENSION_MS;
   }
 
-  private void redirect(AnswerReader.Redirect redirect, long nowMs) {
+  private void redirect(FetchResponseReader.Redirect redirect, long nowMs) {
     Node follower = client.metadata().fetch().nodeById(redirect.brokerId());
     if (follower == null || follower.id() == node.id()) {
       suspendRack(nowMs);
@@ -166,7 +166,7 @@ final class BrokerFetches {
   private void fail(ErrorReason reason, String message) {
     parts.events().brokerFailed(parts.name(), node.id(), message);
     FetchFault fault = new FetchFault(reason, message);
-    for (Followed followed : List.copyOf(partitions)) {
+    for (PartitionFetchState followed : List.copyOf(partitions)) {
       if (followed.isLedBy(this)) {
         followed.useLeader();
         followed.report(fault);
@@ -182,7 +182,7 @@ final class BrokerFetches {
     // Without a session, whoever comes first in an answer would always be the same.
     rotation = (rotation + 1) % partitions.size();
     for (int i = 0; i < partitions.size(); i++) {
-      Followed followed = partitions.get((rotation + i) % partitions.size());
+      PartitionFetchState followed = partitions.get((rotation + i) % partitions.size());
       if (dueInMs(followed, nowMs) == 0) {
         Ticket ticket = followed.ticket(this);
         tickets.put(followed.partition(), ticket);
@@ -198,7 +198,7 @@ final class BrokerFetches {
     parts.events().asked(parts.name(), node.id());
     client.send(
         node,
-        FetchQuestion.of(
+        FetchRequests.of(
                 builder.build(),
                 FetchPacer.maxBytes(tickets.values(), budget.maxBytes()),
                 waitMs(tickets))
@@ -279,7 +279,8 @@ final class BrokerFetches {
     }
     failures = 0;
     refusals = 0;
-    AnswerReader reader = new AnswerReader(name(), sessionBounds, sent.nanos(), nowMs);
+    FetchResponseReader reader =
+        new FetchResponseReader(name(), sessionBounds, sent.nanos(), nowMs);
     answer
         .responseData(session.sessionTopicNames(), version)
         .forEach(
@@ -295,7 +296,8 @@ final class BrokerFetches {
     publish(reader, answer, answeredNanos - sent.nanos(), nowMs);
   }
 
-  private void publish(AnswerReader reader, FetchResponse answer, long latencyNanos, long nowMs) {
+  private void publish(
+      FetchResponseReader reader, FetchResponse answer, long latencyNanos, long nowMs) {
     handOver(reader.deliveries()); // First: the positions have moved already.
     notBeforeMs = nowMs + parts.limits().pauseMillis(reader.bytes());
     parts
@@ -333,7 +335,7 @@ final class BrokerFetches {
     inFlight = sent;
     client.send(
         node,
-        FetchQuestion.of(session.newBuilder().build(), budget.maxBytes(), 0),
+        FetchRequests.of(session.newBuilder().build(), budget.maxBytes(), 0),
         budget.timeoutMs(),
         response -> inFlight = null);
     return false;

@@ -11,24 +11,24 @@ final class FetchPacer {
   private long resumeMs;
 
   /** Returns the milliseconds until a partition may be fetched again. */
-  long pauseMs(Followed partition, long nowMs) {
+  long pauseMs(PartitionFetchState partition, long nowMs) {
     return partition.feed().bandwidth() == Bandwidth.UNLIMITED ? 0 : Math.max(0, resumeMs - nowMs);
   }
 
   /** Caps a response at one second of the limit. */
-  static int maxBytes(Collection<Followed.Ticket> requested, int maxBytes) {
+  static int maxBytes(Collection<PartitionFetchState.Ticket> requested, int maxBytes) {
     long bytes = maxBytes;
-    for (Followed.Ticket ticket : requested) {
+    for (PartitionFetchState.Ticket ticket : requested) {
       bytes = Math.min(bytes, ticket.followed().feed().bandwidth().bytesPerSecond());
     }
     return (int) bytes;
   }
 
-  void received(Followed partition, int bytes, long nowMs) {
+  void received(PartitionFetchState partition, int bytes, long nowMs) {
     resumeMs = Math.max(resumeMs, nowMs + partition.feed().bandwidth().charge(bytes));
   }
 
-  static void throttled(Collection<Followed.Ticket> requested) {
+  static void throttled(Collection<PartitionFetchState.Ticket> requested) {
     requested.forEach(ticket -> ticket.followed().feed().bandwidth().throttled());
   }
 }

@@ -60,7 +60,7 @@ public interface PartitionFeed {
   /**
    * The position is below the start or beyond the end of the leader's log. To ask for the bounds of
    * that log and move is the feed's; when it moves later than within this call, {@link
-   * FetchLane#reposition} tells the lane.
+   * ReplicaFetcher#reposition} tells the lane.
    */
   void outOfRange();
 

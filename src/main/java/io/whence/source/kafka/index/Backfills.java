@@ -5,9 +5,9 @@ import io.whence.log.UnfollowedHead;
 import io.whence.log.follower.BackfillLog;
 import io.whence.model.WhenceException;
 import io.whence.source.IndexProgress;
-import io.whence.source.kafka.fetch.FetchLane;
+import io.whence.source.kafka.fetch.ReplicaFetcher;
 import io.whence.source.kafka.replica.FollowedPartition;
-import io.whence.source.kafka.replica.Lanes;
+import io.whence.source.kafka.replica.ReplicaFetchers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,18 +31,21 @@ public final class Backfills {
   private static final int MAX_RUNNING = 256;
 
   private final BackfillPlanner planner;
-  private final Supplier<FetchLane> fetchers;
-  private final Lanes lanes;
+  private final Supplier<ReplicaFetcher> fetchers;
+  private final ReplicaFetchers lanes;
   private final Bandwidth bandwidth;
   private final Map<FollowedPartition, Backfill> running = new ConcurrentHashMap<>();
   private final Map<FollowedPartition, BackfillRange> ranges = new ConcurrentHashMap<>();
-  private @Nullable FetchLane fetcher;
+  private @Nullable ReplicaFetcher fetcher;
 
   /**
    * {@code fetchers} starts the backfill fetcher on first use; {@code lanes} fetch the replicas.
    */
   public Backfills(
-      BackfillPlanner planner, Supplier<FetchLane> fetchers, Lanes lanes, Bandwidth bandwidth) {
+      BackfillPlanner planner,
+      Supplier<ReplicaFetcher> fetchers,
+      ReplicaFetchers lanes,
+      Bandwidth bandwidth) {
     this.planner = planner;
     this.fetchers = fetchers;
     this.lanes = lanes;
@@ -182,7 +185,7 @@ public final class Backfills {
     }
   }
 
-  private FetchLane fetcher() {
+  private ReplicaFetcher fetcher() {
     if (fetcher == null) {
       fetcher = fetchers.get();
     }

@@ -6,9 +6,9 @@ import io.whence.model.TopicId;
 import io.whence.source.IndexProgress;
 import io.whence.source.ReplicaProgress;
 import io.whence.source.kafka.fetch.FetchedBounds;
-import io.whence.source.kafka.replica.ClusterPartition;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.KafkaPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -93,7 +93,7 @@ public final class Indexer {
 
   /** Registers a watch, which counts as a query for its target time. */
   public LogWatch watch(FollowedTopic topic, int partition, long targetMs, Runnable listener) {
-    ClusterPartition id = topic.identify(partition);
+    KafkaPartition id = topic.identify(partition);
     request(topic, targetMs);
     return !topic.hosts(partition)
             && topics.owns(topic.id(), partition)

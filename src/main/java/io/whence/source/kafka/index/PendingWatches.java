@@ -2,8 +2,8 @@ package io.whence.source.kafka.index;
 
 import io.whence.log.LogWatch;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.replica.ClusterPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.KafkaPartition;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,12 +17,12 @@ final class PendingWatches {
   private final Set<Pending> pending = ConcurrentHashMap.newKeySet();
 
   private record Pending(
-      ClusterPartition id,
+      KafkaPartition id,
       long targetMs,
       Runnable listener,
       AtomicReference<@Nullable LogWatch> attached) {}
 
-  LogWatch add(ClusterPartition partition, long targetMs, Runnable listener) {
+  LogWatch add(KafkaPartition partition, long targetMs, Runnable listener) {
     Pending watch = new Pending(partition, targetMs, listener, new AtomicReference<>());
     pending.add(watch);
     return () -> {

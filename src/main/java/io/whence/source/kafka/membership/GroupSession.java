@@ -1,8 +1,8 @@
 package io.whence.source.kafka.membership;
 
+import io.whence.kafka.ClientTimeouts;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaText;
-import io.whence.kafka.QuestionLimits;
 import io.whence.model.Durations;
 import java.time.Duration;
 import java.util.HashMap;
@@ -62,7 +62,7 @@ final class GroupSession implements Runnable {
     this.listener = listener;
     int sessionMs = Math.toIntExact(sessionTimeout.toMillis());
     settings = new HashMap<>();
-    QuestionLimits.put(settings, client, sessionTimeout);
+    ClientTimeouts.put(settings, client, sessionTimeout);
     settings.putAll(client);
     settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
     settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "classic");

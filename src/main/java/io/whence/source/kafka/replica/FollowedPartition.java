@@ -36,11 +36,11 @@ public final class FollowedPartition implements PartitionFeed {
 
   private static final long REAPPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private final ClusterPartition id;
+  private final KafkaPartition id;
   private final Bandwidth catchUpLimit;
   private final boolean backlogOnly;
   private final FollowedLog log;
-  private final BoundsQuestion start;
+  private final ResetOffsetLookup start;
   private final ReplicaState state;
 
   private final Map<CompletableFuture<Void>, LeaderOffset> awaitedEnds = new ConcurrentHashMap<>();
@@ -69,7 +69,7 @@ public final class FollowedPartition implements PartitionFeed {
       String source,
       TopicId topicId,
       FollowedLog log,
-      BoundsQuestion start,
+      ResetOffsetLookup start,
       Duration maxStaleness) {
     this(source, topicId, log, start, maxStaleness, Bandwidth.UNLIMITED, false);
   }
@@ -84,11 +84,11 @@ public final class FollowedPartition implements PartitionFeed {
       String source,
       TopicId topicId,
       FollowedLog log,
-      BoundsQuestion start,
+      ResetOffsetLookup start,
       Duration maxStaleness,
       Bandwidth catchUpLimit,
       boolean backlogOnly) {
-    this.id = new ClusterPartition(source, topicId, log.partition());
+    this.id = new KafkaPartition(source, topicId, log.partition());
     this.catchUpLimit = catchUpLimit;
     this.backlogOnly = backlogOnly;
     this.log = log;
@@ -107,7 +107,7 @@ public final class FollowedPartition implements PartitionFeed {
     return id.topicId();
   }
 
-  ClusterPartition id() {
+  KafkaPartition id() {
     return id;
   }
 

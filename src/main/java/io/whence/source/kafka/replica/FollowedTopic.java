@@ -166,7 +166,7 @@ public final class FollowedTopic implements PartitionLogs {
   }
 
   /** Identifies a partition, or throws {@code UNKNOWN_PARTITION}. */
-  public ClusterPartition identify(int partition) {
+  public KafkaPartition identify(int partition) {
     if (partition >= count) {
       throw WhenceException.of(
           ErrorReason.UNKNOWN_PARTITION,
@@ -183,6 +183,6 @@ public final class FollowedTopic implements PartitionLogs {
           "partition_count",
           count);
     }
-    return new ClusterPartition(source, id, new TopicPartition(name, partition));
+    return new KafkaPartition(source, id, new TopicPartition(name, partition));
   }
 }

@@ -3,9 +3,9 @@ package io.whence.source.kafka.replica;
 import io.whence.kafka.Deadline;
 import io.whence.log.LogSnapshot;
 import io.whence.model.Cancellation;
-import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
+import io.whence.model.KafkaWait;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.source.BrokerWait;
@@ -59,7 +59,7 @@ public final class LeaderBounds implements PartitionLogs {
     if (missing.isEmpty()) {
       return topic;
     }
-    try (ClusterWait unused = ClusterWait.begin()) {
+    try (KafkaWait unused = KafkaWait.begin()) {
       var nodes =
           BrokerWait.block(
               cancellation,
@@ -114,7 +114,7 @@ public final class LeaderBounds implements PartitionLogs {
     if (!listed.contains(number)) {
       return topic.snapshot(number);
     }
-    ClusterPartition partition = topic.identify(number);
+    KafkaPartition partition = topic.identify(number);
     LeaderResponses.get(partition, "DescribeTopics", nodes.get(topic.name()));
     if (!offsets.get(0).containsKey(partition.partition())) {
       throw partition.failure(ErrorReason.LEADER_UNAVAILABLE, "has no leader; retry later");

@@ -19,8 +19,7 @@ public final class LeaderResponses {
   private LeaderResponses() {}
 
   /** Returns the response to the Kafka request named {@code api}, or throws a partition error. */
-  static <T> T get(
-      ClusterPartition partition, String api, @Nullable CompletableFuture<T> response) {
+  static <T> T get(KafkaPartition partition, String api, @Nullable CompletableFuture<T> response) {
     if (!Objects.requireNonNull(response, api).isDone()) {
       throw timedOut(partition, api);
     }
@@ -31,13 +30,13 @@ public final class LeaderResponses {
     }
   }
 
-  static WhenceException timedOut(ClusterPartition partition, String api) {
+  static WhenceException timedOut(KafkaPartition partition, String api) {
     return partition.failure(
         ErrorReason.LEADER_UNAVAILABLE,
         "received no " + api + " response in time; check the broker and retry");
   }
 
-  static WhenceException failed(ClusterPartition partition, String api, Throwable cause) {
+  static WhenceException failed(KafkaPartition partition, String api, Throwable cause) {
     if (cause instanceof TimeoutException || cause.getCause() instanceof TimeoutException) {
       return timedOut(partition, api);
     }
@@ -51,7 +50,7 @@ public final class LeaderResponses {
    * name: ids are never reused, so a match then covers those requests too.
    */
   public static void requireSameTopic(
-      ClusterPartition partition, Map<String, CompletableFuture<TopicId>> ids) {
+      KafkaPartition partition, Map<String, CompletableFuture<TopicId>> ids) {
     String topic = partition.partition().topic();
     TopicId current = get(partition, "DescribeTopics", ids.get(topic));
     if (!current.equals(partition.topicId())) {

@@ -3,8 +3,8 @@ package io.whence.source.kafka.write;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.Cancellation;
-import io.whence.model.ClusterWait;
 import io.whence.model.ErrorReason;
+import io.whence.model.KafkaWait;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -79,7 +79,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           "value",
           topic);
     }
-    try (ClusterWait unused = ClusterWait.begin()) {
+    try (KafkaWait unused = KafkaWait.begin()) {
       try {
         return publish(admin.create(topic, partitionCount, config));
       } catch (TopicExistsException e) {
@@ -117,7 +117,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
           "topic_id",
           topic.id());
     }
-    try (ClusterWait unused = ClusterWait.begin()) {
+    try (KafkaWait unused = KafkaWait.begin()) {
       requireCurrent(topic);
       try {
         admin.delete(name, topic.id());
@@ -143,7 +143,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
     Set<String> verified = new HashSet<>();
     TrimBatch batch = new TrimBatch(source, admin);
     List<CompletableFuture<Long>> results = new ArrayList<>();
-    try (ClusterWait unused = ClusterWait.begin()) {
+    try (KafkaWait unused = KafkaWait.begin()) {
       for (Trim trim : trims) {
         try {
           cancellation.check();

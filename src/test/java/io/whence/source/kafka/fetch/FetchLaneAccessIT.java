@@ -59,8 +59,8 @@ class FetchLaneAccessIT {
     topics.produce("open", 0, 10);
     topics.produce("closed", 0, 10);
     topics.produce("hidden", 0, 10);
-    try (TestLane lane =
-        TestLane.start(security.clientSettings(broker, "reader"), TestLane.QUICK)) {
+    try (TestFetcher lane =
+        TestFetcher.start(security.clientSettings(broker, "reader"), TestFetcher.QUICK)) {
       RecordingFeed reads = lane.follow("open", 0, open);
       RecordingFeed describes = lane.follow("closed", 0, closed);
       RecordingFeed nothing = lane.follow("hidden", 0, hidden);
@@ -88,7 +88,7 @@ class FetchLaneAccessIT {
   @Test
   void wrongPassword_isToldAndNotTriedWithoutPause() {
     TopicId id = topics.create("secret", 1, Map.of());
-    FetchLimits quick = TestLane.QUICK;
+    FetchLimits quick = TestFetcher.QUICK;
     FetchLimits patient =
         new FetchLimits(
             quick.maxBytes(),
@@ -98,7 +98,8 @@ class FetchLaneAccessIT {
             quick.pause(),
             quick.timeout(),
             FetchBackoff.DEFAULT);
-    try (TestLane lane = TestLane.start(security.clientSettings(broker, "stranger"), patient)) {
+    try (TestFetcher lane =
+        TestFetcher.start(security.clientSettings(broker, "stranger"), patient)) {
       RecordingFeed feed = lane.follow("secret", 0, id);
 
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.NOT_AUTHORIZED));

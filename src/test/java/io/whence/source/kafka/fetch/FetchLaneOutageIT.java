@@ -33,7 +33,7 @@ class FetchLaneOutageIT {
   void brokerKilledAndRestarted_healsByItself() {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         TestTopics topics = TestTopics.of(broker.bootstrapServers());
-        TestLane lane = TestLane.start(broker.bootstrapServers())) {
+        TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
       TopicId id = topics.create("t", 2, Map.of());
       topics.produce("t", 0, 100);
       List<RecordingFeed> feeds = lane.followAll("t", 2, id);
@@ -61,7 +61,7 @@ class FetchLaneOutageIT {
   void oneBrokerOfTwo_pausedKilledAndBack_othersGoOn() {
     try (KafkaCluster cluster = KafkaCluster.start(Map.of());
         TestTopics topics = TestTopics.of(cluster.bootstrapServers());
-        TestLane lane = TestLane.start(cluster.bootstrapServers(), TestLane.IMPATIENT)) {
+        TestFetcher lane = TestFetcher.start(cluster.bootstrapServers(), TestFetcher.IMPATIENT)) {
       TopicId id = topics.create(new NewTopic("alone", Map.of(0, List.of(2), 1, List.of(3))));
       TopicId both = topics.create(new NewTopic("both", Map.of(0, List.of(2, 3))));
       RecordingFeed onTwo = lane.follow("alone", 0, id);
@@ -101,7 +101,7 @@ class FetchLaneOutageIT {
     }
   }
 
-  private static void assertBrokersAreNotFlooded(TestLane lane) {
+  private static void assertBrokersAreNotFlooded(TestFetcher lane) {
     int before = lane.events.requests();
     await()
         .during(Duration.ofSeconds(2))
@@ -118,7 +118,7 @@ class FetchLaneOutageIT {
     Map<String, String> settings = Map.of("unclean.leader.election.enable", "true");
     try (KafkaCluster cluster = KafkaCluster.start(settings);
         TestTopics topics = TestTopics.of(cluster.bootstrapServers());
-        TestLane lane = TestLane.start(cluster.bootstrapServers())) {
+        TestFetcher lane = TestFetcher.start(cluster.bootstrapServers())) {
       TopicId id =
           topics.create(
               new NewTopic("t", Map.of(0, List.of(2, 3)))
@@ -148,7 +148,7 @@ class FetchLaneOutageIT {
   void leaderThatMovesUnderLoad_nothingIsMissedOrRepeated() throws Exception {
     try (KafkaCluster cluster = KafkaCluster.start(Map.of());
         TestTopics topics = TestTopics.of(cluster.bootstrapServers());
-        TestLane lane = TestLane.start(cluster.bootstrapServers())) {
+        TestFetcher lane = TestFetcher.start(cluster.bootstrapServers())) {
       TopicId id = topics.create(new NewTopic("t", Map.of(0, List.of(2, 3))));
       RecordingFeed feed = lane.follow("t", 0, id);
       CompletableFuture<Void> load =
@@ -178,7 +178,8 @@ class FetchLaneOutageIT {
   @Test
   void silentServer_timesOut_andCloseIsQuick() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      TestLane lane = TestLane.start("127.0.0.1:" + silent.getLocalPort(), TestLane.IMPATIENT);
+      TestFetcher lane =
+          TestFetcher.start("127.0.0.1:" + silent.getLocalPort(), TestFetcher.IMPATIENT);
       RecordingFeed feed = lane.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
       await().atMost(LIMIT).until(() -> feed.events().contains("position"));
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.LEADER_UNAVAILABLE));
@@ -192,7 +193,7 @@ class FetchLaneOutageIT {
       Thread server = new Thread(() -> answerEachWithText(web), "web");
       server.setDaemon(true);
       server.start();
-      TestLane lane = TestLane.start("127.0.0.1:" + web.getLocalPort());
+      TestFetcher lane = TestFetcher.start("127.0.0.1:" + web.getLocalPort());
       lane.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
       // "HTTP" is a size of 1.2 GB to a Kafka client.
       await()
@@ -220,14 +221,14 @@ class FetchLaneOutageIT {
   @Test
   void unknownHost_isToldAndRetried() {
     // No label may have 64 letters: no resolver is asked, which might take its time.
-    TestLane lane = TestLane.start("a".repeat(64) + ".invalid:9092");
+    TestFetcher lane = TestFetcher.start("a".repeat(64) + ".invalid:9092");
     RecordingFeed feed = lane.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
     await().atMost(LIMIT).until(() -> lane.events.laneFailures.size() > 1);
     await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.LEADER_UNAVAILABLE));
     assertQuickClose(lane);
   }
 
-  private static void assertQuickClose(TestLane lane) {
+  private static void assertQuickClose(TestFetcher lane) {
     long start = System.nanoTime();
     lane.close();
     assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isLessThan(6_000);

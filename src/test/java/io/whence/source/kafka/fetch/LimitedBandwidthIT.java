@@ -54,7 +54,7 @@ class LimitedBandwidthIT {
     topics.produce(quota, 0, 10);
     Map<String, Object> client =
         Map.of("bootstrap.servers", broker.bootstrapServers(), "client.id", quota);
-    try (TestLane lane = TestLane.start(client, FetchLimits.DEFAULT)) {
+    try (TestFetcher lane = TestFetcher.start(client, FetchLimits.DEFAULT)) {
       RecordingFeed busy = lane.follow(quota, 0, id);
       RecordingFeed idle = lane.follow(quota, 1, id);
       busy.limit(new Bandwidth(64 << 20, System::nanoTime));
@@ -110,7 +110,7 @@ class LimitedBandwidthIT {
             Duration.ZERO,
             Duration.ofMillis(1200),
             FetchBackoff.DEFAULT);
-    try (TestLane lane = TestLane.start(broker.bootstrapServers(), limits)) {
+    try (TestFetcher lane = TestFetcher.start(broker.bootstrapServers(), limits)) {
       List<RecordingFeed> feeds = lane.followAll(topic, partitions, id);
 
       await().atMost(LIMIT).until(() -> feeds.stream().allMatch(f -> f.nextOffset() == records));

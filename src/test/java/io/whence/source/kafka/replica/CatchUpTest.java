@@ -6,7 +6,7 @@ import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.source.BrokerWait;
-import io.whence.source.kafka.FollowedCluster;
+import io.whence.source.kafka.KafkaSourceRig;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.source.kafka.fetch.direct.LogEndBatch;
@@ -29,7 +29,7 @@ class CatchUpTest {
 
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
-  private final Lanes idle = new Lanes(List.of(FollowedCluster.idleLane()));
+  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
   private final BrokerWait wait = BrokerWaits.inline(Cancellation.NONE);
   private TestPartitions maker;
   private FollowedPartition partition;

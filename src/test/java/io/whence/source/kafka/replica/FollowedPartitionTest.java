@@ -8,7 +8,7 @@ import io.whence.log.file.LogEvents;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.FollowedCluster;
+import io.whence.source.kafka.KafkaSourceRig;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.testkit.BatchBuilder;
@@ -31,7 +31,7 @@ class FollowedPartitionTest {
 
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
-  private final Lanes idle = new Lanes(List.of(FollowedCluster.idleLane()));
+  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
   private final CountDownLatch trimming = new CountDownLatch(1);
   private final CountDownLatch mayTrim = new CountDownLatch(1);
 
@@ -235,7 +235,7 @@ class FollowedPartitionTest {
             "cluster",
             partition.topicId(),
             partition.log(),
-            new BoundsQuestion(rule, idle),
+            new ResetOffsetLookup(rule, idle),
             Duration.ofSeconds(30),
             limit,
             true);

@@ -3,7 +3,7 @@ package io.whence.source.kafka.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.FollowedCluster;
+import io.whence.source.kafka.KafkaSourceRig;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -24,7 +24,7 @@ class HeadProofsTest {
 
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
-  private final Lanes idle = new Lanes(List.of(FollowedCluster.idleLane()));
+  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private TestPartitions maker;
 

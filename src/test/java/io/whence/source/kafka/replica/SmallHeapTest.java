@@ -65,7 +65,7 @@ class SmallHeapTest {
 
     public static void main(String[] args) throws IOException {
       ByteBuffer batch = ByteBuffer.wrap(Files.readAllBytes(Path.of(args[0])));
-      Lanes none = new Lanes(List.of());
+      ReplicaFetchers none = new ReplicaFetchers(List.of());
       StartOffsets rule =
           new StartOffsets(
               new FakeLeaders(),

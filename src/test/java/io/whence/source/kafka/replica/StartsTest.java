@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.model.ErrorReason;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.FollowedCluster;
+import io.whence.source.kafka.KafkaSourceRig;
 import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.testkit.ManualClock;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ class StartsTest {
   private final FakeLeaders leaders = new FakeLeaders();
   private final ManualClock clock = new ManualClock(100_000);
   private final List<FollowedPartition> followed = new ArrayList<>();
-  private final Lanes idle = new Lanes(List.of(FollowedCluster.idleLane()));
+  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
 
   @AfterEach
   void close() {

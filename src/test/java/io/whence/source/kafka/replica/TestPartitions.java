@@ -24,14 +24,14 @@ public final class TestPartitions {
 
   private final Path directory;
   private final StartOffsets rule;
-  private final Lanes lanes;
+  private final ReplicaFetchers lanes;
   private final LogEnvironment environment;
 
-  TestPartitions(Path directory, StartOffsets rule, Lanes lanes) {
+  TestPartitions(Path directory, StartOffsets rule, ReplicaFetchers lanes) {
     this(directory, rule, lanes, LogEvents.NOOP);
   }
 
-  TestPartitions(Path directory, StartOffsets rule, Lanes lanes, LogEvents events) {
+  TestPartitions(Path directory, StartOffsets rule, ReplicaFetchers lanes, LogEvents events) {
     this.environment =
         new LogEnvironment(InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, events);
     this.directory = directory;
@@ -58,7 +58,7 @@ public final class TestPartitions {
           "cluster",
           id(name.topic()),
           log,
-          new BoundsQuestion(rule, lanes),
+          new ResetOffsetLookup(rule, lanes),
           Duration.ofSeconds(30));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

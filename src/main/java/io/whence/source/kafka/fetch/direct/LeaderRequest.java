@@ -6,7 +6,7 @@ import io.whence.record.RecordBatch;
 import io.whence.remote.Brokers;
 import io.whence.remote.FetchedBatches;
 import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.LaneMetadata;
+import io.whence.source.kafka.fetch.FetcherMetadata;
 import io.whence.source.kafka.fetch.PartitionErrors;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -38,13 +38,13 @@ final class LeaderRequest {
   private static final short LAST_FETCH_VERSION_BY_NAME = 12;
 
   private final String broker;
-  private final LaneMetadata metadata;
+  private final FetcherMetadata metadata;
   private final PartitionRequest first;
   private final Map<TopicPartition, PartitionRequest> requests = new LinkedHashMap<>();
   private final Map<Uuid, String> topicNames = new HashMap<>();
   private int maxBytes;
 
-  LeaderRequest(String broker, LaneMetadata metadata, PartitionRequest first) {
+  LeaderRequest(String broker, FetcherMetadata metadata, PartitionRequest first) {
     this.broker = broker;
     this.metadata = metadata;
     this.first = first;

@@ -3,7 +3,7 @@ package io.whence.source.kafka.fetch.direct;
 import io.whence.model.ErrorReason;
 import io.whence.source.kafka.fetch.BrokerClient;
 import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.LaneMetadata;
+import io.whence.source.kafka.fetch.FetcherMetadata;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,8 +62,8 @@ final class LeaderSession {
   }
 
   private boolean route(PartitionRequest request, Map<Node, LeaderRequest> next, long nowMs) {
-    LaneMetadata.Place place = client.metadata().place(request.partition(), request.topicId());
-    if (place instanceof LaneMetadata.Leader leader) {
+    FetcherMetadata.Place place = client.metadata().place(request.partition(), request.topicId());
+    if (place instanceof FetcherMetadata.Leader leader) {
       Node node = leader.node();
       return (next.containsKey(node) || isAvailable(node, request, nowMs))
           && next.computeIfAbsent(
@@ -71,7 +71,7 @@ final class LeaderSession {
               .add(request);
     }
     client.metadata().requestUpdate(false);
-    if (place instanceof LaneMetadata.Missing missing) {
+    if (place instanceof FetcherMetadata.Missing missing) {
       request.retry(missing.fault());
     }
     return false;

@@ -3,7 +3,7 @@ package io.whence.source.kafka.fetch.direct;
 import io.whence.kafka.TopicIds;
 import io.whence.model.TopicId;
 import io.whence.source.kafka.fetch.BrokerClient;
-import io.whence.source.kafka.fetch.LaneMetadata;
+import io.whence.source.kafka.fetch.FetcherMetadata;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -87,7 +87,7 @@ final class LogEndSession {
                 .metadata()
                 .place(
                     new TopicPartition(batch.topic(), partition), TopicIds.toKafka(batch.topicId()))
-            instanceof LaneMetadata.Leader leader) {
+            instanceof FetcherMetadata.Leader leader) {
       topic.leaders[partition] = brokers.computeIfAbsent(leader.node(), Broker::new);
       topic.epochs[partition] = leader.epoch().orElse(-1);
     }

@@ -3,7 +3,7 @@ package io.whence.source.kafka.fetch.produce;
 import io.whence.model.ErrorReason;
 import io.whence.source.kafka.fetch.BrokerClient;
 import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.LaneMetadata;
+import io.whence.source.kafka.fetch.FetcherMetadata;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -115,8 +115,8 @@ final class ProduceSession {
   }
 
   private Optional<Node> readyLeader(PartitionQueue queue, long nowMs) {
-    LaneMetadata.Place place = client.metadata().place(queue.partition(), queue.topicId());
-    if (place instanceof LaneMetadata.Leader leader) {
+    FetcherMetadata.Place place = client.metadata().place(queue.partition(), queue.topicId());
+    if (place instanceof FetcherMetadata.Leader leader) {
       Node node = leader.node();
       throwIfPresent(client.refusal(node));
       if (!busy.contains(node) && client.ready(node, nowMs)) {
@@ -126,7 +126,7 @@ final class ProduceSession {
         return Optional.empty();
       }
       queue.retry(unavailable(node, "is unreachable"));
-    } else if (place instanceof LaneMetadata.Missing missing) {
+    } else if (place instanceof FetcherMetadata.Missing missing) {
       queue.retry(missing.fault());
     }
     client.metadata().requestUpdate(false);

@@ -1,0 +1,183 @@
+package io.whence.cli.serverless;
+
+import com.google.common.base.Suppliers;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.BrokerUnreachableException;
+import io.whence.commit.kafka.KafkaGroupOffsets;
+import io.whence.commit.kafka.KafkaGroupOptions;
+import io.whence.kafka.ClientProperties;
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
+import io.whence.service.call.OpenSources;
+import io.whence.source.SourceCatalog;
+import io.whence.source.kafka.KafkaEvents;
+import io.whence.source.kafka.KafkaOptions;
+import io.whence.source.kafka.KafkaSource;
+import io.whence.source.kafka.replica.StartPoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.jspecify.annotations.Nullable;
+
+/** A Kafka source that indexes and stores nothing. Thread safety: single-writer. */
+final class LocalKafka implements LocalSource {
+  private static final Duration UNLIMITED = Duration.ofDays(1);
+  private static final long PROBE_AFTER_MS = 1000;
+  private static final int MAX_REQUEST_IDS = 100;
+
+  private final String name;
+  private final BootstrapServers bootstrap;
+  private final @Nullable Path commandConfig;
+  private final Duration requestTimeout;
+  private final Consumer<String> warnings;
+
+  /** Read only once, because the file may be a pipe. */
+  private final Supplier<Map<String, Object>> settings = Suppliers.memoize(this::readSettings);
+
+  private @Nullable ScheduledExecutorService scheduler;
+  private @Nullable KafkaSource source;
+  private @Nullable KafkaGroupOffsets groups;
+
+  LocalKafka(
+      String name,
+      BootstrapServers bootstrap,
+      @Nullable Path commandConfig,
+      Duration timeout,
+      Consumer<String> warnings) {
+    this.name = name;
+    this.bootstrap = bootstrap;
+    this.commandConfig = commandConfig;
+    this.warnings = warnings;
+    // A call consists of several broker requests.
+    requestTimeout = Duration.ofMillis(Math.min(60_000, Math.max(1000, timeout.toMillis() / 3)));
+  }
+
+  @Override
+  public OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads)
+      throws InterruptedException {
+    FirstListing listing = new FirstListing();
+    try {
+      KafkaSource opened = KafkaSource.open(name, options(topics, threads, listing));
+      source = opened;
+      if (withGroups) {
+        groups =
+            KafkaGroupOffsets.open(
+                new KafkaGroupOptions(
+                    name,
+                    settings.get(),
+                    requestTimeout,
+                    Clock.systemUTC(),
+                    threads.workers,
+                    KafkaGroupOptions.usualTransactionPrefix(name),
+                    new KafkaGroupOptions.RequestMemory(UNLIMITED, MAX_REQUEST_IDS)));
+      }
+      listing.await(opened);
+      return new OpenSources(
+          new SourceCatalog(List.of(opened)), groups == null ? Map.of() : Map.of(name, groups));
+    } catch (IllegalArgumentException | IOException e) {
+      throw new BadInputException(
+          "--command-config", "cannot create a Kafka client: " + e.getMessage());
+    }
+  }
+
+  private KafkaOptions options(Pattern topics, LocalThreads threads, KafkaEvents events) {
+    scheduler = Executors.newSingleThreadScheduledExecutor(threads);
+    return new KafkaOptions(
+        Path.of("unused"),
+        settings.get(),
+        new KafkaOptions.Topics(topics, Pattern.compile("(?!)")),
+        new StartPoint.Never(),
+        new KafkaOptions.Timing(Duration.ZERO, requestTimeout, UNLIMITED, UNLIMITED),
+        1,
+        new KafkaOptions.Resources(
+            Clock.systemUTC(), scheduler, threads, events, LogEvents.NOOP, LogMemory.usual()));
+  }
+
+  private Map<String, Object> readSettings() {
+    // Without JMX and telemetry, clients start faster. The probe reports unknown hosts.
+    Map<String, Object> client =
+        new HashMap<>(
+            Map.of(
+                "metric.reporters",
+                "",
+                "enable.metrics.push",
+                false,
+                CommonClientConfigs.BOOTSTRAP_RESOLVE_TIMEOUT_MS_CONFIG,
+                Integer.MAX_VALUE));
+    try {
+      client.putAll(commandConfig == null ? Map.of() : ClientProperties.read(commandConfig));
+    } catch (FileSystemException e) {
+      throw new BadInputException(
+          "--command-config",
+          "--command-config " + commandConfig + " does not exist or is not readable");
+    } catch (IOException e) {
+      throw new BadInputException("--command-config", "--command-config " + e.getMessage());
+    }
+    client.keySet().removeAll(ClientProperties.IGNORED);
+    client.put("bootstrap.servers", bootstrap.toString());
+    List<String> unknown = ClientProperties.unknownKeys(client.keySet());
+    if (!unknown.isEmpty()) {
+      warnings.accept(
+          "--command-config has unknown client settings: " + String.join(", ", unknown));
+    }
+    return client;
+  }
+
+  @Override
+  public void close() {
+    try (KafkaSource closing = source;
+        KafkaGroupOffsets closingGroups = groups) {
+      source = null;
+      groups = null;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      if (scheduler != null) {
+        scheduler.shutdownNow();
+      }
+    }
+  }
+
+  /** Reports the first attempt to list the topics. A server would keep retrying instead. */
+  private final class FirstListing implements KafkaEvents {
+    private final CountDownLatch finished = new CountDownLatch(1);
+    private volatile String problem = "no response from " + bootstrap;
+
+    @Override
+    public void refreshed(String sourceName, boolean succeeded) {
+      if (succeeded) {
+        finished.countDown();
+      }
+    }
+
+    @Override
+    public void refreshFailed(String sourceName, String cause) {
+      problem = cause;
+      finished.countDown();
+    }
+
+    void await(KafkaSource opened) throws InterruptedException {
+      if (!finished.await(PROBE_AFTER_MS, TimeUnit.MILLISECONDS)) {
+        bootstrap.requireReachable();
+      }
+      if (!finished.await(3 * requestTimeout.toMillis(), TimeUnit.MILLISECONDS)
+          || !opened.isReady()) {
+        throw new BrokerUnreachableException(problem);
+      }
+    }
+  }
+}

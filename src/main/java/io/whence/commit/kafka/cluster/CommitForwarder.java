@@ -1,0 +1,178 @@
+package io.whence.commit.kafka.cluster;
+
+import io.whence.cluster.Cluster;
+import io.whence.cluster.Member;
+import io.whence.commit.CommitTransport;
+import io.whence.commit.format.BytesReader;
+import io.whence.commit.format.BytesWriter;
+import io.whence.commit.format.CommitCodec;
+import io.whence.kafka.Deadline;
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jboss.logging.Logger;
+
+/**
+ * Sends a group's transactional commits to its owner, so that nodes do not keep fencing each other.
+ * If the owner does not respond, the call runs locally. Both copies have the same call ID, so the
+ * later one finds the earlier one's result in the {@link ResultStore}. Thread-safe; no method
+ * blocks.
+ */
+public final class CommitForwarder {
+  /** An owner does not start older calls, whose stored results could have expired. */
+  static final Duration MAX_AGE = Duration.ofMinutes(1);
+
+  private static final Logger LOG = Logger.getLogger("io.whence.kafka");
+  private static final short VERSION = 0;
+  private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration SKIP_AFTER_FAILURE = Duration.ofSeconds(5);
+
+  private final Cluster cluster;
+  private final CommitTransport transport;
+  private final Local local;
+  private final InstantSource clock;
+  private final Executor executor;
+  private final Map<Member, Deadline> unreachable = new ConcurrentHashMap<>();
+
+  /** Runs a call on this node. */
+  @FunctionalInterface
+  public interface Local {
+    CompletableFuture<CommitCall.Result> run(CommitCall call, Cancellation cancellation);
+  }
+
+  /** Results complete on {@code executor}, because their consumers may block. */
+  public CommitForwarder(
+      Cluster cluster,
+      CommitTransport transport,
+      Local local,
+      InstantSource clock,
+      Executor executor) {
+    this.cluster = cluster;
+    this.transport = transport;
+    this.local = local;
+    this.clock = clock;
+    this.executor = executor;
+  }
+
+  public CompletableFuture<CommitCall.Result> commit(CommitCall call, Cancellation cancellation) {
+    unreachable.values().removeIf(Deadline::isOver);
+    Member owner =
+        cluster.owners(call.request().group()).stream()
+            .filter(
+                member ->
+                    member.equals(cluster.self())
+                        || (!unreachable.containsKey(member) && transport.isAvailable(member)))
+            .findFirst()
+            .orElseGet(cluster::self);
+    if (owner.equals(cluster.self())) {
+      return local.run(call, cancellation);
+    }
+    cancellation.check();
+    long timeoutNanos = Math.min(OWNER_TIMEOUT.toNanos(), cancellation.remainingNanos() / 2);
+    Deadline expiry = Deadline.in(Duration.ofNanos(timeoutNanos));
+    BytesWriter message =
+        new BytesWriter(256).writeShort(VERSION).writeLong(clock.millis()).writeUuid(call.id());
+    CommitCodec.writeRequest(call.request(), message);
+    return CompletableFuture.completedFuture(message.toBytes())
+        .thenCompose(bytes -> transport.send(owner, bytes, Duration.ofNanos(timeoutNanos)))
+        .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS)
+        .thenApply(response -> decode(response, call, cancellation))
+        .exceptionally(
+            failure -> {
+              LOG.debugf(failure, "committing locally: owner=%s", owner.id());
+              // One client's short deadline is no evidence against the owner.
+              if (!expiry.isOver() || timeoutNanos == OWNER_TIMEOUT.toNanos()) {
+                unreachable.put(owner, Deadline.in(SKIP_AFTER_FAILURE));
+              }
+              return () -> takeOver(new CommitCall(call.request(), call.id(), true), cancellation);
+            })
+        .thenComposeAsync(Supplier::get, executor);
+  }
+
+  private CompletableFuture<CommitCall.Result> takeOver(
+      CommitCall call, Cancellation cancellation) {
+    return runLocally(call, cancellation)
+        .exceptionallyCompose(e -> CompletableFuture.failedFuture(call.qualify(unwrap(e))));
+  }
+
+  /** Returns the owner's result or rejection, or a local run after its temporary failure. */
+  private Supplier<CompletableFuture<CommitCall.Result>> decode(
+      byte[] response, CommitCall call, Cancellation cancellation) {
+    BytesReader in = new BytesReader(response, "forwarded commit response");
+    if (in.readBoolean()) {
+      var result = new CommitCall.Result(in.readList(CommitCodec::readResult), in.readBoolean());
+      return () -> CompletableFuture.completedFuture(result);
+    }
+    WhenceException failure = CommitCodec.readFailure(in);
+    if (failure.reason().isRetriable() && failure.reason() != ErrorReason.OVERLOADED) {
+      return () ->
+          takeOver(
+              new CommitCall(call.request(), call.id(), failure.isOutcomeUnknown()), cancellation);
+    }
+    return () -> CompletableFuture.failedFuture(failure);
+  }
+
+  /** Runs a forwarded call, which the sending node has authorized. Never forwards it again. */
+  public CompletionStage<byte[]> serve(byte[] message, Cancellation cancellation) {
+    BytesReader in = new BytesReader(message, "forwarded commit");
+    if (in.readShort() != VERSION) {
+      throw WhenceException.of(ErrorReason.UNSUPPORTED, "unknown version of a forwarded commit");
+    }
+    long sentMs = in.readLong();
+    UUID id = in.readUuid();
+    Cancellation expiry =
+        () -> {
+          cancellation.check();
+          if (Math.abs(clock.millis() - sentMs) > MAX_AGE.toMillis()) {
+            throw WhenceException.of(
+                ErrorReason.DEADLINE_EXCEEDED, "the forwarded commit has expired");
+          }
+        };
+    return runLocally(new CommitCall(CommitCodec.readRequest(in), id, false), expiry)
+        .thenApply(CommitForwarder::encode)
+        .exceptionally(CommitForwarder::encodeFailure);
+  }
+
+  private static byte[] encode(CommitCall.Result result) {
+    return new BytesWriter(64)
+        .writeBoolean(true)
+        .writeList(result.entries(), CommitCodec::writeResult)
+        .writeBoolean(result.replayed())
+        .toBytes();
+  }
+
+  private static byte[] encodeFailure(Throwable failure) {
+    if (!(unwrap(failure) instanceof WhenceException known)) {
+      throw new CompletionException(unwrap(failure));
+    }
+    BytesWriter out = new BytesWriter(256).writeBoolean(false);
+    CommitCodec.writeFailure(known, out);
+    return out.toBytes();
+  }
+
+  private CompletableFuture<CommitCall.Result> runLocally(
+      CommitCall call, Cancellation cancellation) {
+    try {
+      return local.run(call, cancellation);
+    } catch (WhenceException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private static Throwable unwrap(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
+  }
+}

@@ -1,0 +1,133 @@
+package io.whence.commit.kafka.cluster;
+
+import io.whence.commit.ChangeCause;
+import io.whence.commit.CommitRequest;
+import io.whence.commit.CommitResult;
+import io.whence.commit.format.BytesReader;
+import io.whence.commit.format.BytesWriter;
+import io.whence.commit.format.CommitCodec;
+import io.whence.commit.format.RequestKey;
+import io.whence.commit.kafka.protocol.GroupProducer;
+import io.whence.commit.kafka.protocol.KeyValue;
+import io.whence.commit.rules.CommitFailures;
+import io.whence.commit.rules.CommitRules;
+import io.whence.kafka.Deadline;
+import io.whence.model.WhenceException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Commit results in the state topic. A result is written in the same transaction as its offsets, so
+ * it exists exactly if the commit took effect. Blocking and thread-safe.
+ */
+public final class ResultStore {
+  private static final String REQUEST = "request";
+  private static final String CALL = "call";
+
+  private final StateTopic topic;
+  private final InstantSource clock;
+  private final Limits limits;
+
+  /** The result of the last call that ran a request. */
+  public record Stored(UUID callId, long fingerprint, List<CommitResult> entries) {}
+
+  /** The settings that determine how many results are kept, and for how long. */
+  public record Limits(
+      Duration requestWindow, int maxRequests, Duration planTtl, Duration requestTimeout) {
+    /** Outlasts a forwarded copy of the call, with the same margin again for clock skew. */
+    private Duration ofCall() {
+      return CommitForwarder.MAX_AGE.multipliedBy(2).plus(requestTimeout.multipliedBy(3));
+    }
+
+    public Duration longest() {
+      return Collections.max(List.of(ofCall(), requestWindow, planTtl));
+    }
+
+    private Duration of(CommitRequest request) {
+      if (request.cause() == ChangeCause.RESET) {
+        return longest();
+      }
+      return request.requestId().isEmpty()
+          ? ofCall()
+          : Collections.max(List.of(ofCall(), requestWindow));
+    }
+  }
+
+  public ResultStore(StateTopic topic, InstantSource clock, Limits limits) {
+    this.topic = topic;
+    this.clock = clock;
+    this.limits = limits;
+  }
+
+  /** Reads to the end of the topic. */
+  public Session open(Deadline deadline) {
+    return new Session(topic.catchUp(deadline), deadline);
+  }
+
+  private static String key(CommitCall call) {
+    CommitRequest request = call.request();
+    if (request.requestId().isEmpty()) {
+      return StateFormat.key(CALL, call.id().toString());
+    }
+    RequestKey hash = RequestKey.of(request.group(), request.requestId());
+    return StateFormat.key(REQUEST, new UUID(hash.high(), hash.low()).toString());
+  }
+
+  /** The reads and writes of one transaction. Not thread-safe. */
+  public final class Session {
+    private final StateTopic.View view;
+    private final Deadline deadline;
+    private final List<KeyValue> records = new ArrayList<>();
+
+    private Session(StateTopic.View view, Deadline deadline) {
+      this.view = view;
+      this.deadline = deadline;
+    }
+
+    /**
+     * Returns whether an incomplete transaction has written a result. Check this before {@link
+     * #find}.
+     */
+    public boolean isPending(CommitCall call) {
+      return view.index().isPending(key(call));
+    }
+
+    public Optional<Stored> find(CommitCall call) {
+      return topic
+          .read(view, key(call), deadline)
+          .map(bytes -> new BytesReader(bytes, "commit result"))
+          .map(
+              in -> new Stored(in.readUuid(), in.readLong(), in.readList(CommitCodec::readResult)));
+    }
+
+    /** Returns the error for a new request ID if the store is full. */
+    public Optional<WhenceException> overflow(CommitCall call) {
+      return call.request().requestId().isEmpty()
+              || view.index().count(REQUEST) < limits.maxRequests()
+          ? Optional.empty()
+          : Optional.of(CommitFailures.tooManyRequests(limits.maxRequests()));
+    }
+
+    public void add(CommitCall call, List<CommitResult> entries) {
+      byte[] payload =
+          new BytesWriter(64)
+              .writeUuid(call.id())
+              .writeLong(CommitRules.fingerprint(call.request()))
+              .writeList(entries, CommitCodec::writeResult)
+              .toBytes();
+      long nowMs = clock.millis();
+      records.addAll(
+          StateFormat.encode(
+              key(call), payload, nowMs, nowMs + limits.of(call.request()).toMillis()));
+    }
+
+    public void writeTo(GroupProducer producer) {
+      topic.write(producer, view, records, deadline);
+    }
+  }
+}

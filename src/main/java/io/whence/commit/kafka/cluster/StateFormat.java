@@ -1,0 +1,90 @@
+package io.whence.commit.kafka.cluster;
+
+import io.whence.commit.format.BytesReader;
+import io.whence.commit.format.BytesWriter;
+import io.whence.commit.kafka.protocol.KeyValue;
+import io.whence.commit.kafka.protocol.PartitionClient;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** The records of the state topic; see docs/storage-formats.md. */
+final class StateFormat {
+  private static final short VERSION = 0;
+
+  /** The int16 version and int64 expiry, which every future version must keep. */
+  private static final int HEADER_BYTES = 10;
+
+  private static final int CHUNK_BYTES = PartitionClient.BATCH_BYTES;
+
+  private StateFormat() {}
+
+  static String key(String kind, String id) {
+    return kind + "/" + id;
+  }
+
+  static String kind(String key) {
+    return key.substring(0, Math.max(0, key.indexOf('/')));
+  }
+
+  /** Treats a value without a header as expired. */
+  static long expiresAtMs(byte[] value) {
+    return value.length < HEADER_BYTES ? 0 : ByteBuffer.wrap(value).getLong(Short.BYTES);
+  }
+
+  /**
+   * Splits a payload into a linked list of records. The head comes last, so a partial write stays
+   * invisible.
+   */
+  static List<KeyValue> encode(String key, byte[] payload, long nowMs, long expiresAtMs) {
+    List<KeyValue> records = new ArrayList<>();
+    String next = "";
+    for (int from = (payload.length - 1) / CHUNK_BYTES * CHUNK_BYTES;
+        from >= 0;
+        from -= CHUNK_BYTES) {
+      byte[] chunk =
+          Arrays.copyOfRange(payload, from, Math.min(payload.length, from + CHUNK_BYTES));
+      byte[] value =
+          new BytesWriter(HEADER_BYTES + 1 + next.length() + chunk.length)
+              .writeShort(VERSION)
+              .writeLong(expiresAtMs)
+              .writeCompactString(next)
+              .writeBytes(chunk)
+              .toBytes();
+      next = from == 0 ? key : key("chunk", UUID.randomUUID().toString());
+      records.add(new KeyValue(next, value, nowMs));
+    }
+    return records;
+  }
+
+  /** Reassembles a payload. Returns empty if any of its records has expired. */
+  static Optional<byte[]> decode(String key, Function<String, Optional<byte[]>> values) {
+    ByteArrayOutputStream payload = new ByteArrayOutputStream();
+    Set<String> visited = new HashSet<>();
+    for (String next = key; !next.isEmpty(); ) {
+      Optional<byte[]> value = values.apply(next);
+      if (value.isEmpty()) {
+        return Optional.empty();
+      }
+      BytesReader in = new BytesReader(value.get(), "state record");
+      if (in.readShort() != VERSION || !visited.add(next)) {
+        throw WhenceException.of(
+            ErrorReason.UNSUPPORTED_FORMAT,
+            "a record in the state topic is corrupt or from a newer version; upgrade this node");
+      }
+      in.readLong();
+      next = in.readCompactString();
+      payload.writeBytes(in.readRemaining());
+    }
+    return Optional.of(payload.toByteArray());
+  }
+}

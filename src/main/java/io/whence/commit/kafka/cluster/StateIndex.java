@@ -1,0 +1,89 @@
+package io.whence.commit.kafka.cluster;
+
+import io.whence.commit.kafka.protocol.KeyValue;
+import io.whence.commit.kafka.protocol.PartitionClient;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Maps each key of the state topic to the offset of its last committed record. It tracks
+ * transactions itself, so one that a dead node left open delays only its own keys; a read_committed
+ * consumer would stall on all of them. Thread safety: thread-safe.
+ */
+final class StateIndex implements PartitionClient.Listener {
+  private final InstantSource clock;
+
+  /** By kind and key, in commit order. */
+  private final Map<String, Map<String, Entry>> committed = new HashMap<>();
+
+  /** By producer ID and key. */
+  private final Map<Long, Map<String, Entry>> pending = new HashMap<>();
+
+  private record Entry(long offset, long expiresAtMs) {}
+
+  StateIndex(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  @Override
+  public synchronized void onRecord(long offset, long producerId, KeyValue record) {
+    Entry entry = new Entry(offset, StateFormat.expiresAtMs(record.value()));
+    if (producerId < 0) {
+      put(record.key(), entry);
+    } else {
+      pending.computeIfAbsent(producerId, id -> new HashMap<>()).put(record.key(), entry);
+    }
+  }
+
+  @Override
+  public synchronized void onMarker(long producerId, boolean isCommit) {
+    Map<String, Entry> entries = pending.remove(producerId);
+    if (entries != null && isCommit) {
+      entries.forEach(this::put);
+    }
+  }
+
+  private void put(String key, Entry entry) {
+    Map<String, Entry> entries = ofKind(StateFormat.kind(key));
+    entries.remove(key);
+    if (isLive(entry)) {
+      entries.put(key, entry);
+    }
+  }
+
+  synchronized OptionalLong offset(String key) {
+    Entry entry = ofKind(StateFormat.kind(key)).get(key);
+    return entry != null && isLive(entry) ? OptionalLong.of(entry.offset()) : OptionalLong.empty();
+  }
+
+  synchronized boolean isPending(String key) {
+    return pending.values().stream().anyMatch(entries -> entries.containsKey(key));
+  }
+
+  synchronized int count(String kind) {
+    return ofKind(kind).size();
+  }
+
+  /** Drops expired entries up to the first live one of each kind. */
+  synchronized void expire() {
+    for (Map<String, Entry> entries : committed.values()) {
+      Iterator<Entry> oldest = entries.values().iterator();
+      while (oldest.hasNext() && !isLive(oldest.next())) {
+        oldest.remove();
+      }
+    }
+    pending.values().removeIf(entries -> entries.values().stream().noneMatch(this::isLive));
+  }
+
+  private Map<String, Entry> ofKind(String kind) {
+    return committed.computeIfAbsent(kind, unused -> new LinkedHashMap<>());
+  }
+
+  private boolean isLive(Entry entry) {
+    return entry.expiresAtMs() > clock.millis();
+  }
+}

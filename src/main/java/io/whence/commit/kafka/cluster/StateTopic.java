@@ -1,0 +1,283 @@
+package io.whence.commit.kafka.cluster;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.cluster.Cluster;
+import io.whence.commit.SharedState;
+import io.whence.commit.kafka.protocol.Endpoint;
+import io.whence.commit.kafka.protocol.GroupProducer;
+import io.whence.commit.kafka.protocol.KeyValue;
+import io.whence.commit.kafka.protocol.PartitionClient;
+import io.whence.commit.kafka.protocol.ProtocolClient;
+import io.whence.kafka.Deadline;
+import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The compacted topic through which nodes share request results and plans. Only keys and offsets
+ * stay in memory. Every lookup first reads to the end of the topic; a background thread keeps that
+ * distance short. Thread safety: thread-safe.
+ */
+public final class StateTopic implements SharedState, AutoCloseable {
+  private static final Logger LOG = Logger.getLogger("io.whence.kafka");
+  private static final long REFRESH_MS = 5_000;
+  private static final long SHORT_WAIT_MS = 100;
+  private static final int FETCH_BYTES = 1 << 20;
+
+  private final StateTopicSetup setup;
+  private final PartitionClient partition;
+  private final InstantSource clock;
+  private final Executor executor;
+  private final Duration timeout;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** Guards the following three fields. */
+  private final ReentrantLock reading = new ReentrantLock();
+
+  private StateIndex index;
+  private Uuid topicId = Uuid.ZERO_UUID;
+  private volatile long position;
+
+  private final ReentrantLock probing = new ReentrantLock();
+  private volatile @Nullable WhenceException outage;
+  private volatile boolean verified;
+  private volatile List<String> warnings = List.of();
+
+  /**
+   * An index that includes every record that {@code leader} had when {@link #catchUp} was called.
+   */
+  record View(Endpoint leader, StateIndex index) {}
+
+  public StateTopic(
+      StateTopicSetup setup,
+      ProtocolClient client,
+      InstantSource clock,
+      Executor executor,
+      Duration timeout) {
+    this.setup = setup;
+    this.clock = clock;
+    this.executor = executor;
+    this.timeout = timeout;
+    partition = new PartitionClient(client, setup.topic());
+    index = new StateIndex(clock);
+  }
+
+  /**
+   * Follows the topic on the calling thread until closed. It waits for this node to join, which
+   * proves that enough brokers have started to create a replicated topic.
+   */
+  public void follow(Cluster cluster) {
+    try {
+      boolean joined = false;
+      do {
+        joined = joined || !cluster.members().isEmpty();
+        if (joined) {
+          refresh();
+        }
+      } while (!closed.await(joined ? REFRESH_MS : SHORT_WAIT_MS, TimeUnit.MILLISECONDS));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void refresh() {
+    try {
+      catchUp(Deadline.in(timeout));
+      warnings = List.of();
+    } catch (RuntimeException e) {
+      if (warnings.isEmpty() && closed.getCount() > 0) {
+        LOG.warn(e.getMessage());
+      }
+      warnings = List.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  public List<String> warnings() {
+    return warnings;
+  }
+
+  @Override
+  public Uni<Void> put(String kind, String id, byte[] value, long expiresAtMs, BrokerWait wait) {
+    return async(
+            wait,
+            deadline ->
+                access(
+                    deadline,
+                    () -> {
+                      partition.append(
+                          StateFormat.encode(
+                              StateFormat.key(kind, id), value, clock.millis(), expiresAtMs),
+                          deadline);
+                      return true;
+                    }))
+        .replaceWithVoid();
+  }
+
+  @Override
+  public Uni<Optional<byte[]>> get(String kind, String id, BrokerWait wait) {
+    return async(wait, deadline -> read(catchUp(deadline), StateFormat.key(kind, id), deadline));
+  }
+
+  private <T> Uni<T> async(BrokerWait wait, Function<Deadline, T> work) {
+    Deadline deadline = Deadline.in(timeout);
+    return wait.await(
+            timeout.plusSeconds(1),
+            () -> CompletableFuture.supplyAsync(() -> work.apply(deadline), executor),
+            List::of)
+        .chain(
+            result ->
+                result.isDone()
+                    ? Uni.createFrom().completionStage(result)
+                    : Uni.createFrom()
+                        .failure(setup.explain(new TimeoutException("request timed out"))));
+  }
+
+  View catchUp(Deadline deadline) {
+    return access(
+        deadline, () -> partition.withLeader(deadline, leader -> catchUp(leader, deadline)));
+  }
+
+  private View catchUp(Endpoint leader, Deadline deadline) {
+    long known = position;
+    long end = partition.endOffset(leader, deadline);
+    if (!tryLock(reading, deadline.remainingMs())) {
+      throw new TimeoutException("still loading");
+    }
+    try {
+      if (end < known || !leader.topicId().equals(topicId)) {
+        // The topic is new, or an unclean election truncated it.
+        long oldestLiveMs =
+            clock.millis() - setup.lifetime().plus(CommitForwarder.MAX_AGE).toMillis();
+        long first = partition.listOffset(leader, Math.max(0, oldestLiveMs), deadline);
+        index = new StateIndex(clock);
+        topicId = leader.topicId();
+        position = first < 0 ? end : first;
+      }
+      if (position == known) {
+        // Only Fetch checks the topic ID, so it is needed even at the end.
+        position = fetchFrom(known, leader, deadline);
+      }
+      while (position < end) {
+        position = fetchFrom(position, leader, deadline);
+      }
+      index.expire();
+      return new View(leader, index);
+    } finally {
+      reading.unlock();
+    }
+  }
+
+  private long fetchFrom(long offset, Endpoint leader, Deadline deadline) {
+    try {
+      return partition.fetch(leader, offset, FETCH_BYTES, index, deadline);
+    } catch (org.apache.kafka.common.errors.OffsetOutOfRangeException e) {
+      index = new StateIndex(clock);
+      return partition.startOffset(leader, deadline);
+    }
+  }
+
+  private static boolean tryLock(ReentrantLock lock, long timeoutMs) {
+    try {
+      return lock.tryLock(timeoutMs, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      throw new InterruptException(e);
+    }
+  }
+
+  Optional<byte[]> read(View view, String key, Deadline deadline) {
+    return StateFormat.decode(
+        key,
+        part -> {
+          OptionalLong offset = view.index().offset(part);
+          return offset.isEmpty()
+              ? Optional.empty()
+              : Optional.of(access(deadline, () -> valueAt(offset.getAsLong(), part, deadline)));
+        });
+  }
+
+  private byte[] valueAt(long offset, String key, Deadline deadline) {
+    return partition.withLeader(
+        deadline,
+        leader -> {
+          Map<Long, KeyValue> batch = new HashMap<>();
+          partition.fetch(
+              leader, offset, 1, (at, producerId, record) -> batch.put(at, record), deadline);
+          KeyValue found = batch.get(offset);
+          if (found == null || !found.key().equals(key)) {
+            // A throttled Fetch returns no records.
+            throw new TimeoutException("the broker did not return offset " + offset);
+          }
+          return found.value();
+        });
+  }
+
+  /**
+   * Adds records to the producer's transaction. Fails if the leader has changed since {@code view}.
+   */
+  void write(GroupProducer producer, View view, List<KeyValue> records, Deadline deadline) {
+    try {
+      producer.send(partition, view.leader(), records, deadline);
+    } catch (TopicAuthorizationException e) {
+      verified = false;
+      throw setup.explain(e);
+    }
+  }
+
+  /**
+   * During an outage only one thread waits for the topic, which leaves the others free for plain
+   * commits.
+   */
+  private <T> T access(Deadline deadline, Supplier<T> work) {
+    boolean probes = outage != null && tryLock(probing, SHORT_WAIT_MS);
+    WhenceException known = outage;
+    if (known != null && !probes) {
+      throw known;
+    }
+    boolean hadTime = deadline.remainingMs() > timeout.toMillis() / 2;
+    try {
+      if (!verified) {
+        setup.run(deadline);
+        verified = true;
+      }
+      T result = work.get();
+      outage = null;
+      return result;
+    } catch (KafkaException e) {
+      WhenceException failure = setup.explain(e);
+      if (hadTime) {
+        verified = false;
+        outage = failure;
+      }
+      throw failure;
+    } finally {
+      if (probes) {
+        probing.unlock();
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}

@@ -1,0 +1,177 @@
+package io.whence.commit.kafka.cluster;
+
+import io.whence.cluster.Cluster;
+import io.whence.commit.format.OffsetsTopic;
+import io.whence.commit.kafka.protocol.PartitionClient;
+import io.whence.kafka.AdminFutures;
+import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaText;
+import io.whence.kafka.RenewedAdmin;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jboss.logging.Logger;
+
+/**
+ * Creates the state topic if it is missing, and checks its ACLs and retention. Blocking and
+ * thread-safe.
+ */
+public final class StateTopicSetup {
+  private static final Logger LOG = Logger.getLogger("io.whence.kafka");
+  private static final int REPLICATION_FACTOR = 3;
+  private static final Duration MIN_RETENTION = Duration.ofHours(1);
+  private static final Duration SEGMENT_AGE = Duration.ofMinutes(10);
+
+  private final RenewedAdmin admin;
+  private final String source;
+  private final String topic;
+  private final Duration lifetime;
+  private final AtomicBoolean replicasChecked = new AtomicBoolean();
+
+  /** {@code lifetime} is the longest time that a value must remain readable. */
+  public StateTopicSetup(RenewedAdmin admin, String source, String cluster, Duration lifetime) {
+    this.admin = admin;
+    this.source = source;
+    this.topic = Cluster.STATE_TOPIC_PREFIX + cluster;
+    this.lifetime = lifetime;
+  }
+
+  String topic() {
+    return topic;
+  }
+
+  Duration lifetime() {
+    return lifetime;
+  }
+
+  void run(Deadline deadline) {
+    try {
+      TopicDescription described = describe(topic, deadline);
+      if (!replicasChecked.getAndSet(true) && replicas(described) < wantedReplicas(deadline)) {
+        LOG.warnf(
+            "the state topic has too few replicas, so a broker outage can block commits; add some with kafka-reassign-partitions.sh: source=%s topic=%s",
+            source, topic);
+      }
+      Set<AclOperation> allowed = described.authorizedOperations();
+      if (allowed == null || allowed.isEmpty()) {
+        return;
+      }
+      if (!allowed.containsAll(Set.of(AclOperation.READ, AclOperation.WRITE))) {
+        throw new TopicAuthorizationException(Set.of(topic));
+      }
+      if (allowed.contains(AclOperation.DESCRIBE_CONFIGS)) {
+        checkRetention(deadline);
+      }
+    } catch (UnknownTopicOrPartitionException e) {
+      create(deadline);
+    }
+  }
+
+  private void create(Deadline deadline) {
+    int replicas = wantedReplicas(deadline);
+    String retentionMs = Long.toString(Math.max(MIN_RETENTION.toMillis(), 2 * lifetime.toMillis()));
+    String segmentMs = Long.toString(SEGMENT_AGE.toMillis());
+    NewTopic created =
+        new NewTopic(topic, 1, (short) replicas)
+            .configs(
+                Map.of(
+                    TopicConfig.CLEANUP_POLICY_CONFIG,
+                    "compact,delete",
+                    TopicConfig.RETENTION_MS_CONFIG,
+                    retentionMs,
+                    TopicConfig.RETENTION_BYTES_CONFIG,
+                    "-1",
+                    TopicConfig.DELETE_RETENTION_MS_CONFIG,
+                    retentionMs,
+                    TopicConfig.SEGMENT_MS_CONFIG,
+                    segmentMs,
+                    TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+                    Integer.toString(2 * PartitionClient.BATCH_BYTES),
+                    TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
+                    replicas < REPLICATION_FACTOR ? "1" : "2"));
+    try {
+      AdminFutures.await(admin.client().createTopics(List.of(created)).all(), deadline);
+    } catch (TopicExistsException e) {
+      // Another node created it first.
+    }
+  }
+
+  /** Brokers that are down are not listed, but the offsets topic still has its replicas on them. */
+  private int wantedReplicas(Deadline deadline) {
+    int brokers = AdminFutures.await(admin.client().describeCluster().nodes(), deadline).size();
+    try {
+      brokers = Math.max(brokers, replicas(describe(OffsetsTopic.NAME, deadline)));
+    } catch (TopicAuthorizationException | UnknownTopicOrPartitionException e) {
+      LOG.debug("cannot read the replication factor of the offsets topic", e);
+    }
+    return Math.min(REPLICATION_FACTOR, brokers);
+  }
+
+  private static int replicas(TopicDescription described) {
+    return described.partitions().get(0).replicas().size();
+  }
+
+  private TopicDescription describe(String name, Deadline deadline) {
+    var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+    return Objects.requireNonNull(
+        AdminFutures.await(
+                admin.client().describeTopics(List.of(name), options).allTopicNames(), deadline)
+            .get(name));
+  }
+
+  private void checkRetention(Deadline deadline) {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    Config config =
+        Objects.requireNonNull(
+            AdminFutures.await(admin.client().describeConfigs(List.of(resource)).all(), deadline)
+                .get(resource));
+    ConfigEntry retention = config.get(TopicConfig.RETENTION_MS_CONFIG);
+    long retentionMs = retention == null ? -1 : Long.parseLong(retention.value());
+    if (retentionMs >= 0 && retentionMs < lifetime.toMillis()) {
+      throw failure(
+          ErrorReason.UNSUPPORTED,
+          "would delete request IDs and plans early; set its retention.ms to at least "
+              + lifetime.toMillis());
+    }
+  }
+
+  WhenceException explain(KafkaException cause) {
+    if (cause instanceof AuthorizationException) {
+      return failure(
+          ErrorReason.NOT_AUTHORIZED,
+          "is not accessible; grant Read and Write on it, and Create unless it exists");
+    }
+    return failure(
+        cause instanceof AuthenticationException
+            ? ErrorReason.NOT_AUTHORIZED
+            : ErrorReason.LEADER_UNAVAILABLE,
+        "is unavailable (" + KafkaText.of(cause) + ")");
+  }
+
+  private WhenceException failure(ErrorReason reason, String problem) {
+    return WhenceException.of(
+        reason,
+        "source '" + source + "': the state topic '" + topic + "' " + problem,
+        "source",
+        source);
+  }
+}

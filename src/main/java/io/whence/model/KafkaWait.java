@@ -1,0 +1,60 @@
+package io.whence.model;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Marks a blocking Kafka call, so that a shared pool can run another task and a hung cluster does
+ * not delay other sources. Only consumer reads and read-backs need it; elsewhere use the
+ * non-blocking {@code BrokerWait}. Use it in try-with-resources; it may be nested. Thread safety:
+ * single-writer.
+ */
+public final class KafkaWait implements AutoCloseable {
+  /** Unset during a wait, so that nested waits are not reported. */
+  private static final ThreadLocal<Waiter> WAITER = new ThreadLocal<>();
+
+  /** Notified on the blocking thread. */
+  public interface Waiter {
+    /** Throws {@code OVERLOADED} to prevent the wait if too many threads are blocked. */
+    void waitBegins();
+
+    void waitEnds();
+  }
+
+  private final @Nullable Waiter waiter;
+
+  private KafkaWait(@Nullable Waiter waiter) {
+    this.waiter = waiter;
+  }
+
+  /** Runs a task and reports its waits to {@code waiter}. */
+  public static void run(Runnable task, Waiter waiter) {
+    WAITER.set(waiter);
+    try {
+      task.run();
+    } finally {
+      WAITER.remove();
+    }
+  }
+
+  /**
+   * Call it before sending the request.
+   *
+   * @throws WhenceException {@code OVERLOADED} if too many of the pool's threads are blocked
+   */
+  public static KafkaWait begin() {
+    Waiter waiter = WAITER.get();
+    if (waiter != null) {
+      waiter.waitBegins();
+      WAITER.remove();
+    }
+    return new KafkaWait(waiter);
+  }
+
+  @Override
+  public void close() {
+    if (waiter != null) {
+      WAITER.set(waiter);
+      waiter.waitEnds();
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.whence.service.call;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Counts unread response bytes per connection and per server. They occupy memory, so large lookups
+ * are rejected above a limit. Thread safety: thread-safe.
+ */
+public final class UnreadResponses {
+  /** The limit per connection. */
+  public static final long MAX_BYTES = 32L << 20;
+
+  /** The server limit is the maximum heap divided by this. */
+  private static final int MEMORY_SHARE = 8;
+
+  private final AtomicLong bytesOfAll;
+  private final AtomicLong bytes = new AtomicLong();
+
+  public UnreadResponses(AtomicLong bytesOfAll) {
+    this.bytesOfAll = bytesOfAll;
+  }
+
+  /** Adds sent bytes, or subtracts received bytes if negative. */
+  public void add(long count) {
+    bytes.addAndGet(count);
+    bytesOfAll.addAndGet(count);
+  }
+
+  public long bytes() {
+    return bytes.get();
+  }
+
+  /** Returns the reason to reject a large lookup, if any. */
+  public Optional<String> rejection() {
+    if (bytes.get() > MAX_BYTES) {
+      return Optional.of(
+          "the client has not read " + bytes + " bytes of responses on this connection");
+    }
+    return bytesOfAll.get() > Runtime.getRuntime().maxMemory() / MEMORY_SHARE
+        ? Optional.of("clients have not read " + bytesOfAll + " bytes of responses")
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,151 @@
+package io.whence.service.group;
+
+import static io.whence.v1.CommitResult.ERROR_FIELD_NUMBER;
+import static io.whence.v1.CommitResult.OFFSET_BEFORE_FIELD_NUMBER;
+import static io.whence.v1.CommitResult.OFFSET_NOW_FIELD_NUMBER;
+import static io.whence.v1.CommitResult.OUTCOME_FIELD_NUMBER;
+import static io.whence.v1.CommitResult.PARTITION_FIELD_NUMBER;
+
+import io.whence.commit.CommitEntry;
+import io.whence.commit.CommitResult;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallErrors;
+import io.whence.service.call.CallScope;
+import io.whence.service.encoding.EncodedMessage;
+import io.whence.service.encoding.MessageBytes;
+import io.whence.v1.CommitOffsetRequest;
+import io.whence.v1.CommitOffsetResponse;
+import io.whence.v1.CommitOutcome;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+
+/** Restores request order to per-group commit results. Thread safety: immutable. */
+final class CommitEncoder {
+  private static final int TYPICAL_RESULT_BYTES = 48;
+  private static final List<io.whence.commit.CommitOutcome> OUTCOMES =
+      List.of(io.whence.commit.CommitOutcome.values());
+
+  private final CommitOffsetRequest request;
+  private final CallScope scope;
+  private final String source;
+  private final CommitBatches batches;
+
+  CommitEncoder(
+      CommitOffsetRequest request, CallScope scope, String source, CommitBatches batches) {
+    this.request = request;
+    this.scope = scope;
+    this.source = source;
+    this.batches = batches;
+  }
+
+  /** Encodes a {@link CommitOffsetResponse}. {@code groups} has one element per batch, in order. */
+  EncodedMessage response(List<GroupCommitResult> groups) {
+    MessageBytes out = new MessageBytes();
+    out.text(CommitOffsetResponse.SOURCE_FIELD_NUMBER, source);
+    out.ensure(request.getEntriesCount() * TYPICAL_RESULT_BYTES);
+    int[] next = new int[groups.size()];
+    ResultWriter results = new ResultWriter(out);
+    for (int i = 0; i < request.getEntriesCount(); i++) {
+      int number = batches.batchOf(i);
+      CommitBatches.Batch batch = batches.all().get(number);
+      int at = next[number]++;
+      results.write(batch.group(), batch.entries().get(at), groups.get(number).results().get(at));
+    }
+    out.fields(
+        CommitOffsetResponse.newBuilder()
+            .setServerTimeMs(scope.serverTimeMs())
+            .setReplayed(groups.stream().anyMatch(GroupCommitResult::replayed))
+            .addAllWarnings(scope.groupOffsets(scope.source(source)).commitWarnings())
+            .build());
+    return out.toMessage();
+  }
+
+  /** Records commit outcomes in metrics, except for a dry run. */
+  void count(List<GroupCommitResult> groups) {
+    if (request.getDryRun()) {
+      return;
+    }
+    int[] outcomes = new int[OUTCOMES.size()];
+    EnumMap<ErrorReason, Integer> failures = new EnumMap<>(ErrorReason.class);
+    int replayed = 0;
+    for (GroupCommitResult group : groups) {
+      if (group.replayed()) {
+        replayed += group.results().size();
+        continue;
+      }
+      for (CommitResult result : group.results()) {
+        WhenceException error = result.error();
+        if (error == null) {
+          outcomes[result.outcome().ordinal()]++;
+        } else {
+          failures.merge(error.reason(), 1, Integer::sum);
+        }
+      }
+    }
+    OUTCOMES.stream()
+        .filter(outcome -> outcomes[outcome.ordinal()] > 0)
+        .forEach(outcome -> report(outcome, outcomes[outcome.ordinal()]));
+    failures.forEach(this::report);
+    if (replayed > 0) {
+      scope.listener().onCommits("replayed", replayed);
+    }
+  }
+
+  private void report(Enum<?> result, int count) {
+    scope.listener().onCommits(result.name().toLowerCase(Locale.ROOT), count);
+  }
+
+  /** Encodes the group and topic names once for a run of results. */
+  private static final class ResultWriter {
+    private final MessageBytes out;
+    private String group = "";
+    private String topic = "";
+    private byte[] names = {};
+
+    ResultWriter(MessageBytes out) {
+      this.out = out;
+    }
+
+    void write(String groupName, CommitEntry entry, CommitResult result) {
+      if (!groupName.equals(group) || !entry.partition().topic().equals(topic)) {
+        group = groupName;
+        topic = entry.partition().topic();
+        names =
+            io.whence.v1.CommitResult.newBuilder()
+                .setGroup(group)
+                .setTopic(topic)
+                .build()
+                .toByteArray();
+      }
+      int begun =
+          out.beginMessage(
+              CommitOffsetResponse.RESULTS_FIELD_NUMBER,
+              names.length + 4 * MessageBytes.MAX_NUMBER_BYTES);
+      out.copy(names);
+      out.numberUnlessZero(PARTITION_FIELD_NUMBER, entry.partition().partition());
+      out.number(OUTCOME_FIELD_NUMBER, outcome(result.outcome()).getNumber());
+      if (result.before() >= 0) {
+        out.number(OFFSET_BEFORE_FIELD_NUMBER, result.before());
+      }
+      if (result.now() >= 0) {
+        out.number(OFFSET_NOW_FIELD_NUMBER, result.now());
+      }
+      WhenceException error = result.error();
+      if (error != null) {
+        out.message(ERROR_FIELD_NUMBER, CallErrors.partitionError(error));
+      }
+      out.endMessage(begun);
+    }
+  }
+
+  private static CommitOutcome outcome(io.whence.commit.CommitOutcome outcome) {
+    return switch (outcome) {
+      case COMMITTED -> CommitOutcome.COMMIT_OUTCOME_COMMITTED;
+      case UNCHANGED -> CommitOutcome.COMMIT_OUTCOME_UNCHANGED;
+      case NOT_APPLIED -> CommitOutcome.COMMIT_OUTCOME_NOT_APPLIED;
+      case FAILED -> CommitOutcome.COMMIT_OUTCOME_FAILED;
+    };
+  }
+}

@@ -1,0 +1,427 @@
+package io.whence.source.kafka;
+
+import io.whence.cluster.Role;
+import io.whence.log.file.StorageFailures;
+import io.whence.log.follower.FollowedLog;
+import io.whence.log.segment.LogConfig;
+import io.whence.log.segment.LogEnvironment;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.source.kafka.index.Indexer;
+import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.Follower;
+import io.whence.source.kafka.replica.ReplicaDirectories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The topics that are followed, kept as the cluster has them. A topic that was deleted and created
+ * again is another one: its id names its directory, so the two never mix. Thread safety: changes
+ * are synchronized; readers take no lock.
+ */
+final class KafkaTopicCache implements Indexer.Topics {
+  /** A topic that is missing so often in a row is gone: one answer may be from a broker behind. */
+  private static final int ABSENCES_UNTIL_GONE = 2;
+
+  private static final String OPEN = "open the local replica";
+  private static final String DELETE = "delete the local replica";
+  private static final int CLOSING_THREADS = 8;
+  private static final int MAX_DELETED_IDS = 1000;
+  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
+
+  private final String source;
+  private final Path directory;
+  private final LogEnvironment environment;
+  private final PartitionMaker maker;
+  private final Follower follower;
+  private final Map<String, Integer> absences = new TreeMap<>();
+  private final Predicate<TopicId> indexed;
+
+  /** The most recent deletions, which an outdated topic listing must not undo. */
+  private final Set<TopicId> deletedIds = new LinkedHashSet<>();
+
+  private final ReleasedReplicas released;
+  private volatile Roles roles = (topic, partition) -> Role.OWNER;
+  private final Map<String, FollowedTopic> topics = new ConcurrentSkipListMap<>();
+  private volatile Map<String, WhenceException> failures = Map.of();
+
+  /** How many partitions the topics had that the cluster had at first; null before. */
+  private volatile @Nullable Map<TopicId, Integer> atFirst;
+
+  /** Decides which partitions this node hosts. */
+  @FunctionalInterface
+  interface Roles {
+    Role of(TopicId topic, int partition);
+  }
+
+  /** Makes the partition of a log. */
+  @FunctionalInterface
+  interface PartitionMaker {
+    FollowedPartition make(TopicId id, FollowedLog log);
+  }
+
+  KafkaTopicCache(
+      String source,
+      Path directory,
+      LogEnvironment environment,
+      PartitionMaker maker,
+      Follower follower,
+      Predicate<TopicId> indexed) {
+    this.indexed = indexed;
+    this.source = source;
+    this.directory = directory;
+    this.environment = environment;
+    this.maker = maker;
+    this.follower = follower;
+    this.released = new ReleasedReplicas(follower);
+  }
+
+  /** Returns the topics, by name. */
+  Map<String, FollowedTopic> all() {
+    return Collections.unmodifiableMap(topics);
+  }
+
+  @Override
+  public Optional<FollowedTopic> find(String name) {
+    return Optional.ofNullable(topics.get(name));
+  }
+
+  @Override
+  public synchronized void index(String name, BooleanSupplier closed) throws IOException {
+    FollowedTopic known = topics.get(name);
+    if (known != null) {
+      reconcile(name, new KafkaMetadataClient.Topic(known.id(), known.count()), closed);
+    }
+  }
+
+  @Override
+  public boolean owns(TopicId topic, int partition) {
+    return roles.of(topic, partition) == Role.OWNER;
+  }
+
+  /** Opens and releases replicas for a new placement. The next {@link #update} retries failures. */
+  synchronized void assign(Roles assigned, BooleanSupplier closed) {
+    roles = assigned;
+    Map<String, WhenceException> failed = new TreeMap<>(failures);
+    for (FollowedTopic topic : topics.values()) {
+      keep(failed, topic.name(), topic.id(), OPEN, () -> index(topic.name(), closed));
+    }
+    failures = Collections.unmodifiableMap(failed);
+  }
+
+  /** Returns a replica that was released, but is still open for running requests. */
+  Optional<FollowedPartition> released(TopicPartition partition) {
+    return released.find(partition);
+  }
+
+  boolean hasReleased() {
+    return !released.isEmpty();
+  }
+
+  /** See {@link ReleasedReplicas#closeOlderThan}. */
+  synchronized boolean closeReleased(Duration age) throws IOException {
+    return released.closeOlderThan(age);
+  }
+
+  /**
+   * Deletes the files of closed replicas whose owners are warm, including those of earlier runs.
+   */
+  synchronized void deleteUnassigned(BooleanSupplier closed) throws IOException {
+    FirstFailure failed = new FirstFailure();
+    for (FollowedTopic topic : topics.values()) {
+      for (int number : ReplicaDirectories.stored(directory, topic.id(), topic.name())) {
+        TopicPartition partition = new TopicPartition(topic.name(), number);
+        boolean isOpen = topic.hosts(number) || released.find(partition).isPresent();
+        if (!isOpen && roles.of(topic.id(), number) == Role.NONE && !closed.getAsBoolean()) {
+          failed.keep(() -> ReplicaDirectories.delete(directory, topic.id(), partition));
+        }
+      }
+    }
+    failed.throwIfAny();
+  }
+
+  @Override
+  public List<FollowedPartition> partitions() {
+    return topics.values().stream().flatMap(topic -> topic.partitions().stream()).toList();
+  }
+
+  /** Returns whether a partition was there when the cluster was first asked. */
+  boolean wasThereAtFirst(TopicId topic, int partition) {
+    Map<TopicId, Integer> counts = atFirst;
+    return counts == null || partition < counts.getOrDefault(topic, 0);
+  }
+
+  /**
+   * Follows what the cluster has, and no longer what it had. A topic that can't be followed keeps
+   * no other one from it; {@link #failures} tells of it, and the next time it is tried again.
+   *
+   * @param closed whether nobody wants it any more; looked at before each log is opened
+   */
+  synchronized void update(Map<String, KafkaMetadataClient.Topic> cluster, BooleanSupplier closed) {
+    if (atFirst == null) {
+      Map<TopicId, Integer> counts = new HashMap<>();
+      cluster.values().forEach(topic -> counts.put(topic.id(), topic.partitionCount()));
+      atFirst = Map.copyOf(counts);
+    }
+    Map<String, WhenceException> now = new TreeMap<>();
+    for (FollowedTopic topic : topics.values()) {
+      if (!cluster.containsKey(topic.name()) && isGone(topic.name())) {
+        publish(topic.name(), null);
+        keep(now, topic.name(), topic.id(), DELETE, () -> end(topic));
+      }
+    }
+    cluster.forEach((name, seen) -> update(now, name, seen, closed));
+    failures = Collections.unmodifiableMap(now);
+  }
+
+  /** Follows a topic ahead of the next {@link #update}. */
+  synchronized void created(String name, KafkaMetadataClient.Topic topic, BooleanSupplier closed) {
+    Map<String, WhenceException> failed = new TreeMap<>(failures);
+    failed.remove(name);
+    update(failed, name, topic, closed);
+    failures = Collections.unmodifiableMap(failed);
+  }
+
+  /**
+   * Drops a topic ahead of the next {@link #update}. {@link ForgottenTopics} removes any remaining
+   * files.
+   */
+  synchronized void deleted(String name, TopicId id) {
+    if (!id.isPlaceholder() && deletedIds.add(id) && deletedIds.size() > MAX_DELETED_IDS) {
+      deletedIds.remove(deletedIds.iterator().next());
+    }
+    FollowedTopic topic = topics.get(name);
+    if (topic != null && topic.id().equals(id)) {
+      publish(name, null);
+      Map<String, WhenceException> failed = new TreeMap<>(failures);
+      keep(failed, name, id, DELETE, () -> delete(topic));
+      failures = Collections.unmodifiableMap(failed);
+    }
+  }
+
+  /** Another topic of the name takes its place at once: who waits for the old one sees it then. */
+  private void update(
+      Map<String, WhenceException> failed,
+      String name,
+      KafkaMetadataClient.Topic seen,
+      BooleanSupplier closed) {
+    if (deletedIds.contains(seen.id())) {
+      return;
+    }
+    absences.remove(name);
+    FollowedTopic known = topics.get(name);
+    FollowedTopic old = known == null || known.id().equals(seen.id()) ? null : known;
+    keep(failed, name, seen.id(), OPEN, () -> reconcile(name, seen, closed));
+    if (old != null) {
+      if (failed.containsKey(name)) {
+        publish(name, null);
+      }
+      keep(failed, name, old.id(), DELETE, () -> delete(old));
+    }
+  }
+
+  private void keep(
+      Map<String, WhenceException> failed,
+      String topic,
+      TopicId id,
+      String what,
+      FirstFailure.Step step) {
+    try {
+      step.run();
+    } catch (WhenceException e) {
+      failed.putIfAbsent(topic, e);
+    } catch (IOException | RuntimeException e) {
+      Path path = directory.resolve(id.toString());
+      failed.putIfAbsent(topic, StorageFailures.of(e, what + " (topic '" + topic + "')", path));
+    }
+  }
+
+  /** Returns, by name, why topics can't be followed, or what was followed of one not be deleted. */
+  Map<String, WhenceException> failures() {
+    return failures;
+  }
+
+  private void publish(String name, @Nullable FollowedTopic topic) {
+    if (topic == null) {
+      topics.remove(name);
+    } else {
+      topics.put(name, topic);
+    }
+  }
+
+  private boolean isGone(String name) {
+    boolean gone = absences.merge(name, 1, Integer::sum) >= ABSENCES_UNTIL_GONE;
+    if (gone) {
+      absences.remove(name);
+    }
+    return gone;
+  }
+
+  /**
+   * Publishes a topic with the replicas that this node should host, or fails and keeps the old
+   * ones.
+   */
+  private void reconcile(String name, KafkaMetadataClient.Topic seen, BooleanSupplier closed)
+      throws IOException {
+    FollowedTopic empty = new FollowedTopic(source, name, seen.id(), 0, List.of());
+    FollowedTopic previous = topics.getOrDefault(name, empty);
+    boolean recreated = !previous.id().equals(seen.id());
+    FollowedTopic known = recreated ? empty : previous;
+    if (recreated) {
+      released.closeTopic(previous.id());
+    }
+    // A lagging broker can report fewer partitions, but a topic never shrinks.
+    int count = Math.max(seen.partitionCount(), known.count());
+    List<FollowedPartition> hosted = new ArrayList<>();
+    List<FollowedPartition> dropped = new ArrayList<>();
+    known.partitions().forEach(replica -> (isNeeded(replica) ? hosted : dropped).add(replica));
+    List<TopicPartition> missing = new ArrayList<>();
+    if (known.isIndexed() || indexed.test(seen.id())) {
+      IntStream.range(0, count)
+          .filter(number -> !known.hosts(number) && owns(seen.id(), number))
+          .mapToObj(number -> new TopicPartition(name, number))
+          .forEach(
+              added -> released.find(added).ifPresentOrElse(hosted::add, () -> missing.add(added)));
+    }
+    hosted.addAll(
+        follow(missing, seen.id(), recreated ? previous.partitions() : List.of(), closed));
+    hosted.forEach(released::remove);
+    dropped.forEach(released::add);
+    boolean unchanged = count == known.count() && hosted.equals(known.partitions());
+    publish(name, unchanged ? known : new FollowedTopic(source, name, seen.id(), count, hosted));
+    dropped.forEach(replica -> replica.log().tellWatchers());
+  }
+
+  private boolean isNeeded(FollowedPartition replica) {
+    Role role = roles.of(replica.topicId(), replica.partition().partition());
+    return role == Role.OWNER || (role == Role.STANDBY && replica.isCaughtUp());
+  }
+
+  /** Opens and starts fetching all of the partitions, or none. */
+  private List<FollowedPartition> follow(
+      List<TopicPartition> partitions,
+      TopicId id,
+      List<FollowedPartition> replaced,
+      BooleanSupplier closed)
+      throws IOException {
+    List<FollowedPartition> added = new ArrayList<>();
+    try {
+      for (TopicPartition partition : partitions) {
+        if (closed.getAsBoolean()) {
+          throw WhenceException.of(ErrorReason.DRAINING, "the server is shutting down");
+        }
+        added.add(open(partition, id));
+      }
+      replaced.forEach(follower::unfollow); // A fetcher cannot hold two partitions with one name.
+      added.forEach(follower::follow);
+      return added;
+    } catch (IOException | RuntimeException e) {
+      FirstFailure failures = new FirstFailure();
+      added.forEach(partition -> failures.keep(() -> end(partition, FollowedLog::close)));
+      throw e;
+    }
+  }
+
+  private FollowedPartition open(TopicPartition partition, TopicId id) throws IOException {
+    Path path = ReplicaDirectories.path(directory, id, partition);
+    Files.createDirectories(path);
+    FollowedLog log =
+        FollowedLog.open(path, partition, LogConfig.of(Map.of()), environment, source, 0);
+    return maker.make(id, log);
+  }
+
+  /**
+   * One that is only missing may be there, but not to be seen: {@link ForgottenTopics} finds out.
+   */
+  private void end(FollowedTopic topic) throws IOException {
+    FirstFailure failures = new FirstFailure();
+    failures.keep(() -> released.closeTopic(topic.id()));
+    for (FollowedPartition partition : topic.partitions()) {
+      failures.keep(() -> end(partition, FollowedLog::abandon));
+    }
+    failures.throwIfAny();
+  }
+
+  private void delete(FollowedTopic topic) throws IOException {
+    if (!topic.isIndexed()) {
+      released.closeTopic(topic.id());
+      return;
+    }
+    FirstFailure failures = new FirstFailure();
+    failures.keep(() -> end(topic));
+    failures.keep(() -> ReplicaDirectories.delete(directory, topic.id()));
+    failures.throwIfAny();
+  }
+
+  private void end(FollowedPartition partition, LogEnd end) throws IOException {
+    follower.unfollow(partition);
+    end.of(partition.log());
+  }
+
+  /** How a log ends. */
+  @FunctionalInterface
+  private interface LogEnd {
+    void of(FollowedLog log) throws IOException;
+  }
+
+  /**
+   * Puts everything on disk; the first failure of several. Several at a time: each waits for the
+   * disk again and again, and thousands of them have seconds before a stop has to be over.
+   *
+   * @param threads makes the threads for it
+   * @return whether all is closed; else a disk takes too long, and files are still written
+   */
+  boolean close(ThreadFactory threads) throws IOException {
+    Queue<FollowedPartition> left = new ConcurrentLinkedQueue<>(partitions());
+    left.addAll(released.all());
+    FirstFailure failures = new FirstFailure();
+    List<Thread> closers =
+        Stream.generate(() -> threads.newThread(() -> closeAll(left, failures)))
+            .limit(CLOSING_THREADS)
+            .toList();
+    closers.forEach(Thread::start);
+    long endNanos = System.nanoTime() + CLOSE_LIMIT.toNanos();
+    try {
+      for (Thread closer : closers) {
+        closer.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime())));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    boolean isClosed = closers.stream().noneMatch(Thread::isAlive);
+    if (isClosed) { // Else what failed is not all that may.
+      failures.throwIfAny();
+    }
+    return isClosed;
+  }
+
+  private static void closeAll(Queue<FollowedPartition> left, FirstFailure failures) {
+    for (FollowedPartition next = left.poll(); next != null; next = left.poll()) {
+      failures.keep(next.log()::close);
+    }
+  }
+}

@@ -1,0 +1,276 @@
+package io.whence.commit.kafka;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.whence.cluster.Cluster;
+import io.whence.cluster.Member;
+import io.whence.commit.CommitReply;
+import io.whence.commit.CommitRequest;
+import io.whence.commit.CommitResult;
+import io.whence.commit.CommitTransport;
+import io.whence.commit.CommittedOffset;
+import io.whence.commit.kafka.cluster.SharingOptions;
+import io.whence.model.Cancellation;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaCoordinators;
+import io.whence.testkit.KafkaProducers;
+import io.whence.testkit.KafkaTopics;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+
+/** A broker with a topic of three partitions of ten records, and what tests do with its groups. */
+final class GroupBroker implements AutoCloseable {
+  static final int PARTITIONS = 3;
+  static final int RECORDS = 10;
+  static final Duration TIME_OUT = Duration.ofSeconds(10);
+
+  final KafkaBroker broker;
+  final Admin admin;
+  private final ExecutorService workers = Executors.newFixedThreadPool(6);
+  private final List<AutoCloseable> opened = new ArrayList<>();
+
+  private GroupBroker(KafkaBroker broker) {
+    this.broker = broker;
+    admin = broker.admin();
+  }
+
+  static GroupBroker start(Map<String, String> overrides) {
+    GroupBroker cluster = new GroupBroker(KafkaBroker.start(overrides));
+    cluster.enableWhatClustersHave();
+    KafkaCoordinators.await(cluster.admin);
+    cluster.createTopic(Writes.TOPIC);
+    return cluster;
+  }
+
+  /** The new protocol of groups and that of transactions, which formatting turns on elsewhere. */
+  private void enableWhatClustersHave() {
+    await(
+        admin
+            .updateFeatures(
+                Map.of(
+                    "group.version",
+                    new FeatureUpdate((short) 1, UpgradeType.UPGRADE),
+                    "share.version",
+                    new FeatureUpdate((short) 1, UpgradeType.UPGRADE),
+                    "streams.version",
+                    new FeatureUpdate((short) 1, UpgradeType.UPGRADE),
+                    "transaction.version",
+                    new FeatureUpdate((short) 2, UpgradeType.UPGRADE)),
+                new UpdateFeaturesOptions())
+            .all()
+            .toCompletionStage());
+  }
+
+  void createTopic(String topic) {
+    KafkaTopics.create(admin, topic, PARTITIONS);
+    try (var producer =
+        KafkaProducers.create(
+            Map.of("bootstrap.servers", broker.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      for (int i = 0; i < PARTITIONS * RECORDS; i++) {
+        producer.send(new ProducerRecord<>(topic, i % PARTITIONS, "k", "record " + i));
+      }
+      producer.flush();
+    }
+  }
+
+  /** Opens group offsets with transactions, as one of several servers would. */
+  KafkaGroupOffsets open() {
+    return open(TIME_OUT, KafkaGroupOptions.usualTransactionPrefix("cluster"));
+  }
+
+  KafkaGroupOffsets open(Duration timeOut, String transactionPrefix) {
+    return open(timeOut, transactionPrefix, Map.of());
+  }
+
+  KafkaGroupOffsets open(
+      Duration timeOut, String transactionPrefix, Map<String, Object> moreSettings) {
+    return open(timeOut, transactionPrefix, moreSettings, InstantSource.system());
+  }
+
+  KafkaGroupOffsets open(
+      Duration timeOut,
+      String transactionPrefix,
+      Map<String, Object> moreSettings,
+      InstantSource clock) {
+    return open(timeOut, transactionPrefix, moreSettings, clock, Optional.empty());
+  }
+
+  /**
+   * Opens a node of a Whence cluster. It forwards all groups to {@code owner}, or owns them if that
+   * is null.
+   */
+  KafkaGroupOffsets node(
+      String name, String transactionPrefix, InstantSource clock, @Nullable CommitTransport owner) {
+    Member self = new Member("self", "127.0.0.1:1", "", "");
+    Map<String, Object> view =
+        Map.of(
+            "name",
+            name,
+            "self",
+            self,
+            "members",
+            List.of(self),
+            "owners",
+            owner == null
+                ? List.of(self)
+                : List.of(new Member("owner", "127.0.0.1:2", "", ""), self));
+    Cluster members =
+        (Cluster)
+            java.lang.reflect.Proxy.newProxyInstance(
+                Cluster.class.getClassLoader(),
+                new Class<?>[] {Cluster.class},
+                (proxy, method, arguments) -> view.get(method.getName()));
+    return open(
+        Duration.ofSeconds(30),
+        transactionPrefix,
+        Map.of(),
+        clock,
+        Optional.of(new SharingOptions(members, owner, Duration.ofMinutes(10), Thread::new)));
+  }
+
+  private KafkaGroupOffsets open(
+      Duration timeOut,
+      String transactionPrefix,
+      Map<String, Object> moreSettings,
+      InstantSource clock,
+      Optional<SharingOptions> sharing) {
+    Map<String, Object> settings = new HashMap<>(moreSettings);
+    settings.put("bootstrap.servers", broker.bootstrapServers());
+    KafkaGroupOffsets offsets =
+        KafkaGroupOffsets.open(
+            new KafkaGroupOptions(
+                "cluster",
+                settings,
+                timeOut,
+                clock,
+                workers,
+                transactionPrefix,
+                new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(10), 100)),
+            sharing);
+    opened.add(offsets);
+    return offsets;
+  }
+
+  KafkaConsumer<byte[], byte[]> consumer(String group, Map<String, Object> more) {
+    Map<String, Object> settings = new HashMap<>();
+    settings.put("bootstrap.servers", broker.bootstrapServers());
+    settings.put("group.id", group);
+    settings.put("client.id", "reader-of-" + group);
+    settings.put("enable.auto.commit", false);
+    settings.put("auto.offset.reset", "earliest");
+    settings.putAll(more);
+    return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  static List<CommitResult> commit(KafkaGroupOffsets offsets, CommitRequest request) {
+    var reply = offsets.commit(request, Cancellation.NONE);
+    await(reply.durable());
+    return reply.results();
+  }
+
+  /** Queues commits behind a blocked one, then releases them and waits. */
+  static List<CommitReply> enqueueTogether(KafkaGroupOffsets offsets, CommitRequest... requests) {
+    CompletableFuture<Void> queued = new CompletableFuture<>();
+    offsets.commit(Writes.dry(requests[0]), queued::join);
+    List<CommitReply> replies =
+        Stream.of(requests).map(request -> offsets.commit(request, Cancellation.NONE)).toList();
+    queued.complete(null);
+    replies.forEach(reply -> await(reply.durable()));
+    return replies;
+  }
+
+  /** Fences a group as earlier releases do. Its transactions stay open for ten minutes. */
+  KafkaProducer<byte[], byte[]> producerOfEarlierRelease(String group) {
+    var producer =
+        KafkaProducers.create(
+            Map.of(
+                "bootstrap.servers",
+                broker.bootstrapServers(),
+                "transactional.id",
+                "whence-cluster-" + group,
+                "transaction.timeout.ms",
+                "600000"),
+            new ByteArraySerializer(),
+            new ByteArraySerializer());
+    opened.add(() -> producer.close(Duration.ZERO));
+    producer.initTransactions();
+    return producer;
+  }
+
+  @SuppressWarnings("removal")
+  static ConsumerGroupMetadata nonMember(String group) {
+    return new ConsumerGroupMetadata(group, -1, "not-a-member", Optional.empty());
+  }
+
+  /** Each initialization and each transaction increments the epoch. */
+  int producerEpoch(String group) {
+    String id = "whence-cluster-" + group;
+    return await(admin.describeTransactions(List.of(id)).description(id).toCompletionStage())
+        .producerEpoch();
+  }
+
+  static long committed(KafkaGroupOffsets offsets, String group, int partition) {
+    return offsets
+        .group(group)
+        .flatMap(g -> g.offset(new TopicPartition(Writes.TOPIC, partition)))
+        .map(CommittedOffset::nextOffset)
+        .orElse(-1L);
+  }
+
+  /** Waits; throws what a client would be told. */
+  static <T> T await(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().get(60, SECONDS);
+    } catch (ExecutionException e) {
+      if (GroupFailures.causeOf(e) instanceof WhenceException told) {
+        throw told;
+      }
+      throw new AssertionError(e.getCause());
+    } catch (InterruptedException | TimeoutException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    opened.forEach(
+        one -> {
+          try {
+            one.close();
+          } catch (Exception e) {
+            throw new AssertionError(e);
+          }
+        });
+    admin.close(Duration.ofSeconds(5));
+    workers.shutdownNow();
+    broker.close();
+  }
+}

@@ -1,0 +1,151 @@
+package io.whence.source.kafka;
+
+import io.whence.log.file.LogEvents;
+import io.whence.log.index.LogMemory;
+import io.whence.source.kafka.fetch.FetchEvents;
+import io.whence.source.kafka.fetch.FetchLimits;
+import io.whence.source.kafka.fetch.ReplicaFetcher;
+import io.whence.source.kafka.index.IndexLimits;
+import io.whence.source.kafka.membership.ClusterOptions;
+import io.whence.source.kafka.replica.StartPoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.regex.Pattern;
+
+/** A source that follows a cluster, with what it needs. Thread safety: single-writer. */
+public final class KafkaSourceRig implements AutoCloseable {
+  private final ScheduledExecutorService scheduler;
+  private final KafkaSource source;
+
+  private KafkaSourceRig(ScheduledExecutorService scheduler, KafkaSource source) {
+    this.scheduler = scheduler;
+    this.source = source;
+  }
+
+  static KafkaSourceRig open(Path directory, String bootstrapServers) throws IOException {
+    return open(directory, bootstrapServers, ".*");
+  }
+
+  /**
+   * Follows topics whose whole names match.
+   *
+   * @throws IOException if the directory can't be used
+   */
+  public static KafkaSourceRig open(Path directory, String bootstrapServers, String topics)
+      throws IOException {
+    return open(
+        directory, Map.of("bootstrap.servers", bootstrapServers), topics, Duration.ofMillis(500));
+  }
+
+  static KafkaSourceRig open(Path directory, Map<String, Object> client, StartPoint start)
+      throws IOException {
+    return open(directory, client, start, ".*", Duration.ofMillis(500));
+  }
+
+  static KafkaSourceRig open(
+      Path directory, Map<String, Object> client, String topics, Duration refresh)
+      throws IOException {
+    return open(directory, client, new StartPoint.Earliest(), topics, refresh);
+  }
+
+  private static KafkaSourceRig open(
+      Path directory, Map<String, Object> client, StartPoint start, String topics, Duration refresh)
+      throws IOException {
+    return open(directory, client, start, topics, refresh, IndexLimits.DEFAULT, KafkaEvents.NOOP);
+  }
+
+  static KafkaSourceRig open(
+      Path directory,
+      Map<String, Object> client,
+      StartPoint start,
+      String topics,
+      Duration refresh,
+      IndexLimits limits,
+      KafkaEvents events)
+      throws IOException {
+    return open(
+        options(directory, client, start, topics, refresh, limits, events), Optional.empty());
+  }
+
+  private static KafkaSourceRig open(KafkaOptions options, Optional<ClusterOptions> membership)
+      throws IOException {
+    return new KafkaSourceRig(
+        options.resources().scheduler(), KafkaSource.open("cluster", options, membership));
+  }
+
+  /** Opens the source as one node of a Whence cluster. */
+  public static KafkaSourceRig join(
+      Path directory,
+      Map<String, Object> client,
+      StartPoint start,
+      String topics,
+      IndexLimits limits,
+      KafkaEvents events,
+      ClusterOptions membership)
+      throws IOException {
+    return open(
+        options(directory, client, start, topics, Duration.ofMillis(250), limits, events),
+        Optional.of(membership));
+  }
+
+  private static KafkaOptions options(
+      Path directory,
+      Map<String, Object> client,
+      StartPoint start,
+      String topics,
+      Duration refresh,
+      IndexLimits limits,
+      KafkaEvents events) {
+    ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+    return new KafkaOptions(
+        directory,
+        client,
+        new KafkaOptions.Topics(Pattern.compile(topics), Pattern.compile("(?!)")),
+        start,
+        new KafkaOptions.Timing(
+            refresh, Duration.ofSeconds(10), Duration.ofSeconds(10), Duration.ofMillis(500)),
+        2,
+        new KafkaOptions.Resources(
+            InstantSource.system(),
+            scheduler,
+            Thread::new,
+            events,
+            LogEvents.NOOP,
+            LogMemory.usual()),
+        limits,
+        false);
+  }
+
+  /** Returns a lane of a cluster that isn't there. */
+  public static ReplicaFetcher idleLane() {
+    return ReplicaFetcher.start(
+        "idle",
+        Map.of("bootstrap.servers", "127.0.0.1:1"),
+        FetchLimits.DEFAULT,
+        KafkaSourceRig::daemon,
+        FetchEvents.NOOP);
+  }
+
+  private static Thread daemon(Runnable work) {
+    Thread thread = new Thread(work);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /** Returns the source. */
+  public KafkaSource source() {
+    return source;
+  }
+
+  @Override
+  public void close() throws IOException {
+    source.close();
+    scheduler.shutdownNow();
+  }
+}
