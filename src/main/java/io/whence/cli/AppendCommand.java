@@ -2,6 +2,7 @@ package io.whence.cli;
 
 import com.google.protobuf.ByteString;
 import io.whence.cli.options.Client;
+import io.whence.cli.options.ClientTime;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.SingleTopicOptions;
 import io.whence.cli.options.TimeOptions;
@@ -84,7 +85,7 @@ final class AppendCommand implements Callable<Integer> {
       record.setKey(ByteString.copyFromUtf8(key));
     }
     if (timestamp != null) {
-      record.setTimestampMs(RecordTime.epochMs(timestamp, times, Instant.now()));
+      record.setTimestampMs(ClientTime.epochMs("--timestamp", timestamp, times, Instant.now()));
     }
     AppendResponse.Builder results = AppendResponse.newBuilder();
     try (Client client = server.connect()) {

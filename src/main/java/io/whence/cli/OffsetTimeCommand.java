@@ -2,6 +2,7 @@ package io.whence.cli;
 
 import io.whence.cli.csv.LookupCsv;
 import io.whence.cli.options.Client;
+import io.whence.cli.options.IsolationOption;
 import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.SingleTopicOptions;
@@ -16,7 +17,6 @@ import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TimeDisplay;
-import io.whence.v1.IsolationLevel;
 import io.whence.v1.OffsetAnswer;
 import io.whence.v1.OffsetQuery;
 import io.whence.v1.OffsetQueryResult;
@@ -50,10 +50,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
       description = "Offsets, separated by commas or spaces.")
   private List<Long> offsets = List.of();
 
-  @Option(
-      names = "--read-committed",
-      description = "Exclude records of aborted and open transactions.")
-  private boolean readCommitted;
+  @Mixin private IsolationOption isolation = new IsolationOption();
 
   @Override
   public Integer call() {
@@ -83,10 +80,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
     return ResolveOffsetRequest.newBuilder()
         .setSource(server.source())
         .setScan(budget.options(false))
-        .setIsolationLevel(
-            readCommitted
-                ? IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED
-                : IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED)
+        .setIsolationLevel(isolation.level())
         .addQueries(
             OffsetQuery.newBuilder()
                 .setTopic(target.topic())

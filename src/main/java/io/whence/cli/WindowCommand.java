@@ -6,7 +6,8 @@ import io.whence.cli.options.ExactnessOptions;
 import io.whence.cli.options.QueryOptions;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TimeOptions;
-import io.whence.cli.options.TimeText;
+import io.whence.cli.options.Window;
+import io.whence.cli.options.WindowOptions;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
@@ -21,10 +22,8 @@ import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQuery;
 import io.whence.v1.WindowQueryResult;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Asks which offsets hold the records of a time window. Single-writer. */
 @Command(
@@ -41,34 +40,19 @@ final class WindowCommand implements Callable<Integer> {
   @Mixin private TimeOptions times = new TimeOptions();
   @Mixin private ExactnessOptions exactness = new ExactnessOptions();
 
-  @Option(
-      names = "--from",
-      required = true,
-      paramLabel = "TIME",
-      description = "Start of the window, inclusive.")
-  private String from = "";
-
-  @Option(
-      names = "--to",
-      required = true,
-      paramLabel = "TIME",
-      description = "End of the window, exclusive.")
-  private String to = "";
+  @Mixin private WindowOptions period = new WindowOptions();
 
   @Override
   public Integer call() {
-    TimeText start = TimeText.parse("--from", from, times);
-    TimeText end = TimeText.parse("--to", to, times);
+    Window window = period.parse(times);
     TimeDisplay display = times.display();
     try (Client client = server.connect()) {
-      ResolveWindowRequest request = request(client, start, end);
+      ResolveWindowRequest request = request(client, window);
       ResolveWindowResponse response = client.resolver(r -> r.resolveWindow(request));
       if (exactness.exact()) {
         response = new ExactScan(client, output).complete(request, response);
       }
-      if (output.isTable()) {
-        Stream.of(start.note(), end.note()).filter(n -> !n.isEmpty()).forEach(output::line);
-      }
+      window.notes().forEach(output.isTable() ? output::line : output::warn);
       return print(response, display);
     }
   }
@@ -97,20 +81,20 @@ final class WindowCommand implements Callable<Integer> {
     return tally.exitCode();
   }
 
-  private ResolveWindowRequest request(Client client, TimeText start, TimeText end) {
+  private ResolveWindowRequest request(Client client, Window window) {
     ResolveWindowRequest.Builder request =
         ResolveWindowRequest.newBuilder()
             .setSource(server.source())
             .setScan(exactness.options(output))
             .setIsolationLevel(query.isolationLevel())
-            .setAllowUnusualTime(times.allowUnusualTime());
+            .setAllowUnusualTime(window.allowUnusualTime());
     for (TopicPartitions scope : query.scopes(client, server.source())) {
       request.addQueries(
           WindowQuery.newBuilder()
               .setTopic(scope.getTopic())
               .addAllPartitions(scope.getPartitionsList())
-              .setFrom(start.point())
-              .setTo(end.point()));
+              .setFrom(window.from())
+              .setTo(window.to()));
     }
     return request.build();
   }

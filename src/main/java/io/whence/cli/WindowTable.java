@@ -36,21 +36,21 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
     output.line(
         DisplayText.printable(result.getTopic())
             + ": "
-            + times.text(result.getFromMs())
-            + " to "
-            + times.text(result.getToMs()),
+            + times.window(result.getFromMs(), result.getToMs()),
         Ink.BOLD);
-    output.line(
-        "  = ["
-            + TimeDisplay.UTC.text(result.getFromMs())
-            + ", "
-            + TimeDisplay.UTC.text(result.getToMs())
-            + "), "
-            + result.getFromMs()
-            + " to "
-            + result.getToMs()
-            + " ms",
-        Ink.DIM);
+    if (result.getToMs() != Long.MAX_VALUE) {
+      output.line(
+          "  = ["
+              + TimeDisplay.UTC.text(result.getFromMs())
+              + ", "
+              + TimeDisplay.UTC.text(result.getToMs())
+              + "), "
+              + result.getFromMs()
+              + " to "
+              + result.getToMs()
+              + " ms",
+          Ink.DIM);
+    }
     output.line("  source " + DisplayText.printable(source) + ", " + isolation, Ink.DIM);
     output.line("");
     output.table(table(result));

@@ -3,6 +3,7 @@ package io.whence.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.cli.options.ClientTime;
 import io.whence.cli.options.TimeOptions;
 import io.whence.cli.options.TimeText;
 import io.whence.cli.output.BadInputException;
@@ -143,7 +144,7 @@ class TimeTextTest {
     "1709964000000, 2024-03-09T06:00:00Z"
   })
   void recordTime_readByTheClient(String text, Instant expected) {
-    long epochMs = RecordTime.epochMs(text, options("--zone", "Asia/Shanghai"), NOW);
+    long epochMs = ClientTime.epochMs("--timestamp", text, options("--zone", "Asia/Shanghai"), NOW);
 
     assertThat(epochMs).isEqualTo(expected.toEpochMilli());
   }
@@ -156,19 +157,22 @@ class TimeTextTest {
     "2024-03-31T02:30, later, 2024-03-31T01:30:00Z"
   })
   void recordTimeInClockChange_needsAChoice(String text, String choice, Instant expected) {
-    assertThatThrownBy(() -> RecordTime.epochMs(text, options("--zone", "Europe/Berlin"), NOW))
+    assertThatThrownBy(
+            () -> ClientTime.epochMs("--timestamp", text, options("--zone", "Europe/Berlin"), NOW))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("--on-clock-change");
     TimeOptions chosen = options("--zone", "Europe/Berlin", "--on-clock-change", choice);
-    assertThat(RecordTime.epochMs(text, chosen, NOW)).isEqualTo(expected.toEpochMilli());
+    assertThat(ClientTime.epochMs("--timestamp", text, chosen, NOW))
+        .isEqualTo(expected.toEpochMilli());
   }
 
   @Test
   void recordTimeInSeconds_refusedUnlessAllowed() {
-    assertThatThrownBy(() -> RecordTime.epochMs("1622505600", options(), NOW))
+    assertThatThrownBy(() -> ClientTime.epochMs("--timestamp", "1622505600", options(), NOW))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("--unit");
-    assertThat(RecordTime.epochMs("1622505600", options("--allow-unusual-time"), NOW))
+    assertThat(
+            ClientTime.epochMs("--timestamp", "1622505600", options("--allow-unusual-time"), NOW))
         .isEqualTo(1_622_505_600L);
   }
 

@@ -1,24 +1,61 @@
 package io.whence.cli.options;
 
+import io.whence.cli.output.BadInputException;
 import io.whence.v1.IsolationLevel;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
-/** The option that says which records count. Single-writer: filled by the parser. */
+/**
+ * Selects the isolation level: that of a flag, else that of the {@code --command-config} file, else
+ * read uncommitted. Filled once by the parser.
+ */
 public final class IsolationOption {
+  enum Level {
+    read_committed,
+    read_uncommitted
+  }
+
   @Option(
       names = "--read-committed",
       description = "Exclude records of aborted and open transactions.")
-  private boolean readCommitted;
+  private @Nullable Boolean readCommitted;
 
-  /** Returns which records count. */
+  @Option(
+      names = "--isolation-level",
+      paramLabel = "LEVEL",
+      description =
+          "read_committed or read_uncommitted. Default: isolation.level in --command-config, or"
+              + " read_uncommitted.")
+  private @Nullable Level named;
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
+
   public IsolationLevel level() {
-    return readCommitted
+    return isReadCommitted()
         ? IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED
         : IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED;
   }
 
-  /** Returns which records count, in words. */
+  /** Returns the level for table headings. */
   public String words() {
-    return readCommitted ? "read committed" : "read uncommitted";
+    return isReadCommitted() ? "read committed" : "read uncommitted";
+  }
+
+  private boolean isReadCommitted() {
+    if (named == null) {
+      return readCommitted != null
+          ? readCommitted
+          : command != null && ServerlessOptions.readsCommitted(command);
+    }
+    boolean committed = named == Level.read_committed;
+    if (readCommitted != null && readCommitted != committed) {
+      throw new BadInputException(
+          "--isolation-level",
+          "--isolation-level " + named + " contradicts --read-committed; remove one of them");
+    }
+    return committed;
   }
 }

@@ -2,16 +2,20 @@ package io.whence.cli.options;
 
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.serverless.ClientFile;
 import io.whence.cli.serverless.LocalChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 
 /** Selects a cluster or directory to use without a Whence server. Filled once by the parser. */
 final class ServerlessOptions {
@@ -24,14 +28,23 @@ final class ServerlessOptions {
   @Option(
       names = "--command-config",
       paramLabel = "FILE",
+      converter = ClientFileConverter.class,
       description = "Kafka client properties for --bootstrap-server.")
-  private @Nullable Path commandConfig;
+  private @Nullable ClientFile commandConfig;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
       description = "Read a Kafka log directory, without a Whence server. Repeatable.")
   private List<Path> directories = List.of();
+
+  /** Returns whether the command has a client file that selects read committed isolation. */
+  static boolean readsCommitted(CommandSpec mixee) {
+    ParseResult parsed = mixee.commandLine().getParseResult();
+    return parsed.hasMatchedOption("--bootstrap-server")
+        && parsed.hasMatchedOption("--command-config")
+        && parsed.matchedOption("--command-config").<ClientFile>getValue().readsCommitted();
+  }
 
   /** Returns an in-process client, or nothing if the command uses a server. */
   Optional<Client> connect(String source, Duration timeout, @Nullable CommandSpec command) {
@@ -48,7 +61,7 @@ final class ServerlessOptions {
             ? LocalChannel.toCluster(
                 source.isEmpty() ? "kafka" : source,
                 bootstrap,
-                commandConfig,
+                commandConfig == null ? Map.of() : commandConfig.settings(),
                 timeout,
                 OutputOptions.defaults(command)::warn)
             : LocalChannel.toDirectories(
@@ -71,6 +84,13 @@ final class ServerlessOptions {
                     ? "; configure TLS for Kafka in --command-config"
                     : ""));
       }
+    }
+  }
+
+  static final class ClientFileConverter implements ITypeConverter<ClientFile> {
+    @Override
+    public ClientFile convert(String path) {
+      return new ClientFile(Path.of(path));
     }
   }
 }

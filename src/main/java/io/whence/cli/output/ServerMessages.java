@@ -41,6 +41,8 @@ record ServerMessages(CommandSpec command) {
           alias("max_buckets", "--buckets"),
           alias("offsets", "--offset", "--from-file"),
           alias("time", "--at"),
+          alias("from", "--from", "--for"),
+          alias("to", "--to", "--for"),
           alias("progress_interval", "--progress"),
           alias("choice", "--on-clock-change"),
           alias("at_or_after", "--at-or-after", "--ago", "--time", "--to-time", "--by-duration"),

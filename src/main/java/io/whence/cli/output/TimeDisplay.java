@@ -28,6 +28,13 @@ public record TimeDisplay(ZoneId zone) {
     return RFC_3339.format(at(epochMs));
   }
 
+  /** Returns a window with its open ends as the words that {@code --from} and {@code --to} take. */
+  public String window(long fromMs, long toMs) {
+    return (fromMs == 0 ? "earliest" : text(fromMs))
+        + " to "
+        + (toMs == Long.MAX_VALUE ? "latest" : text(toMs));
+  }
+
   /** Returns the time of the day with milliseconds, without date and offset. */
   public String clock(long epochMs) {
     return CLOCK.format(at(epochMs));

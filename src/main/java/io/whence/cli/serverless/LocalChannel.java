@@ -27,6 +27,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -73,12 +74,23 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   public static LocalChannel toCluster(
       String source,
       String bootstrap,
-      @Nullable Path commandConfig,
+      Map<String, String> clientSettings,
       Duration timeout,
       Consumer<String> warnings) {
     return new LocalChannel(
-        new LocalKafka(source, BootstrapServers.parse(bootstrap), commandConfig, timeout, warnings),
+        new LocalKafka(
+            source, BootstrapServers.parse(bootstrap), clientSettings, timeout, warnings),
         timeout);
+  }
+
+  /** Returns a channel to a cluster with the settings of a client file. */
+  public static LocalChannel toCluster(
+      String source,
+      String bootstrap,
+      Path clientFile,
+      Duration timeout,
+      Consumer<String> warnings) {
+    return toCluster(source, bootstrap, new ClientFile(clientFile).settings(), timeout, warnings);
   }
 
   /** Returns a channel to a broker's log directories, which it reads on the first call. */

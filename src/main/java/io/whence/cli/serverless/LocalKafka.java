@@ -16,7 +16,6 @@ import io.whence.source.kafka.KafkaSource;
 import io.whence.source.kafka.replica.StartPoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -41,11 +40,11 @@ final class LocalKafka implements LocalSource {
 
   private final String name;
   private final BootstrapServers bootstrap;
-  private final @Nullable Path commandConfig;
+  private final Map<String, String> fileSettings;
   private final Duration requestTimeout;
   private final Consumer<String> warnings;
 
-  /** Read only once, because the file may be a pipe. */
+  /** Computed once, so that reopening the source does not repeat the warnings. */
   private final Supplier<Map<String, Object>> settings = Suppliers.memoize(this::readSettings);
 
   private @Nullable ScheduledExecutorService scheduler;
@@ -55,12 +54,12 @@ final class LocalKafka implements LocalSource {
   LocalKafka(
       String name,
       BootstrapServers bootstrap,
-      @Nullable Path commandConfig,
+      Map<String, String> fileSettings,
       Duration timeout,
       Consumer<String> warnings) {
     this.name = name;
     this.bootstrap = bootstrap;
-    this.commandConfig = commandConfig;
+    this.fileSettings = fileSettings;
     this.warnings = warnings;
     // A call consists of several broker requests.
     requestTimeout = Duration.ofMillis(Math.min(60_000, Math.max(1000, timeout.toMillis() / 3)));
@@ -118,15 +117,7 @@ final class LocalKafka implements LocalSource {
                 false,
                 CommonClientConfigs.BOOTSTRAP_RESOLVE_TIMEOUT_MS_CONFIG,
                 Integer.MAX_VALUE));
-    try {
-      client.putAll(commandConfig == null ? Map.of() : ClientProperties.read(commandConfig));
-    } catch (FileSystemException e) {
-      throw new BadInputException(
-          "--command-config",
-          "--command-config " + commandConfig + " does not exist or is not readable");
-    } catch (IOException e) {
-      throw new BadInputException("--command-config", "--command-config " + e.getMessage());
-    }
+    client.putAll(fileSettings);
     client.keySet().removeAll(ClientProperties.IGNORED);
     client.put("bootstrap.servers", bootstrap.toString());
     List<String> unknown = ClientProperties.unknownKeys(client.keySet());

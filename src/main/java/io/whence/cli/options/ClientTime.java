@@ -1,0 +1,96 @@
+package io.whence.cli.options;
+
+import io.whence.cli.output.BadInputException;
+import io.whence.v1.LocalTime;
+import io.whence.v1.LocalTimeChoice;
+import io.whence.v1.TimePoint;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.zone.ZoneOffsetTransition;
+
+/** Resolves a time argument on the client by the server's rules, where a request cannot. */
+public final class ClientTime {
+  // As milliseconds, 1973 and 5138. Values outside are more likely seconds or microseconds.
+  private static final long SMALLEST_USUAL_MS = 100_000_000_000L;
+  private static final long LARGEST_USUAL_MS = 100_000_000_000_000L;
+
+  private ClientTime() {}
+
+  /** Returns the value of the option {@code field} as epoch milliseconds, rounded down. */
+  public static long epochMs(String field, String text, TimeOptions options, Instant now) {
+    TimePoint point = TimeText.parse(field, text, options).point();
+    try {
+      return instant(field, point, options, now).toEpochMilli();
+    } catch (DateTimeException | ArithmeticException e) {
+      throw new BadInputException(field, field + " '" + text + "': " + e.getMessage());
+    }
+  }
+
+  static Instant instant(String field, TimePoint point, TimeOptions options, Instant now) {
+    return switch (point.getFormCase()) {
+      case EPOCH_MS -> {
+        requireUsual(field, point.getEpochMs(), options);
+        yield Instant.ofEpochMilli(point.getEpochMs());
+      }
+      case TIMESTAMP ->
+          Instant.ofEpochSecond(point.getTimestamp().getSeconds(), point.getTimestamp().getNanos());
+      case RFC3339 -> OffsetDateTime.parse(point.getRfc3339()).toInstant();
+      case LOCAL_TIME -> local(field, point.getLocalTime());
+      case AGO ->
+          now.minusSeconds(point.getAgo().getSeconds()).minusNanos(point.getAgo().getNanos());
+      case FORM_NOT_SET -> throw new IllegalStateException(field + " has no time");
+    };
+  }
+
+  static void requireUsual(String field, long epochMs, TimeOptions options) {
+    boolean usual = epochMs >= SMALLEST_USUAL_MS && epochMs < LARGEST_USUAL_MS;
+    if (!usual && !options.allowUnusualTime()) {
+      throw new BadInputException(
+          field,
+          field
+              + " "
+              + epochMs
+              + " would be "
+              + Instant.ofEpochMilli(epochMs)
+              + " in milliseconds; specify the unit with --unit, or accept this time with"
+              + " --allow-unusual-time");
+    }
+  }
+
+  private static Instant local(String field, LocalTime time) {
+    String text = time.getDateTime();
+    ZoneId zone = ZoneId.of(time.getZone());
+    LocalDateTime dateTime =
+        text.contains("T") ? LocalDateTime.parse(text) : LocalDate.parse(text).atStartOfDay();
+    ZoneOffsetTransition change = zone.getRules().getTransition(dateTime);
+    if (change == null) {
+      return dateTime.atZone(zone).toInstant();
+    }
+    if (time.getChoice() != LocalTimeChoice.LOCAL_TIME_CHOICE_UNSPECIFIED) {
+      Instant one = dateTime.toInstant(change.getOffsetBefore());
+      Instant other = dateTime.toInstant(change.getOffsetAfter());
+      boolean earlier = time.getChoice() == LocalTimeChoice.LOCAL_TIME_CHOICE_EARLIER;
+      return one.isBefore(other) == earlier ? one : other;
+    }
+    // A date means the start of that day, even if the clocks change at midnight.
+    ZonedDateTime start = dateTime.toLocalDate().atStartOfDay(zone);
+    if (!text.contains("T") && start.toLocalDate().equals(dateTime.toLocalDate())) {
+      return start.toInstant();
+    }
+    throw new BadInputException(
+        field,
+        field
+            + " '"
+            + text
+            + "' "
+            + (change.isGap() ? "does not exist" : "occurs twice")
+            + " in "
+            + zone
+            + " because of a clock change; add --on-clock-change earlier|later");
+  }
+}

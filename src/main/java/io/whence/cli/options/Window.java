@@ -1,0 +1,39 @@
+package io.whence.cli.options;
+
+import io.whence.cli.output.TimeDisplay;
+import io.whence.v1.TimePoint;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The time window {@code [from, to)} of a command, ready for a request. Immutable.
+ *
+ * @param allowUnusualTime the value for the request's {@code allow_unusual_time}
+ * @param notes how the arguments were interpreted, where that is not obvious
+ * @param computed whether an end depends on the clock or on {@code --for}
+ */
+public record Window(
+    TimePoint from, TimePoint to, boolean allowUnusualTime, List<String> notes, boolean computed) {
+  /** Precedes every record that has a timestamp. */
+  static final TimePoint EARLIEST = TimePoint.newBuilder().setEpochMs(0).build();
+
+  /** Follows every record, including those whose timestamps are in a wrong unit. */
+  static final TimePoint LATEST = TimePoint.newBuilder().setEpochMs(Long.MAX_VALUE).build();
+
+  public Window {
+    notes = List.copyOf(notes);
+  }
+
+  public boolean startsAtEarliest() {
+    return allowUnusualTime && from.equals(EARLIEST);
+  }
+
+  public boolean endsAtLatest() {
+    return allowUnusualTime && to.equals(LATEST);
+  }
+
+  /** Describes the window that the server resolved, unless the arguments already spell it out. */
+  public Optional<String> statement(long fromMs, long toMs, TimeDisplay display) {
+    return computed ? Optional.of("window: " + display.window(fromMs, toMs)) : Optional.empty();
+  }
+}
