@@ -157,11 +157,7 @@ final class ConnectCall {
     WhenceException failure =
         cause instanceof WhenceException known ? known : CallErrors.internal();
     status = GrpcErrors.code(failure.reason());
-    if (procedure.isStream()) {
-      response.end(Envelopes.failure(failure));
-    } else {
-      ConnectErrors.send(response, failure);
-    }
+    ConnectErrors.send(response, procedure, failure);
   }
 
   private boolean isOpen() {

@@ -16,6 +16,18 @@ import java.util.Objects;
 final class ConnectErrors {
   private ConnectErrors() {}
 
+  /** A stream always has status 200, and reports its error in the end-of-stream message. */
+  static void send(HttpServerResponse response, Procedure procedure, WhenceException failure) {
+    if (!procedure.isStream()) {
+      send(response, failure);
+      return;
+    }
+    if (!response.headWritten()) {
+      response.putHeader("Content-Type", procedure.contentType());
+    }
+    response.end(Envelopes.failure(failure));
+  }
+
   static void send(HttpServerResponse response, WhenceException failure) {
     send(response, httpStatus(failure), failure);
   }

@@ -50,6 +50,7 @@ public final class HttpApi {
           .handler(guard::check)
           .handler(route -> handle(route, procedure));
     }
+    router.postWithRegex("/whence\\.v1\\..*").handler(guard::check).handler(HttpApi::notFound);
     router
         .get("/console/time")
         .handler(guard::check)
@@ -70,12 +71,23 @@ public final class HttpApi {
     return unaryCalls.get() == 0 || drained.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  private static void notFound(RoutingContext route) {
+    route.request().resume();
+    ConnectErrors.send(
+        route.response(),
+        404,
+        WhenceException.of(
+            ErrorReason.UNSUPPORTED,
+            "no such procedure; check the service and method names, and use gRPC for"
+                + " StreamResolveTimestamp"));
+  }
+
   private void handle(RoutingContext route, Procedure procedure) {
     String expected = procedure.contentType();
     String given = String.valueOf(route.request().getHeader("Content-Type"));
     try {
       if (given.replaceFirst("(?i) ?; ?charset=\"?utf-8\"?$", "").equalsIgnoreCase(expected)) {
-        checkProtocol(route.request());
+        checkProtocol(route.request(), procedure);
         start(route, procedure);
       } else {
         ConnectErrors.send(
@@ -84,19 +96,22 @@ public final class HttpApi {
             WhenceException.of(ErrorReason.INVALID_ARGUMENT, "Content-Type must be " + expected));
       }
     } catch (WhenceException e) {
-      ConnectErrors.send(route.response(), e);
+      ConnectErrors.send(route.response(), procedure, e);
     }
     route.request().resume();
   }
 
-  private static void checkProtocol(HttpServerRequest request) {
+  private static void checkProtocol(HttpServerRequest request, Procedure procedure) {
     if (!request.headers().getAll("Connect-Protocol-Version").stream().allMatch("1"::equals)) {
       throw WhenceException.of(ErrorReason.INVALID_ARGUMENT, "Connect-Protocol-Version must be 1");
     }
-    if (!request.headers().getAll("Content-Encoding").stream()
-        .allMatch("identity"::equalsIgnoreCase)) {
-      throw WhenceException.of(
-          ErrorReason.UNSUPPORTED, "the only supported Content-Encoding is identity");
+    String prefix = procedure.isStream() ? "Connect-" : "";
+    for (String header : List.of("Content-Encoding", prefix + "Content-Encoding")) {
+      if (!request.headers().getAll(header).stream().allMatch("identity"::equalsIgnoreCase)) {
+        request.response().putHeader(prefix + "Accept-Encoding", "identity");
+        throw WhenceException.of(
+            ErrorReason.UNSUPPORTED, "the only supported " + header + " is identity");
+      }
     }
   }
 
