@@ -24,7 +24,9 @@ public class CheckedConfig {
     if (!problems.isEmpty()) {
       throw StartupFailure.of(String.join("; ", problems));
     }
-    QuarkusSettings.warnings(given).forEach(Logger.getLogger("io.whence")::warn);
+    Logger log = Logger.getLogger("io.whence");
+    QuarkusSettings.warnings(given).forEach(log::warn);
+    UnusedSettings.warnings(values, given, System.getenv()).forEach(log::warn);
     this.values = values;
   }
 

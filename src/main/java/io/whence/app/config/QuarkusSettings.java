@@ -1,5 +1,6 @@
 package io.whence.app.config;
 
+import org.eclipse.microprofile.config.ConfigValue;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,10 +31,15 @@ final class QuarkusSettings {
       // An environment variable is listed under several spellings.
       String key = name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".");
       effect(name)
-          .filter(effect -> config.getConfigValue(name).getSourceOrdinal() > PACKAGED_ORDINAL)
+          .filter(effect -> isFromOperator(config.getConfigValue(name)))
           .ifPresent(effect -> warnings.put(key, name + " " + effect));
     }
     return List.copyOf(warnings.values());
+  }
+
+  /** Returns false for a default or a packaged value. */
+  static boolean isFromOperator(ConfigValue value) {
+    return value.getSourceOrdinal() > PACKAGED_ORDINAL;
   }
 
   private static Optional<String> effect(String name) {

@@ -384,6 +384,50 @@ class ConfigTest {
     assertThat(HttpExposure.of(config.grpc(), config.http(), httpHost)).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "grpc.tls.reload=5s, '', grpc.tls.certificate=a",
+    "grpc.tls.peer-name=a, grpc.tls.certificate=a, cluster.name=c",
+    "http.tls-port=1, grpc.tls.certificate=a, http.api=on",
+    "http.allowed-hosts=a, grpc.host=0.0.0.0, http.api=on",
+    "cluster.replication-factor=2, '', cluster.name=c",
+    "embedded.flush-threads=1, embedded.enabled=false, embedded.enabled=true",
+    "groups.retention=1d, embedded.enabled=false, embedded.enabled=true",
+    "preload.recent=1h, '', preload.mode=recent",
+    "preload.warm-up=1s, preload.mode=lazy, preload.mode=all",
+    "traces.ratio=0.5, '', traces.endpoint=http://localhost:4317",
+    "kafka.p.lag-groups=a, kafka.p.lag-interval=0, kafka.p.lag-interval=1s",
+    "kafka.p.index-retention=1d, kafka.p.start=never, kafka.p.start=on-demand",
+    "grpc.tls.client-ca=, '', grpc.tls.client-ca=a",
+    "kafka.p.topics=${unset:}, '', kafka.p.topics=a"
+  })
+  void settingWithoutEffect_warnsUntilItHasOne(String setting, String context, String remedy) {
+    assertThat(unused(Map.of(), context)).isEmpty();
+    assertThat(unused(Map.of(), context, setting))
+        .singleElement()
+        .asString()
+        .startsWith("whence." + setting.substring(0, setting.indexOf('=')) + " ");
+    assertThat(unused(Map.of(), context, setting, remedy)).isEmpty();
+  }
+
+  @Test
+  void variablesOfOtherTools_warnWithoutTheirValues() {
+    Map<String, String> variables =
+        Map.of("WHENCE_TLS_CERT", "secret", "WHENCE_TOKEN", "secret", "KAFKA_OPTS", "-Dx=secret");
+    assertThat(unused(variables)).hasSize(3).noneMatch(warning -> warning.contains("secret"));
+    assertThat(unused(variables, "grpc.tls.certificate=a", "access.policy=a"))
+        .containsExactly("KAFKA_OPTS is ignored by the server; move its options to WHENCE_JAVA_OPTS");
+  }
+
+  private static List<String> unused(Map<String, String> variables, String... settings) {
+    Map<String, String> all = new HashMap<>(Map.of("whence.kafka.p.bootstrap", "localhost:1"));
+    Stream.of(settings)
+        .filter(setting -> !setting.isEmpty())
+        .map(setting -> setting.split("=", 2))
+        .forEach(pair -> all.put("whence." + pair[0], pair[1]));
+    return UnusedSettings.warnings(config(all), given(all), variables);
+  }
+
   private static WhenceConfig config(Map<String, String> settings) {
     return given(settings).getConfigMapping(WhenceConfig.class);
   }
@@ -394,7 +438,7 @@ class ConfigTest {
         .withConverter(Duration.class, 200, new DurationConverter())
         .withConverter(MemorySize.class, 200, new MemorySizeConverter())
         .withMapping(WhenceConfig.class)
-        .withSources(new PropertiesConfigSource(settings, "test", 100))
+        .withSources(new PropertiesConfigSource(settings, "test", 400))
         .build();
   }
 }
