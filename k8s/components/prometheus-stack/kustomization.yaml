@@ -21,8 +21,8 @@ patches:
       - op: add
         path: /metadata/annotations
         value:
-          runbooks: https://git.example.com/whence/docs/OPERATING.md
-# Replaces docs/OPERATING.md in each runbook_url with the URL where you publish it, keeping the anchor.
+          runbooks: https://git.example.com/whence/docs/runbooks.md
+# Replaces docs/runbooks.md in each runbook_url with the URL where you publish it, keeping the anchor.
 replacements:
   - source:
       group: monitoring.coreos.com

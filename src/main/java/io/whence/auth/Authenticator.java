@@ -7,10 +7,9 @@ import com.google.common.hash.Hashing;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.time.InstantSource;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies credentials under one version of the policy. A token takes precedence over a
@@ -23,26 +22,42 @@ public final class Authenticator {
   private final Policy policy;
   private final InstantSource clock;
   private final Executor executor;
-  private final @Nullable OidcTokens oidc;
+  private final List<OidcTokens> issuers;
 
   /** {@code executor} downloads keys and verifies signatures. It needs at least two threads. */
   public Authenticator(Policy policy, InstantSource clock, Executor executor) {
-    this(policy, clock, executor, null);
+    this(policy, clock, executor, List.of());
   }
 
   private Authenticator(
-      Policy policy, InstantSource clock, Executor executor, @Nullable OidcTokens reused) {
+      Policy policy, InstantSource clock, Executor executor, List<OidcTokens> previous) {
     this.policy = policy;
     this.clock = clock;
     this.executor = executor;
-    OidcSettings settings = policy.identities().oidc();
-    oidc = reused == null && settings != null ? new OidcTokens(settings, clock, executor) : reused;
+    issuers =
+        policy.identities().issuers().stream()
+            .map(
+                settings ->
+                    previous.stream()
+                        .filter(issuer -> issuer.settings().equals(settings))
+                        .findFirst()
+                        .orElseGet(() -> new OidcTokens(settings, clock, executor)))
+            .toList();
   }
 
   /** Returns the authenticator for a reloaded policy. An unchanged issuer keeps its cached keys. */
   public Authenticator with(Policy next) {
-    boolean sameIssuer = Objects.equals(policy.identities().oidc(), next.identities().oidc());
-    return new Authenticator(next, clock, executor, sameIssuer ? oidc : null);
+    return new Authenticator(next, clock, executor, issuers);
+  }
+
+  /** Starts the refreshes of signing keys that are due. Call it periodically. */
+  public void refreshKeys() {
+    issuers.forEach(issuer -> issuer.keys().refreshIfDue());
+  }
+
+  /** Returns the number of issuers whose latest key refresh failed. */
+  public long failingIssuers() {
+    return issuers.stream().filter(issuer -> issuer.keys().isFailing()).count();
   }
 
   public Policy policy() {
@@ -82,10 +97,25 @@ public final class Authenticator {
     if (known != null) {
       return CompletableFuture.completedFuture(known);
     }
-    if (oidc == null || token.indexOf('.') < 0) {
+    if (issuers.isEmpty() || token.indexOf('.') < 0) {
       throw rejected("the token is not recognized; it may have been revoked");
     }
-    return oidc.verify(token, hash).thenApply(principal -> unexpired(principal, "token"));
+    return issuerOf(token, hash)
+        .verify(token, hash)
+        .thenApply(principal -> unexpired(principal, "token"));
+  }
+
+  private OidcTokens issuerOf(String token, HashCode hash) {
+    for (OidcTokens issuer : issuers) {
+      if (issuers.size() == 1 || issuer.keys().hasVerified(hash)) {
+        return issuer;
+      }
+    }
+    String claimed = OidcTokens.claimedIssuer(token);
+    return issuers.stream()
+        .filter(issuer -> issuer.settings().issuer().equals(claimed))
+        .findFirst()
+        .orElseThrow(() -> rejected("the token is from another issuer"));
   }
 
   private Principal unexpired(Principal principal, String credential) {

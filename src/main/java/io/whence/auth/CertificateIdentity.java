@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /** Derives a principal from a client certificate that the TLS handshake or a proxy has verified. */
@@ -65,17 +64,7 @@ public final class CertificateIdentity {
         subject = value;
       }
     }
-    try {
-      return principal(uris, subject, Principal.NEVER);
-    } catch (IllegalArgumentException e) {
-      throw Authenticator.rejected(
-          "the subject in x-forwarded-client-cert is not an RFC 2253 name");
-    }
-  }
-
-  /** Normalizes a distinguished name, so that spacing and the case of its keys do not matter. */
-  static String subjectName(String subject) {
-    return "cert:" + new X500Principal(subject).getName();
+    return principal(uris, subject, Principal.NEVER);
   }
 
   private static Principal principal(List<String> uris, String subject, long expiresAtMs) {
@@ -84,8 +73,14 @@ public final class CertificateIdentity {
     if (uris.size() == 1 && uris.get(0).startsWith("spiffe://")) {
       names.add(uris.get(0));
     }
-    if (!subject.isEmpty()) {
-      names.add(subjectName(subject));
+    try {
+      names.addAll(subject.isEmpty() ? List.of() : SubjectNames.of(subject));
+    } catch (IllegalArgumentException e) {
+      // A SPIFFE ID identifies the client without the subject.
+      if (names.isEmpty()) {
+        throw Authenticator.rejected(
+            "the subject in x-forwarded-client-cert is not an RFC 2253 name");
+      }
     }
     return names.isEmpty()
         ? Principal.ANONYMOUS

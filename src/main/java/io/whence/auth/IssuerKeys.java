@@ -4,6 +4,7 @@ import com.google.common.hash.HashCode;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +22,13 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches an issuer's signing keys, found through OIDC discovery. At most one download runs at a
+ * Caches an issuer's signing keys, from OIDC discovery or a file. At most one download runs at a
  * time, and a token signed with a cached key never waits for it. Thread safety: thread-safe.
  */
 final class IssuerKeys {
   private static final Logger LOG = Logger.getLogger("io.whence.access");
   private static final long REFRESH_MS = TimeUnit.MINUTES.toMillis(5);
+  private static final long RETRY_MS = TimeUnit.SECONDS.toMillis(30);
   private static final long MAX_AGE_MS = TimeUnit.HOURS.toMillis(1);
 
   /** Keeps tokens with unknown key IDs from flooding the issuer. */
@@ -45,13 +47,18 @@ final class IssuerKeys {
   private record Download(long startedAtMs, CompletableFuture<KeySet> result) {}
 
   private final String issuer;
+  private final @Nullable Path file;
   private final InstantSource clock;
   private final Executor executor;
   private final AtomicReference<@Nullable Download> lastDownload = new AtomicReference<>();
   private volatile @Nullable KeySet cached;
 
-  IssuerKeys(String issuer, InstantSource clock, Executor executor) {
-    this.issuer = issuer;
+  /** Why the latest download failed, or empty. */
+  private volatile String problem = "";
+
+  IssuerKeys(OidcSettings settings, InstantSource clock, Executor executor) {
+    this.issuer = settings.issuer();
+    this.file = settings.keysFile();
     this.clock = clock;
     this.executor = executor;
   }
@@ -65,6 +72,27 @@ final class IssuerKeys {
       var unused = refresh();
     }
     return CompletableFuture.completedFuture(keys);
+  }
+
+  boolean hasVerified(HashCode token) {
+    KeySet keys = cached;
+    return keys != null && keys.verified().find(token) != null;
+  }
+
+  boolean isFailing() {
+    return !problem.isEmpty();
+  }
+
+  /**
+   * Keeps the keys and {@link #isFailing} current while no tokens arrive. An issuer is first
+   * contacted for its first token.
+   */
+  void refreshIfDue() {
+    Download last = lastDownload.get();
+    long intervalMs = isFailing() ? RETRY_MS : REFRESH_MS;
+    if (file != null || (last != null && clock.millis() - last.startedAtMs() >= intervalMs)) {
+      var unused = refresh();
+    }
   }
 
   /** Starts a download, or returns the previous one if it is running or recent. */
@@ -89,26 +117,37 @@ final class IssuerKeys {
 
   private KeySet download() {
     try {
-      Map<String, Object> discovery =
-          JsonUtil.parseJson(
-              get(issuer.replaceAll("/$", "") + "/.well-known/openid-configuration"));
-      if (!issuer.equals(discovery.get("issuer"))) {
-        throw new IOException("the discovery document names the issuer " + discovery.get("issuer"));
-      }
-      String json = get(OidcSettings.secureUrl(String.valueOf(discovery.get("jwks_uri"))));
+      String json = file == null ? discover() : KeysFile.read(file);
       KeySet old = cached;
       BoundedCache<HashCode, Principal> verified =
           old != null && old.json().equals(json) ? old.verified() : new BoundedCache<>(MAX_TOKENS);
       KeySet keys =
           new KeySet(json, new JsonWebKeySet(json).getJsonWebKeys(), clock.millis(), verified);
       cached = keys;
+      if (isFailing()) {
+        LOG.infof("OIDC signing keys are available again: issuer=%s", issuer);
+      }
+      problem = "";
       return keys;
     } catch (IOException | JoseException | RuntimeException e) {
-      LOG.warnf("cannot fetch OIDC signing keys: issuer=%s error=%s", issuer, e);
+      String cause = file == null ? e.toString() : file + ": " + e.getMessage();
+      if (!cause.equals(problem)) {
+        LOG.warnf("cannot fetch OIDC signing keys: issuer=%s error=%s", issuer, cause);
+      }
+      problem = cause;
       throw WhenceException.of(
           ErrorReason.NOT_READY,
-          "cannot verify the token because the OIDC issuer is unavailable; retry later");
+          "cannot verify the token because the OIDC issuer's keys are unavailable; retry later");
     }
+  }
+
+  private String discover() throws IOException, JoseException {
+    Map<String, Object> discovery =
+        JsonUtil.parseJson(get(issuer.replaceAll("/$", "") + "/.well-known/openid-configuration"));
+    if (!issuer.equals(discovery.get("issuer"))) {
+      throw new IOException("the discovery document names the issuer " + discovery.get("issuer"));
+    }
+    return get(OidcSettings.secureUrl(String.valueOf(discovery.get("jwks_uri"))));
   }
 
   private static String get(String url) throws IOException {

@@ -1,9 +1,24 @@
 package io.whence.auth;
 
 import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The {@code oidc} section of a policy. */
-record OidcSettings(String issuer, String audience, String nameClaim, String rolesClaim) {
+/**
+ * One issuer in the {@code oidc} section of a policy.
+ *
+ * @param qualifier {@code @NAME} for a named issuer, or empty. It is part of the prefix of the
+ *     issuer's principals, so one issuer cannot impersonate the users or roles of another.
+ * @param keysFile a JWK set that replaces OIDC discovery, or null
+ */
+record OidcSettings(
+    String qualifier,
+    String issuer,
+    List<String> audiences,
+    String nameClaim,
+    List<String> rolesClaims,
+    @Nullable Path keysFile) {
   /** Returns the URL if signing keys can safely be fetched from it. */
   static String secureUrl(String url) {
     URI uri = URI.create(url);

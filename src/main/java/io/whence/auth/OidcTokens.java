@@ -4,12 +4,9 @@ import com.google.common.hash.HashCode;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.stream.Stream;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.MalformedClaimException;
@@ -19,12 +16,8 @@ import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
 import org.jose4j.lang.UnresolvableKeyException;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Passes JWTs to jose4j, off the calling thread, and maps their claims to principals. Thread
- * safety: thread-safe.
- */
+/** Verifies one issuer's JWTs with jose4j, off the calling thread. Thread safety: thread-safe. */
 final class OidcTokens {
   private static final String[] ALGORITHMS = {
     "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"
@@ -42,7 +35,15 @@ final class OidcTokens {
     this.settings = settings;
     this.clock = clock;
     this.executor = executor;
-    issuer = new IssuerKeys(settings.issuer(), clock, executor);
+    issuer = new IssuerKeys(settings, clock, executor);
+  }
+
+  OidcSettings settings() {
+    return settings;
+  }
+
+  IssuerKeys keys() {
+    return issuer;
   }
 
   /** Completes immediately for a cached token. An unknown key triggers one refresh of the keys. */
@@ -73,7 +74,7 @@ final class OidcTokens {
               .setVerificationKeyResolver(new JwksVerificationKeyResolver(keys.keys()))
               .setJwsAlgorithmConstraints(ConstraintType.PERMIT, ALGORITHMS)
               .setExpectedIssuer(settings.issuer())
-              .setExpectedAudience(settings.audience())
+              .setExpectedAudience(settings.audiences().toArray(String[]::new))
               .setRequireExpirationTime()
               .setAllowedClockSkewInSeconds(CLOCK_SKEW_SECONDS)
               .setEvaluationTime(NumericDate.fromMilliseconds(clock.millis()))
@@ -107,26 +108,23 @@ final class OidcTokens {
   }
 
   private Principal principal(JwtClaims claims) throws MalformedClaimException {
-    if (!(claim(claims.getClaimsMap(), settings.nameClaim()) instanceof String name)
-        || name.isEmpty()) {
-      throw Authenticator.rejected("the token has no '" + settings.nameClaim() + "' claim");
-    }
-    Object value = claim(claims.getClaimsMap(), settings.rolesClaim());
-    Stream<?> roles = value instanceof List<?> list ? list.stream() : Stream.ofNullable(value);
-    return new Principal(
-        "oidc:" + name,
-        roles.filter(String.class::isInstance).map(role -> "role:" + role).toList(),
-        claims.getExpirationTime().getValueInMillis());
+    return new TokenClaims(settings, claims.getClaimsMap())
+        .principal(claims.getExpirationTime().getValueInMillis());
   }
 
-  /** Finds a claim by its exact name, or by a path such as {@code realm_access.roles}. */
-  private static @Nullable Object claim(Map<?, ?> claims, String name) {
-    String[] path = name.split("\\.", 2);
-    return !claims.containsKey(name)
-            && path.length == 2
-            && claims.get(path[0]) instanceof Map<?, ?> nested
-        ? claim(nested, path[1])
-        : claims.get(name);
+  /** Reads the {@code iss} claim without verifying it, to select the issuer that verifies it. */
+  static String claimedIssuer(String token) {
+    try {
+      return String.valueOf(
+          new JwtConsumerBuilder()
+              .setSkipAllValidators()
+              .setSkipSignatureVerification()
+              .build()
+              .processToClaims(token)
+              .getClaimValue("iss"));
+    } catch (InvalidJwtException e) {
+      throw Authenticator.rejected("the token " + problem(e));
+    }
   }
 
   private static Throwable clientError(Throwable failure) {

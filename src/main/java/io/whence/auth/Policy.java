@@ -11,7 +11,7 @@ public final class Policy {
 
   /** The credentials to accept. {@code tokens} is keyed by SHA-256. */
   record Identities(
-      Map<HashCode, Principal> tokens, @Nullable OidcSettings oidc, TrustedProxies proxies) {}
+      Map<HashCode, Principal> tokens, List<OidcSettings> issuers, TrustedProxies proxies) {}
 
   record Rate(NamePatterns principals, int perSecond) {}
 
@@ -23,16 +23,23 @@ public final class Policy {
   private final Identities identities;
   private final List<Grant> grants;
   private final List<Rate> rates;
+  private final List<String> warnings;
   private final BoundedCache<Principal, Entitlements> byPrincipal =
       new BoundedCache<>(MAX_PRINCIPALS);
 
   /** Keyed by name, so that a renewed token keeps its bucket. */
   private final BoundedCache<Bucket, RateLimit> buckets = new BoundedCache<>(MAX_PRINCIPALS);
 
-  Policy(Identities identities, List<Grant> grants, List<Rate> rates) {
+  Policy(Identities identities, List<Grant> grants, List<Rate> rates, List<String> warnings) {
     this.identities = identities;
     this.grants = List.copyOf(grants);
     this.rates = List.copyOf(rates);
+    this.warnings = List.copyOf(warnings);
+  }
+
+  /** Returns the valid entries that are probably mistakes, each with its position in the file. */
+  public List<String> warnings() {
+    return warnings;
   }
 
   Identities identities() {

@@ -1,6 +1,9 @@
 package io.whence.auth;
 
 import com.google.common.hash.HashCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -12,6 +15,8 @@ import java.util.stream.Stream;
 
 /** Parses the policy format described in docs/security.md. */
 public final class PolicyParser {
+  private static final int MAX_BYTES = 1 << 20;
+  private static final String ISSUER_NAME = "[\\w.-]+";
   private static final String PATTERN =
       "a name, a prefix that ends in *, or \"*\"; write several as [a, b]";
   private static final String NAME = "[\\w.-]*\\*?";
@@ -21,18 +26,40 @@ public final class PolicyParser {
 
   private PolicyParser() {}
 
-  /** Returns the policy, or throws {@link InvalidPolicyException} for the first error. */
+  /** Reads a policy file, or a file that it refers to, within the size limit. */
+  public static byte[] read(Path file) throws IOException {
+    if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+      throw new IOException("not a readable file; check the path and its permissions");
+    }
+    if (Files.size(file) > MAX_BYTES) {
+      throw new IOException("the file exceeds the limit of 1 MiB");
+    }
+    return Files.readAllBytes(file);
+  }
+
+  /** Parses a policy whose relative paths start at the working directory. */
   public static Policy parse(byte[] yaml) {
+    return parse(yaml, Path.of("policy.yaml"));
+  }
+
+  /**
+   * Returns the policy, or throws {@link InvalidPolicyException} for the first error. Relative
+   * paths start at the directory of {@code file}.
+   */
+  public static Policy parse(byte[] yaml, Path file) {
     YamlValue root = YamlValue.parse(yaml);
     root.allowKeys("tokens", "oidc", "trusted-proxies", "grants", "rate-limits");
     root.required("grants");
-    return new Policy(
+    Policy.Identities identities =
         new Policy.Identities(
             tokens(root.items("tokens")),
-            root.optional("oidc").map(PolicyParser::oidc).orElse(null),
-            proxies(root.items("trusted-proxies"))),
+            issuers(root, file),
+            proxies(root.items("trusted-proxies")));
+    return new Policy(
+        identities,
         root.items("grants").stream().map(PolicyParser::grant).toList(),
-        root.items("rate-limits").stream().map(PolicyParser::rate).toList());
+        root.items("rate-limits").stream().map(PolicyParser::rate).toList(),
+        PolicyWarnings.find(root, identities));
   }
 
   private static Map<HashCode, Principal> tokens(List<YamlValue> entries) {
@@ -50,13 +77,50 @@ public final class PolicyParser {
     return tokens;
   }
 
-  private static OidcSettings oidc(YamlValue entry) {
-    entry.allowKeys("issuer", "audience", "name-claim", "roles-claim");
+  private static List<OidcSettings> issuers(YamlValue root, Path file) {
+    List<OidcSettings> issuers = new ArrayList<>();
+    if (root.optional("oidc").isEmpty()) {
+      return issuers;
+    }
+    for (YamlValue entry : root.requiredItems("oidc")) {
+      OidcSettings next = issuer(entry, file);
+      if (issuers.stream().anyMatch(other -> other.issuer().equals(next.issuer()))) {
+        throw entry.error("the issuer appears twice; list its audiences in one entry");
+      }
+      if (issuers.stream().anyMatch(other -> other.qualifier().equals(next.qualifier()))) {
+        throw entry.error("give this issuer its own 'name', which keeps its principals separate");
+      }
+      issuers.add(next);
+    }
+    return issuers;
+  }
+
+  private static OidcSettings issuer(YamlValue entry, Path file) {
+    entry.allowKeys("name", "issuer", "audience", "name-claim", "roles-claim", "keys-file");
+    Path keys =
+        entry
+            .optional("keys-file")
+            .map(path -> path.as(file::resolveSibling, "a path"))
+            .orElse(null);
+    YamlValue issuer = entry.required("issuer");
     return new OidcSettings(
-        entry.required("issuer").as(OidcSettings::secureUrl, "an https URL, or http on loopback"),
-        entry.required("audience").text(),
+        entry
+            .optional("name")
+            .map(name -> "@" + name.text(ISSUER_NAME, "letters, digits and . _ -"))
+            .orElse(""),
+        keys != null
+            ? issuer.text()
+            : issuer.as(OidcSettings::secureUrl, "an https URL, or http on loopback"),
+        texts(entry.requiredItems("audience")),
         entry.optional("name-claim").map(YamlValue::text).orElse("sub"),
-        entry.optional("roles-claim").map(YamlValue::text).orElse("groups"));
+        entry.optional("roles-claim").isPresent()
+            ? texts(entry.requiredItems("roles-claim"))
+            : List.of("groups"),
+        keys);
+  }
+
+  private static List<String> texts(List<YamlValue> items) {
+    return items.stream().map(YamlValue::text).toList();
   }
 
   private static TrustedProxies proxies(List<YamlValue> entries) {
@@ -116,14 +180,14 @@ public final class PolicyParser {
         entry.requiredItems("principals").stream().map(PolicyParser::principal).toList());
   }
 
-  private static String principal(YamlValue item) {
+  static String principal(YamlValue item) {
     String name =
         item.text(
-            "anonymous|(token:|oidc:|role:|cert:|spiffe://)(\\*|[^*]+\\*?)",
+            "anonymous|(token:|(oidc|role)(@" + ISSUER_NAME + ")?:|cert:|spiffe://)(\\*|[^*]+\\*?)",
             "token:NAME, oidc:NAME, role:NAME, \"cert:SUBJECT\", spiffe://ID or anonymous, with * only at the end");
     return name.startsWith("cert:") && !name.endsWith("*")
         ? item.as(
-            text -> CertificateIdentity.subjectName(text.substring("cert:".length())),
+            text -> SubjectNames.normalized(text.substring("cert:".length())),
             "a subject such as \"cert:CN=billing,O=Example\"")
         : name;
   }

@@ -6,15 +6,20 @@ import java.util.List;
  * An authenticated caller. Each kind of credential has its own name prefix, so that one kind cannot
  * impersonate another.
  *
- * @param aliases other names that grants can match: OIDC roles, or a SPIFFE certificate's subject
+ * @param aliases other names that grants can match: OIDC roles, or a certificate's subject
  * @param expiresAtMs when the credential expires, in epoch milliseconds
+ * @param denialHint why the credential may lack expected roles, or empty
  */
-public record Principal(String name, List<String> aliases, long expiresAtMs) {
+public record Principal(String name, List<String> aliases, long expiresAtMs, String denialHint) {
   static final long NEVER = Long.MAX_VALUE;
   public static final Principal ANONYMOUS = new Principal("anonymous", List.of(), NEVER);
 
   public Principal {
     aliases = List.copyOf(aliases);
+  }
+
+  public Principal(String name, List<String> aliases, long expiresAtMs) {
+    this(name, aliases, expiresAtMs, "");
   }
 
   boolean matches(NamePatterns patterns) {

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -48,6 +49,13 @@ record YamlValue(String label, Node node) {
 
   InvalidPolicyException error(String problem) {
     return new InvalidPolicyException(node.getStartMark().getLine() + 1, label + ": " + problem);
+  }
+
+  /** Like an error, a warning quotes no value, so it gives the column too. */
+  String warning(String problem) {
+    Mark start = node.getStartMark();
+    return "line %s, column %s: %s: %s"
+        .formatted(start.getLine() + 1, start.getColumn() + 1, label, problem);
   }
 
   /** Rejects unknown and repeated keys. */

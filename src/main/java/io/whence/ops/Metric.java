@@ -138,7 +138,8 @@ interface Metric {
             KafkaMetric.values(),
             LagMetric.values(),
             PeerMetric.values(),
-            TlsMetric.values())
+            TlsMetric.values(),
+            AccessMetric.values())
         .flatMap(Stream::of)
         .toList();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.ManualClock;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,6 +32,7 @@ class ForwardedCertificateTest {
       127.0.0.1   | URI=spiffe://m/admin                                       | anonymous
       127.1.128.0 | URI=spiffe://m/admin                                       | anonymous
       127.0.0.6   | URI=spiffe://m/admin;X=",Subject="";URI=spiffe://m/app     | rejected
+      127.0.0.6   | Subject="not a name";URI=spiffe://m/app                    | spiffe://m/app
       127.0.0.6   | Subject="not a name"                                       | rejected
       """)
   void onlyTheLastElementFromATrustedProxyCounts(String address, String header, String expected) {
@@ -41,5 +43,32 @@ class ForwardedCertificateTest {
                 .thenApply(Principal::name)
                 .exceptionally(e -> "rejected"))
         .isCompletedWithValue(expected);
+  }
+
+  /** The JDK prints such an attribute of a direct client as an OID and a DER value. */
+  @ParameterizedTest
+  @CsvSource({
+    "x500UniqueIdentifier, 2.5.4.45",
+    "postalCode, 2.5.4.17",
+    "title, 2.5.4.12",
+    "SN, 2.5.4.4",
+    "GN, 2.5.4.42",
+    "organizationIdentifier, 2.5.4.97"
+  })
+  void opensslAttribute_matchesAGrantInEitherSpelling(String name, String oid) {
+    List<String> spellings = List.of(name + "=ab,O=X", oid + "=#0c026162,O=X");
+    for (String granted : spellings) {
+      String yaml =
+          "grants: {principals: 'cert:%s', permissions: lookup, sources: a, topics: a}"
+              .formatted(granted);
+      Policy policy = PolicyParser.parse(yaml.getBytes(UTF_8));
+      assertThat(spellings).allMatch(subject -> isGranted(policy, subject));
+      assertThat(isGranted(policy, name + "=ac,O=X")).isFalse();
+    }
+  }
+
+  private static boolean isGranted(Policy policy, String subject) {
+    Principal client = CertificateIdentity.forwarded("Subject=\"" + subject + "\"");
+    return policy.entitlements(client, 0).grants().allowsAny(Permission.LOOKUP);
   }
 }

@@ -3,19 +3,28 @@ package io.whence.auth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
 import io.whence.model.WhenceException;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OidcIssuer;
 import io.whence.testkit.TextCalls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jose4j.http.Get;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OidcTokensTest {
   private static final long MINUTE = 60_000;
@@ -109,6 +118,137 @@ class OidcTokensTest {
     assertThat(verify(issuer.sign(claims()))).startsWith("oidc:alice");
   }
 
+  @Test
+  void emailAsName_isRejectedIfMarkedUnverified() throws Exception {
+    Map<String, Object> claims = claims();
+    claims.putAll(Map.of("email", "a@example.com", "email_verified", false));
+    assertThat(verify(issuer.sign(claims))).startsWith("oidc:alice");
+    configure("roles-claim: email");
+    assertRejected(issuer.sign(claims), "not verified");
+
+    configure("name-claim: email");
+    for (Object unverified : List.of(false, "false", 1, "")) {
+      claims.put("email_verified", unverified);
+      assertRejected(issuer.sign(claims), "not verified");
+    }
+    for (Object verified : Arrays.asList(true, "true", null)) {
+      claims.put("email_verified", verified);
+      assertThat(verify(issuer.sign(claims))).startsWith("oidc:a@example.com");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+      realm_access.roles              | {realm_access: {roles: [a]}}                       | role:a
+      resource_access.my.app.roles    | {resource_access: {my: {}, 'my.app': {roles: [a]}}} | role:a
+      [roles, groups]                 | {roles: [a]}                                       | role:a, role:sre
+      'https://example.com/roles'     | {'https://example.com/roles': [a]}                 | role:a
+      'https://example.com/app.roles' | {'https://example.com/app': {roles: [a]}}          | role:a
+      kubernetes.io.namespace         | {'kubernetes.io': {namespace: a}}                  | role:a
+      """)
+  void roles_areFoundInEachIssuersClaimShape(String path, String json, String roles)
+      throws Exception {
+    configure("roles-claim: " + path);
+    Map<String, Object> claims = claims();
+    claims.putAll(new Gson().<Map<String, Object>>fromJson(json, Map.class));
+    assertThat(verify(issuer.sign(claims))).isEqualTo("oidc:alice [" + roles + "]");
+  }
+
+  @Test
+  void tokenWithoutRoles_explainsWhy() throws Exception {
+    Map<String, Object> claims = claims();
+    assertThat(principal(issuer.sign(claims)).denialHint()).isEmpty();
+    claims.remove("groups");
+    assertThat(principal(issuer.sign(claims)).denialHint()).contains("no roles in 'groups'");
+    claims.put("hasgroups", true);
+    assertThat(principal(issuer.sign(claims)).denialHint()).contains("overage");
+  }
+
+  @Test
+  void severalIssuers_haveSeparateKeysAndPrincipals() throws Exception {
+    try (OidcIssuer other = new OidcIssuer()) {
+      authenticator =
+          authenticator.with(
+              policy(
+                  """
+                  oidc:
+                    - {issuer: '%s', audience: whence}
+                    - {name: k8s, issuer: '%s', audience: [api, whence]}
+                  """
+                      .formatted(issuer.url(), other.url())));
+      String workload = other.sign(other.claims(clock.millis() + MINUTE));
+
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertThat(verify(issuer.sign(claims()))).isEqualTo("oidc:alice [role:sre]");
+        assertThat(verify(workload)).isEqualTo("oidc@k8s:alice [role@k8s:sre]");
+      }
+      assertRejected(other.sign(claims()), "not signed by a key");
+      assertRejected(with("iss", issuer.url() + "/other"), "another issuer");
+      assertRejected("a.b.c", "signed");
+    }
+  }
+
+  @Test
+  void keysFile_replacesDiscoveryAndIsReloaded(@TempDir Path directory) throws Exception {
+    Path keys = Files.writeString(directory.resolve("keys.json"), "\uFEFF" + publishedKeys());
+    String yaml = "oidc: {issuer: cluster, audience: whence, keys-file: keys.json}\ngrants: []";
+    authenticator =
+        authenticator.with(PolicyParser.parse(yaml.getBytes(UTF_8), directory.resolve("p.yaml")));
+    String old = with("iss", "cluster");
+    assertThat(verify(old)).startsWith("oidc:alice");
+
+    for (String broken : List.of("{", "[]", "{\"keys\": []}", "{\"keys\": 1}")) {
+      Files.writeString(keys, broken);
+      refreshAfter(2_000);
+      assertThat(authenticator.failingIssuers()).as(broken).isOne();
+      assertThat(verify(old)).startsWith("oidc:alice");
+    }
+
+    issuer.rotateKey();
+    Files.writeString(keys, publishedKeys());
+    refreshAfter(2_000);
+    assertThat(authenticator.failingIssuers()).isZero();
+    assertRejected(old, "not signed by a key");
+    assertThat(verify(with("iss", "cluster"))).startsWith("oidc:alice");
+  }
+
+  @Test
+  void idleServer_refreshesKeysAndReportsAnOutage() throws Exception {
+    refreshAfter(0);
+    assertThat(issuer.keyDownloads).hasValue(0);
+    assertThat(verify(issuer.sign(claims()))).startsWith("oidc:alice");
+    refreshAfter(4 * MINUTE);
+    assertThat(issuer.keyDownloads).hasValue(1);
+    refreshAfter(MINUTE);
+    assertThat(issuer.keyDownloads).hasValue(2);
+    assertThat(authenticator.failingIssuers()).isZero();
+
+    issuer.close();
+    refreshAfter(5 * MINUTE);
+    assertThat(authenticator.failingIssuers()).isOne();
+  }
+
+  private void refreshAfter(long millis) {
+    clock.advance(millis);
+    authenticator.refreshKeys();
+  }
+
+  private String publishedKeys() throws IOException {
+    return new Get().get(issuer.url() + "/keys").getBody();
+  }
+
+  private void configure(String option) {
+    authenticator = authenticator.with(policy(issuer.policy().replace("}", ", " + option + "}")));
+  }
+
+  private Principal principal(String token) {
+    return authenticator.authenticate(new Credentials("bearer " + token, "", null, null)).join();
+  }
+
   private void assertRejected(String token, String reason) {
     assertThat(verify(token)).startsWith("UNAUTHENTICATED").contains(reason).doesNotContain(token);
   }
@@ -129,8 +269,7 @@ class OidcTokensTest {
 
   private String verify(String token) {
     try {
-      Principal principal =
-          authenticator.authenticate(new Credentials("bearer " + token, "", null, null)).join();
+      Principal principal = principal(token);
       return principal.name() + " " + principal.aliases();
     } catch (CompletionException e) {
       return ((WhenceException) e.getCause()).reason() + " " + e.getCause().getMessage();

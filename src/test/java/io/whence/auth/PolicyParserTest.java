@@ -59,6 +59,8 @@ class PolicyParserTest {
       '# extra' | tokens: {name: a, sha256: secret}                  | line 7: sha256: expected
       '# extra' | oidc: {issuer: "http://idp.invalid", audience: a}  | line 7: issuer: expected an https URL
       '# extra' | oidc: {issuer: "https://idp.invalid"}              | line 7: oidc: 'audience' is missing
+      '# extra' | oidc: [{issuer: "https://a.invalid", audience: a}, {issuer: "https://b.invalid", audience: a}] | line 7: oidc: give this issuer
+      '# extra' | oidc: [{issuer: "https://a.invalid", audience: a}, {issuer: "https://a.invalid", audience: b}] | line 7: oidc: the issuer appears twice
       '# extra' | trusted-proxies: [localhost]                       | line 7: trusted-proxies: expected
       '# extra' | trusted-proxies: [127.0.0.1/33]                    | line 7: trusted-proxies: expected
       '# extra' | rate-limits: {requests-per-second: 0}              | line 7: requests-per-second: expected
@@ -68,6 +70,53 @@ class PolicyParserTest {
         .isInstanceOf(InvalidPolicyException.class)
         .hasMessageStartingWith(message)
         .hasMessageNotContaining("secret");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      cert:cn=app, o=Example | token:secret     | line 2, column 18: principals: no entry of 'tokens'
+      cert:cn=app, o=Example | role:secret      | line 2, column 18: principals: 'oidc' has no issuer
+      cert:cn=app, o=Example | oidc@k8s:*       | line 2, column 18: principals: no issuer in 'oidc'
+      cert:cn=app, o=Example | role:a, role:b   | line 2, column 18: principals: this is one name
+      o=Example              | o=*              | line 2, column 18: principals: a subject prefix
+      cert:cn=app, o=Example | anonymous        | line 3, column 19: permissions: clients without
+      groups: [no]           | ''               | line 3, column 19: permissions: 'reset' needs both
+      [prod]                 | [Prod]           | line 4, column 15: sources: no source can match
+      orders.*               | .*               | line 5, column 14: topics: patterns are not regular
+      [no]                   | a, b             | line 6, column 13: groups: this is one name
+      '# extra' | trusted-proxies: 0.0.0.0/0    | line 7, column 18: trusted-proxies: every such client
+      '# extra' | tokens: {name: a, sha256: HASH} | line 7, column 16: name: no grant names this token
+      '# extra' | oidc: {keys-file: secret, issuer: a, audience: a} | line 7, column 19: keys-file: not a readable
+      '# extra' | rate-limits: [{principals: "cert:*", requests-per-second: 1}, {principals: "cert:CN=a", requests-per-second: 9}] | line 7, column 76: principals: an earlier rate limit
+      """)
+  void likelyMistake_isAWarningWithItsPosition(String from, String to, String message) {
+    assertThat(PolicyParser.parse(VALID.getBytes(UTF_8)).warnings()).isEmpty();
+    String yaml = VALID.replace(from, to.replace("HASH", "a".repeat(64)));
+    assertThat(PolicyParser.parse(yaml.getBytes(UTF_8)).warnings())
+        .singleElement()
+        .asString()
+        .startsWith(message)
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void documentedPolicyWithTwoIssuers_keepsTheirPrincipalsApart() throws IOException {
+    String example =
+        Files.readString(Path.of("docs/security.md")).split("```yaml")[2].split("```")[0];
+    Policy policy = PolicyParser.parse(example.getBytes(UTF_8));
+    String account = ":system:serviceaccount:billing:app";
+
+    assertThat(List.of("oidc" + account, "oidc@k8s" + account, "role:sre", "role@k8s:sre"))
+        .filteredOn(
+            name ->
+                policy
+                    .entitlements(new Principal(name, List.of(), 0), 0)
+                    .grants()
+                    .allowsAny(Permission.LOOKUP))
+        .containsExactly("oidc@k8s" + account, "role:sre");
   }
 
   @Test

@@ -172,7 +172,7 @@ class ManifestsTest {
             rule ->
                 assertThat(rule.getAnnotations().get("runbook_url"))
                     .isEqualTo(
-                        "https://git.example.com/whence/docs/OPERATING.md#"
+                        "https://git.example.com/whence/docs/runbooks.md#"
                             + rule.getAlert().toLowerCase(Locale.ROOT)));
   }
 

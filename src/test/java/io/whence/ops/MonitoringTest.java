@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** Dashboard and alerts ask for metrics, labels and values that there are. */
 class MonitoringTest {
   private static final Path MONITORING = Path.of("k8s/components/monitoring");
-  private static final Path OPERATING = Path.of("docs/OPERATING.md");
+  private static final Path RUNBOOKS = Path.of("docs/runbooks.md");
   private static final Set<String> OF_SCRAPES = Set.of("instance", "job", "namespace");
   private static final Set<String> FUNCTIONS =
       Set.of("absent", "histogram_quantile", "increase", "max", "rate", "sum", "topk");
@@ -134,6 +134,16 @@ class MonitoringTest {
     }
     assertThat(names).doesNotHaveDuplicates().isNotEmpty();
     assertThat(names).as("the runbook has each of them, and no other").isEqualTo(runbooks());
+  }
+
+  @Test
+  void linksInReleasedAlerts_leadToTheRunbooks() throws IOException {
+    String page = Files.readString(Path.of("docs/OPERATING.md"));
+    for (String alert : runbooks()) {
+      String anchor = alert.toLowerCase(Locale.ROOT);
+      assertThat(page)
+          .contains("<a id=\"%s\"></a>[%s](runbooks.md#%s)".formatted(anchor, alert, anchor));
+    }
   }
 
   @Test
@@ -251,7 +261,7 @@ class MonitoringTest {
     assertThat(keys(rule.get("annotations")))
         .containsExactlyInAnyOrder("summary", "description", "runbook_url");
     assertThat(rule.at("/annotations/runbook_url").asText())
-        .isEqualTo(OPERATING + "#" + name.toLowerCase(Locale.ROOT));
+        .isEqualTo(RUNBOOKS + "#" + name.toLowerCase(Locale.ROOT));
     Matcher labels =
         Pattern.compile("\\$labels\\.(\\w+)").matcher(rule.at("/annotations/description").asText());
     while (labels.find()) {
@@ -272,8 +282,8 @@ class MonitoringTest {
   }
 
   private static List<String> runbooks() throws IOException {
-    return Pattern.compile("(?m)^### (Whence\\w+)$")
-        .matcher(Files.readString(OPERATING))
+    return Pattern.compile("(?m)^## (Whence\\w+)$")
+        .matcher(Files.readString(RUNBOOKS))
         .results()
         .map(heading -> heading.group(1))
         .toList();

@@ -8,6 +8,7 @@ import io.whence.app.config.StartupFailure;
 import io.whence.app.threads.NamedThreads;
 import io.whence.app.threads.PeriodicThread;
 import io.whence.auth.InvalidPolicyException;
+import io.whence.ops.AccessMetrics;
 import io.whence.service.access.AccessControl;
 import io.whence.service.access.AuditLog;
 import jakarta.annotation.PreDestroy;
@@ -26,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
@@ -45,15 +47,37 @@ class AccessLifecycle {
 
   @Produces
   @Singleton
-  AccessControl accessControl(CheckedConfig config, InstantSource clock) {
+  AccessControl accessControl(CheckedConfig config, InstantSource clock, AccessMetrics metrics) {
     AccessConfig access = config.values().access();
     PolicyFile policy = access.policy().isPresent() ? watch(access.policy().get(), clock) : null;
+    metrics.watch(
+        () -> policy != null && policy.isFailing(),
+        () -> policy == null ? 0 : policy.get().failingIssuers());
     warnIfExposed(config.values().grpc(), access);
     return new AccessControl(
         policy,
         access.readOnly(),
-        new AuditLog(AUDIT::info, denialWriter, System::nanoTime),
+        new AuditLog(auditSink(access, clock, metrics), denialWriter, System::nanoTime),
         System::nanoTime);
+  }
+
+  private static Consumer<String> auditSink(
+      AccessConfig access, InstantSource clock, AccessMetrics metrics) {
+    if (access.auditFile().isEmpty()) {
+      return AUDIT::info;
+    }
+    try {
+      return AuditFile.open(
+          access.auditFile().get(),
+          clock,
+          event -> {
+            metrics.auditWriteFailed();
+            AUDIT.info(event);
+          });
+    } catch (IOException e) {
+      throw StartupFailure.of(
+          "whence.access.audit-file: " + e.getMessage() + "; use a file in a writable directory");
+    }
   }
 
   private PolicyFile watch(Path path, InstantSource clock) {

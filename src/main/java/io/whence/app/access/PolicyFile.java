@@ -2,9 +2,9 @@ package io.whence.app.access;
 
 import io.whence.auth.Authenticator;
 import io.whence.auth.InvalidPolicyException;
+import io.whence.auth.Policy;
 import io.whence.auth.PolicyParser;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -18,12 +18,11 @@ import org.jboss.logging.Logger;
  */
 final class PolicyFile implements Supplier<Authenticator> {
   private static final Logger LOG = Logger.getLogger("io.whence.access");
-  private static final int MAX_BYTES = 1 << 20;
 
   private final Path path;
   private volatile Authenticator current;
   private byte[] contents;
-  private String lastProblem = "";
+  private volatile String lastProblem = "";
 
   private PolicyFile(Path path, byte[] contents, Authenticator current) {
     this.path = path;
@@ -32,9 +31,9 @@ final class PolicyFile implements Supplier<Authenticator> {
   }
 
   static PolicyFile load(Path path, InstantSource clock, Executor verifier) throws IOException {
-    byte[] contents = read(path);
+    byte[] contents = PolicyParser.read(path);
     return new PolicyFile(
-        path, contents, new Authenticator(PolicyParser.parse(contents), clock, verifier));
+        path, contents, new Authenticator(parse(contents, path), clock, verifier));
   }
 
   @Override
@@ -44,9 +43,9 @@ final class PolicyFile implements Supplier<Authenticator> {
 
   void reload() {
     try {
-      byte[] latest = read(path);
-      if (!Arrays.equals(latest, contents) || !lastProblem.isEmpty()) {
-        current = current.with(PolicyParser.parse(latest));
+      byte[] latest = PolicyParser.read(path);
+      if (!Arrays.equals(latest, contents) || isFailing()) {
+        current = current.with(parse(latest, path));
         contents = latest;
         lastProblem = "";
         LOG.infof("policy reloaded: file=%s", path);
@@ -58,15 +57,17 @@ final class PolicyFile implements Supplier<Authenticator> {
       }
       lastProblem = problem;
     }
+    current.refreshKeys();
   }
 
-  private static byte[] read(Path path) throws IOException {
-    if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
-      throw new IOException("not a readable file; check the path and its permissions");
-    }
-    if (Files.size(path) > MAX_BYTES) {
-      throw new IOException("the file exceeds the limit of 1 MiB");
-    }
-    return Files.readAllBytes(path);
+  /** Returns whether the file is unusable, so that an earlier version is in force. */
+  boolean isFailing() {
+    return !lastProblem.isEmpty();
+  }
+
+  private static Policy parse(byte[] contents, Path path) {
+    Policy policy = PolicyParser.parse(contents, path);
+    policy.warnings().forEach(warning -> LOG.warnf("policy: %s: %s", path, warning));
+    return policy;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Loads and reloads the access policy, and connects the audit log to the server log.
+ * Loads and reloads the access policy, and connects the audit log to a file or the server log.
  *
  * <p>Entry point: {@link io.whence.app.access.AccessLifecycle}.
  */

@@ -24,8 +24,8 @@ public interface GrpcConfig {
   @WithDefault("4M")
   MemorySize maxInboundMessageSize();
 
-  /** Maximum size of request headers. */
-  @WithDefault("8K")
+  /** Maximum size of request headers, also for the HTTP API. */
+  @WithDefault("32K")
   MemorySize maxInboundMetadataSize();
 
   /** HTTP/2 receive window per call and per connection. */

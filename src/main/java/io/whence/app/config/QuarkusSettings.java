@@ -1,6 +1,5 @@
 package io.whence.app.config;
 
-import org.eclipse.microprofile.config.ConfigValue;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.ConfigValue;
 
 /** Finds Quarkus settings that do not work as usual, because Whence builds its own gRPC server. */
 final class QuarkusSettings {

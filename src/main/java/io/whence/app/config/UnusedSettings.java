@@ -56,7 +56,12 @@ final class UnusedSettings {
     boolean embedded = values.embedded().enabled();
     String disabled = "while the embedded source is disabled";
     unless(
-        embedded, disabled, "embedded.", "flush-threads", "retention-interval", "file-delete-delay");
+        embedded,
+        disabled,
+        "embedded.",
+        "flush-threads",
+        "retention-interval",
+        "file-delete-delay");
     unless(
         embedded,
         disabled,
@@ -66,7 +71,8 @@ final class UnusedSettings {
         "segment-bytes",
         "compaction-interval");
     PreloadConfig preload = values.preload();
-    unless(preload.mode() == Mode.RECENT, "without whence.preload.mode=recent", "preload.", "recent");
+    unless(
+        preload.mode() == Mode.RECENT, "without whence.preload.mode=recent", "preload.", "recent");
     unless(
         preload.mode() == Mode.ALL || preload.warmUp().isZero(),
         "without whence.preload.mode=all",
@@ -83,7 +89,11 @@ final class UnusedSettings {
     String prefix = "kafka." + name + ".";
     emptyMeans("whence." + prefix + "topics", "all topics are served");
     unless(
-        !kafka.lagInterval().isZero(), "with lag-interval=0", prefix, "lag-groups", "lag-max-series");
+        !kafka.lagInterval().isZero(),
+        "with lag-interval=0",
+        prefix,
+        "lag-groups",
+        "lag-max-series");
     unless(
         !kafka.start().equals("never"),
         "with start=never, which builds no index",

@@ -1,7 +1,9 @@
 package io.whence.app.server;
 
 import io.netty.handler.ssl.SslContext;
+import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -36,7 +38,7 @@ import org.jboss.logging.Logger;
  * gRPC's TLS context. Thread-safe.
  */
 @Singleton
-public class HttpApiServer {
+public class HttpApiServer implements HttpServerOptionsCustomizer {
   private static final Logger LOG = Logger.getLogger("io.whence");
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
   private static final String NOT_HERE =
@@ -93,6 +95,15 @@ public class HttpApiServer {
     }
   }
 
+  /** Accepts headers as large as gRPC does, because a JWT with many groups exceeds the defaults. */
+  @Override
+  public void customizeHttpServer(HttpServerOptions options) {
+    int bytes = (int) grpc.maxInboundMetadataSize().asLongValue();
+    Http2Settings http2 = options.getInitialSettings();
+    options.setMaxHeaderSize(Math.max(bytes, options.getMaxHeaderSize()));
+    http2.setMaxHeaderListSize(Math.max(bytes, http2.getMaxHeaderListSize()));
+  }
+
   /** Lets running calls finish. Call it before Quarkus closes the HTTP connections. */
   public void drain() throws InterruptedException {
     if (!api.drain(DRAIN_TIMEOUT)) {
@@ -107,6 +118,7 @@ public class HttpApiServer {
             .setUseAlpn(true)
             .setKeyCertOptions(noKeys())
             .setSslEngineOptions(new SharedContext(tls.context().orElseThrow()));
+    customizeHttpServer(options);
     try {
       HttpServer server =
           vertx

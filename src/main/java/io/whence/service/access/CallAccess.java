@@ -196,10 +196,16 @@ public final class CallAccess {
     return denied(
         WhenceException.of(
             ErrorReason.ACCESS_DENIED,
-            "'%s' has no '%s' permission on %s; ask the operator for a grant"
-                .formatted(principalName(), permission.label(), target),
+            "'%s' has no '%s' permission on %s; ask the operator for a grant%s"
+                .formatted(principalName(), permission.label(), target, denialHint()),
             Stream.concat(Stream.of("permission", permission.label()), Stream.of(metadata))
                 .toArray()));
+  }
+
+  private String denialHint() {
+    return principal == null || principal.denialHint().isEmpty()
+        ? ""
+        : " (" + principal.denialHint() + ")";
   }
 
   /** Audits a denial and returns it. */

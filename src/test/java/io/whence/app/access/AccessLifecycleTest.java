@@ -9,6 +9,7 @@ import io.whence.testkit.TextCalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ class AccessLifecycleTest {
         List.of("grants: []", "", "grants: [", "grants: []" + "\n".repeat(1 << 20))) {
       Files.writeString(path, text);
       file.reload();
+      assertThat(file.isFailing()).isEqualTo(!text.equals("grants: []"));
     }
     Files.delete(path);
     file.reload();
@@ -33,6 +35,28 @@ class AccessLifecycleTest {
     file.reload();
     assertThat(file.get().authenticate(new Credentials("Bearer secret-ci", "", null, null)))
         .isCompleted();
+    assertThat(file.isFailing()).isFalse();
+  }
+
+  @Test
+  void auditFile_survivesRotationAndFallsBackWhileUnwritable(@TempDir Path directory)
+      throws IOException {
+    Path path = directory.resolve("audit.jsonl");
+    List<String> fallback = new ArrayList<>();
+    AuditFile file = AuditFile.open(path, new ManualClock(1_000), fallback::add);
+    String line = "{\"time\":\"1970-01-01T00:00:01.000Z\",\"n\":%s}";
+
+    file.accept("{\"n\":1}");
+    file.accept("{\"n\":2}");
+    Path rotated = Files.move(path, directory.resolve("audit.1"));
+    Files.createDirectory(path);
+    file.accept("{\"n\":3}");
+    Files.delete(path);
+    file.accept("{\"n\":4}");
+
+    assertThat(Files.readAllLines(rotated)).containsExactly(line.formatted(1), line.formatted(2));
+    assertThat(fallback).containsExactly(line.formatted(3));
+    assertThat(Files.readAllLines(path)).containsExactly(line.formatted(4));
   }
 
   @Test

@@ -416,7 +416,8 @@ class ConfigTest {
         Map.of("WHENCE_TLS_CERT", "secret", "WHENCE_TOKEN", "secret", "KAFKA_OPTS", "-Dx=secret");
     assertThat(unused(variables)).hasSize(3).noneMatch(warning -> warning.contains("secret"));
     assertThat(unused(variables, "grpc.tls.certificate=a", "access.policy=a"))
-        .containsExactly("KAFKA_OPTS is ignored by the server; move its options to WHENCE_JAVA_OPTS");
+        .containsExactly(
+            "KAFKA_OPTS is ignored by the server; move its options to WHENCE_JAVA_OPTS");
   }
 
   private static List<String> unused(Map<String, String> variables, String... settings) {

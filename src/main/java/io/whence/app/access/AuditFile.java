@@ -1,0 +1,64 @@
+package io.whence.app.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jboss.logging.Logger;
+
+/**
+ * Appends audit events to a JSON Lines file, adding the time. The file is opened for each event, so
+ * it can be rotated by renaming. Thread safety: thread-safe.
+ */
+final class AuditFile implements Consumer<String> {
+  private static final Logger LOG = Logger.getLogger("io.whence.access");
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+
+  private final Path path;
+  private final InstantSource clock;
+  private final Consumer<String> fallback;
+
+  @GuardedBy("this")
+  private boolean failing;
+
+  private AuditFile(Path path, InstantSource clock, Consumer<String> fallback) {
+    this.path = path;
+    this.clock = clock;
+    this.fallback = fallback;
+  }
+
+  /** Creates the file if needed. {@code fallback} receives the events that cannot be written. */
+  static AuditFile open(Path path, InstantSource clock, Consumer<String> fallback)
+      throws IOException {
+    new FileOutputStream(path.toFile(), true).close();
+    return new AuditFile(path, clock, fallback);
+  }
+
+  /** {@code event} is a JSON object with at least one field. */
+  @Override
+  public synchronized void accept(String event) {
+    String line = "{\"time\":\"" + TIME.format(clock.instant()) + "\"," + event.substring(1);
+    // Unlike a channel, this stream also works on an interrupted thread.
+    try (OutputStream out = new FileOutputStream(path.toFile(), true)) {
+      // A failed write may have left a partial line, which must not corrupt this event.
+      String separator = failing && path.toFile().length() > 0 ? "\n" : "";
+      out.write((separator + line + "\n").getBytes(UTF_8));
+      failing = false;
+    } catch (IOException e) {
+      if (!failing) {
+        LOG.errorf("cannot write the audit file; events go to this log: %s", e.getMessage());
+      }
+      failing = true;
+      fallback.accept(line);
+    }
+  }
+}

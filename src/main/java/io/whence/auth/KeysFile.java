@@ -1,0 +1,33 @@
+package io.whence.auth;
+
+import com.google.common.io.CharStreams;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.lang.JoseException;
+import org.yaml.snakeyaml.reader.UnicodeReader;
+
+/** Reads an issuer's {@code keys-file}. */
+final class KeysFile {
+  private static final String EXPECTED =
+      "expected a JWK set with a public key, as served at the issuer's jwks_uri";
+
+  private KeysFile() {}
+
+  /** Returns the JSON of a JWK set with at least one public key. Errors never quote the file. */
+  static String read(Path file) throws IOException {
+    String json =
+        CharStreams.toString(new UnicodeReader(new ByteArrayInputStream(PolicyParser.read(file))));
+    try {
+      if (new JsonWebKeySet(json)
+          .getJsonWebKeys().stream().anyMatch(PublicJsonWebKey.class::isInstance)) {
+        return json;
+      }
+    } catch (JoseException | ClassCastException e) {
+      throw new IOException(EXPECTED);
+    }
+    throw new IOException(EXPECTED);
+  }
+}

@@ -1,0 +1,174 @@
+package io.whence.auth;
+
+import com.google.common.hash.Hashing;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds entries of a valid policy that have no effect or allow far more than is usual. */
+final class PolicyWarnings {
+  /** The manual's placeholder, and what the hashing command prints for an empty token. */
+  private static final Set<String> PLACEHOLDER_HASHES =
+      Set.of("0".repeat(64), sha256(""), sha256("\n"));
+
+  private static final String LIST_SYNTAX = "this is one name; write several as [a, b]";
+
+  private final List<String> warnings = new ArrayList<>();
+  private final Policy.Identities identities;
+  private final List<YamlValue> grants;
+
+  private PolicyWarnings(Policy.Identities identities, List<YamlValue> grants) {
+    this.identities = identities;
+    this.grants = grants;
+  }
+
+  static List<String> find(YamlValue root, Policy.Identities identities) {
+    PolicyWarnings checks = new PolicyWarnings(identities, root.items("grants"));
+    checks.tokens(root.items("tokens"));
+    checks.keyFiles(root.items("oidc"));
+    root.items("trusted-proxies").forEach(checks::proxy);
+    checks.grants.forEach(checks::grant);
+    checks.rateLimits(root.items("rate-limits"));
+    return checks.warnings;
+  }
+
+  private void tokens(List<YamlValue> tokens) {
+    NamePatterns granted =
+        new NamePatterns(grants.stream().flatMap(grant -> texts(grant, "principals")).toList());
+    for (YamlValue token : tokens) {
+      YamlValue name = token.required("name");
+      YamlValue hash = token.required("sha256");
+      warnIf(!granted.matches("token:" + name.text()), name, "no grant names this token");
+      warnIf(
+          PLACEHOLDER_HASHES.stream().anyMatch(hash.text()::equalsIgnoreCase),
+          hash,
+          "this is a placeholder or the hash of an empty token; hash the real token");
+    }
+  }
+
+  /** Only a warning, because a policy is often checked on another machine than the server's. */
+  private void keyFiles(List<YamlValue> issuers) {
+    for (int i = 0; i < issuers.size(); i++) {
+      Path file = identities.issuers().get(i).keysFile();
+      try {
+        if (file != null) {
+          KeysFile.read(file);
+        }
+      } catch (IOException e) {
+        warnings.add(issuers.get(i).required("keys-file").warning(String.valueOf(e.getMessage())));
+      }
+    }
+  }
+
+  private void proxy(YamlValue proxy) {
+    warnIf(
+        proxy.text().matches("[\\p{XDigit}.:]+/0+|(cert:|spiffe://)\\*"),
+        proxy,
+        "every such client can claim any certificate identity; list only the proxies");
+  }
+
+  private void grant(YamlValue grant) {
+    grant.items("principals").forEach(this::principal);
+    grant.items("permissions").forEach(permission -> permission(grant, permission));
+    for (YamlValue source : grant.items("sources")) {
+      warnIf(
+          !source.text().matches("([a-z0-9][a-z0-9-]*)?\\*?"),
+          source,
+          "no source can match; source names contain only a-z, 0-9 and -");
+    }
+    for (String key : List.of("topics", "groups")) {
+      for (YamlValue name : grant.items(key)) {
+        warnIf(
+            name.text().equals(".*"),
+            name,
+            "patterns are not regular expressions; write \"*\" to match every name");
+        warnIf(name.text().contains(", "), name, LIST_SYNTAX);
+      }
+    }
+  }
+
+  private void permission(YamlValue grant, YamlValue permission) {
+    String label = permission.text();
+    if (label.equals("commit") || label.equals("reset")) {
+      // The group and the topic may come from different grants.
+      for (String key : List.of("topics", "groups")) {
+        warnIf(
+            grants.stream()
+                .filter(other -> !other.items(key).isEmpty())
+                .flatMap(other -> texts(other, "permissions"))
+                .noneMatch(other -> other.equals(label) || other.equals("reset")),
+            permission,
+            "'" + label + "' needs both topics and groups, but no grant gives it any " + key);
+      }
+    } else if (label.equals("read-records") || label.equals("write")) {
+      warnIf(
+          grant.items("topics").isEmpty(),
+          permission,
+          "'" + label + "' applies to topics, but this grant lists none");
+    }
+    warnIf(
+        !label.equals("lookup") && texts(grant, "principals").anyMatch("anonymous"::equals),
+        permission,
+        "clients without credentials get '" + label + "'");
+  }
+
+  private void principal(YamlValue principal) {
+    String name = principal.text();
+    if (name.matches(".*, *(anonymous|(token|oidc|role|cert|spiffe)[:@].*)")) {
+      warnings.add(principal.warning(LIST_SYNTAX));
+    } else if (name.startsWith("token:")) {
+      NamePatterns pattern = new NamePatterns(List.of(name));
+      warnIf(
+          identities.tokens().values().stream().noneMatch(token -> token.matches(pattern)),
+          principal,
+          "no entry of 'tokens' has this name");
+    } else if (name.startsWith("oidc") || name.startsWith("role")) {
+      String qualifier = name.substring("oidc".length(), name.indexOf(':'));
+      warnIf(
+          identities.issuers().stream().noneMatch(issuer -> issuer.qualifier().equals(qualifier)),
+          principal,
+          qualifier.isEmpty()
+              ? "'oidc' has no issuer without a name; add one, or write oidc@ISSUER: or role@ISSUER:"
+              : "no issuer in 'oidc' has this name");
+    } else {
+      warnIf(
+          name.matches("cert:(.*(?<!\\\\), .*|(cn|ou?|dc)=.*)\\*"),
+          principal,
+          "a subject prefix is compared as written; use upper-case keys and no space after commas");
+    }
+  }
+
+  private void rateLimits(List<YamlValue> limits) {
+    List<String> earlier = new ArrayList<>();
+    for (YamlValue limit : limits) {
+      NamePatterns covered = new NamePatterns(earlier);
+      for (YamlValue principal : limit.items("principals")) {
+        principal(principal);
+        String name = PolicyParser.principal(principal);
+        warnIf(
+            covered.matches(name),
+            principal,
+            "an earlier rate limit always matches first; move this one above it");
+        earlier.add(name);
+      }
+    }
+  }
+
+  private void warnIf(boolean condition, YamlValue value, String problem) {
+    if (condition) {
+      warnings.add(value.warning(problem));
+    }
+  }
+
+  private static Stream<String> texts(YamlValue entry, String key) {
+    return entry.items(key).stream().map(YamlValue::text);
+  }
+
+  private static String sha256(String text) {
+    return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString();
+  }
+}

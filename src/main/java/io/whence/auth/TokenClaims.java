@@ -1,0 +1,77 @@
+package io.whence.auth;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Maps the claims of a verified JWT to a principal. */
+record TokenClaims(OidcSettings settings, Map<String, Object> claims) {
+  private static final String EMAIL = "email";
+  private static final String EMAIL_VERIFIED = "email_verified";
+
+  Principal principal(long expiresAtMs) {
+    if (!(find(claims, settings.nameClaim()) instanceof String name) || name.isEmpty()) {
+      throw Authenticator.rejected("the token has no '" + settings.nameClaim() + "' claim");
+    }
+    if (settings.nameClaim().equals(EMAIL) || settings.rolesClaims().contains(EMAIL)) {
+      requireVerifiedEmail();
+    }
+    List<String> roles = new ArrayList<>();
+    for (String claim : settings.rolesClaims()) {
+      Object value = find(claims, claim);
+      Stream<?> items = value instanceof List<?> list ? list.stream() : Stream.ofNullable(value);
+      items
+          .filter(String.class::isInstance)
+          .forEach(role -> roles.add("role" + settings.qualifier() + ":" + role));
+    }
+    return new Principal(
+        "oidc" + settings.qualifier() + ":" + name, roles, expiresAtMs, denialHint(roles));
+  }
+
+  /** As in Kubernetes, the claim may be absent. Some issuers send it as a string. */
+  private void requireVerifiedEmail() {
+    if (claims.containsKey(EMAIL_VERIFIED)
+        && !String.valueOf(claims.get(EMAIL_VERIFIED)).equals("true")) {
+      throw Authenticator.rejected(
+          "the token's email address is not verified; verify it with the issuer and sign in again");
+    }
+  }
+
+  private String denialHint(List<String> roles) {
+    if (hasGroupOverage()) {
+      return "the token has a group overage marker instead of its groups, because the user is in"
+          + " too many; limit the claim to the application's groups, or use app roles";
+    }
+    return roles.isEmpty()
+        ? "the token has no roles in '" + String.join("' or '", settings.rolesClaims()) + "'"
+        : "";
+  }
+
+  /** Entra ID replaces a long group list with a distributed claim or with {@code hasgroups}. */
+  private boolean hasGroupOverage() {
+    return (claims.get("_claim_names") instanceof Map<?, ?> distributed
+            && settings.rolesClaims().stream().anyMatch(distributed::containsKey))
+        || (claims.containsKey("hasgroups") && settings.rolesClaims().contains("groups"));
+  }
+
+  /**
+   * Finds a claim by its exact name, or by a path such as {@code realm_access.roles}. Any key in
+   * the path may contain dots, as in {@code kubernetes.io.namespace}.
+   */
+  private static @Nullable Object find(Map<?, ?> object, String path) {
+    if (object.containsKey(path)) {
+      return object.get(path);
+    }
+    for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+      if (object.get(path.substring(0, dot)) instanceof Map<?, ?> nested) {
+        Object value = find(nested, path.substring(dot + 1));
+        if (value != null) {
+          return value;
+        }
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,29 @@
+package io.whence.ops;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.inject.Singleton;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
+
+/** Records the {@link AccessMetric}s. Thread safety: thread-safe. */
+@Singleton
+public class AccessMetrics {
+  private final MeterRegistry registry;
+  private final Counter auditWriteFailures;
+
+  public AccessMetrics(MeterRegistry registry) {
+    this.registry = registry;
+    auditWriteFailures = AccessMetric.AUDIT_WRITE_FAILURES.counter(registry);
+  }
+
+  /** Registers the gauges. */
+  public void watch(BooleanSupplier reloadFailing, DoubleSupplier failingIssuers) {
+    AccessMetric.POLICY_RELOAD_FAILING.gauge(registry, () -> reloadFailing.getAsBoolean() ? 1 : 0);
+    AccessMetric.FAILING_ISSUERS.gauge(registry, failingIssuers);
+  }
+
+  public void auditWriteFailed() {
+    auditWriteFailures.increment();
+  }
+}
