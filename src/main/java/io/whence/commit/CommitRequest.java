@@ -1,33 +1,38 @@
 package io.whence.commit;
 
+import java.util.Map;
 import java.util.List;
 
 /**
- * Commits of one group. Thread safety: immutable.
+ * Offsets to commit for one group. Thread safety: immutable.
  *
- * @param group the group
- * @param entries what to commit; at most one for each partition
- * @param requestId names the request, so that it is done once; empty for none
- * @param atomic commits all or nothing
- * @param dryRun commits nothing
- * @param writer who commits, for the history
- * @param cause how, for the history
+ * @param entries at most one per partition
+ * @param requestId the idempotency key; empty for none
+ * @param atomic whether to commit all entries or none
+ * @param writer the name to record in the history
+ * @param cause the operation to record in the history
+ * @param partitionCounts the partition count that each of these topics must have. Only Kafka
+ *     sources check it, because other topics cannot gain partitions.
  */
 public record CommitRequest(
-    String group,
-    List<CommitEntry> entries,
-    String requestId,
-    boolean atomic,
-    boolean dryRun,
-    String writer,
-    ChangeCause cause) {
-  /** Copies the entries. */
+    String group, List<CommitEntry> entries, String requestId, boolean atomic, boolean dryRun, String writer, ChangeCause cause, Map<String, Integer> partitionCounts) {
+
   public CommitRequest {
     entries = List.copyOf(entries);
+    partitionCounts = Map.copyOf(partitionCounts);
+  }
+
+  /** Creates a request that accepts any partition counts. */
+  public CommitRequest(String group, List<CommitEntry> entries, String requestId, boolean atomic, boolean dryRun, String writer, ChangeCause cause) {
+    this(group, entries, requestId, atomic, dryRun, writer, cause, Map.of());
   }
 
   public CommitRequest withEntries(List<CommitEntry> others) {
-    return new CommitRequest(group, others, requestId, atomic, dryRun, writer, cause);
+    return new CommitRequest(group, others, requestId, atomic, dryRun, writer, cause, partitionCounts);
+  }
+
+  public CommitRequest withPartitionCounts(Map<String, Integer> counts) {
+    return new CommitRequest(group, entries, requestId, atomic, dryRun, writer, cause, counts);
   }
 
   /** Returns whether an entry's result depends on the committed offsets or on other entries. */

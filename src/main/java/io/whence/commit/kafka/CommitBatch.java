@@ -1,6 +1,7 @@
 package io.whence.commit.kafka;
 
 import io.whence.commit.CommitEntry;
+import io.whence.commit.kafka.protocol.OffsetBatches;
 import io.whence.kafka.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,30 +15,22 @@ import java.util.function.Supplier;
 final class CommitBatch implements Supplier<Boolean> {
   private static final int MAX_COMMITS = 128;
 
-  /**
-   * The coordinator writes one record batch, which must fit its message size limit (1 MiB by
-   * default).
-   */
-  private static final long MAX_BYTES = 512 << 10;
-
-  private static final int RECORD_OVERHEAD = 64;
-  private static final int MAX_BYTES_PER_CHAR = 3;
-
   private final CommitWork work;
   private final Duration timeout;
   private final List<PendingCommit> commits = new ArrayList<>();
-  private final boolean transactional;
+  /** Partition counts are checked for a whole batch, so a commit with them runs alone. */
+private final boolean shareable;
   private long bytes;
 
   CommitBatch(PendingCommit first, CommitWork work, Duration timeout) {
     this.work = work;
     this.timeout = timeout;
     commits.add(first);
-    transactional = work.usesTransaction(first.request());
+    shareable = work.usesTransaction(first.request()) && first.request().partitionCounts().isEmpty();
     for (CommitEntry entry : first.request().entries()) {
-      int chars = first.request().group().length() + entry.metadata().length();
       bytes +=
-          RECORD_OVERHEAD + entry.partition().topic().length() + (long) MAX_BYTES_PER_CHAR * chars;
+          OffsetBatches.recordBytes(
+              first.request().group(), entry.partition().topic(), entry.metadata());
     }
   }
 
@@ -48,10 +41,9 @@ final class CommitBatch implements Supplier<Boolean> {
   boolean absorb(CommitBatch next) {
     PendingCommit commit = next.commits.get(0);
     String id = commit.request().requestId();
-    if (!transactional
-        || !next.transactional
+    if (!shareable || !next.shareable
         || commits.size() == MAX_COMMITS
-        || bytes + next.bytes > MAX_BYTES
+        || bytes + next.bytes > OffsetBatches.MAX_BYTES
         || commits.stream()
             .anyMatch(
                 other ->

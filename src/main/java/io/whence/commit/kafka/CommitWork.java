@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * Runs commits in a transaction or as a plain OffsetCommit. Blocking. Thread safety: thread-safe,
@@ -77,7 +78,7 @@ final class CommitWork {
   }
 
   private List<CommitResult> dryRun(CommitRequest request, Deadline deadline) {
-    List<EntryFacts> facts = checks.facts(request.entries(), deadline);
+    List<EntryFacts> facts = checks.facts(request, deadline);
     guarded.members().requireNone(request.group(), deadline);
     return judge(request, new TopicChecks.Checked(facts, Optional.empty()), deadline).results();
   }
@@ -86,7 +87,7 @@ final class CommitWork {
     transactions.requireEnabled();
     List<CommitEntry> entries =
         commits.stream().flatMap(commit -> commit.request().entries().stream()).toList();
-    TopicChecks.Checked checked = checks.check(commits.get(0).request().group(), entries, deadline);
+    TopicChecks.Checked checked = checks.check(commits.get(0).request().withEntries(entries), deadline);
     int from = 0;
     for (PendingCommit commit : commits) {
       int to = from + commit.request().entries().size();
@@ -109,7 +110,7 @@ final class CommitWork {
     Backoff backoff = Backoff.forFailures();
     while (true) {
       commit.setFacts(
-          checks.facts(commit.request().entries(), deadline).stream()
+          checks.facts(commit.request(), deadline).stream()
               .map(
                   facts -> {
                     WhenceException failure = failed.get(facts.partition());
@@ -143,7 +144,7 @@ final class CommitWork {
       if (transaction.hasCommitted()) {
         transactions.succeeded();
       }
-      return explain(rejected);
+      return explain(commits.get(0).request().group(), rejected);
     } catch (KafkaException e) {
       if (guarded.results().isPresent()) {
         throw transactions.required(e);
@@ -158,15 +159,16 @@ final class CommitWork {
     TopicChecks.Checked checked =
         request.atomic()
             // Without a transaction, an outdated description would apply the request partially.
-            ? new TopicChecks.Checked(checks.facts(request.entries(), deadline), Optional.empty())
-            : checks.check(request.group(), request.entries(), deadline);
+            ? new TopicChecks.Checked(checks.facts(request, deadline), Optional.empty())
+            : checks.check(request, deadline);
     CommitDecision judgement = judge(request, checked, deadline);
     Map<TopicPartition, WhenceException> rejected;
     try {
       rejected =
           judgement.isEmpty()
               ? Map.of()
-              : explain(requests.commit(request.group(), judgement.offsets(), deadline));
+              : explain(
+                  request.group(), requests.commit(request.group(), judgement.offsets(), deadline));
     } catch (KafkaException e) {
       throw groupFailure(e, request.group(), deadline);
     }
@@ -184,7 +186,7 @@ final class CommitWork {
   private void refine(
       CommitRequest request, Map<TopicPartition, WhenceException> rejected, Deadline deadline) {
     try {
-      for (EntryFacts facts : checks.facts(request.entries(), deadline)) {
+      for (EntryFacts facts : checks.facts(request, deadline)) {
         WhenceException refusal = facts.refusal();
         if (refusal != null && !refusal.reason().isRetriable()) {
           rejected.replace(facts.partition(), refusal);
@@ -210,12 +212,17 @@ final class CommitWork {
   }
 
   private Map<TopicPartition, WhenceException> explain(
-      Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected) {
+      String group, Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected) {
     Map<TopicPartition, WhenceException> explained = new HashMap<>();
     rejected.forEach(
         (key, failure) -> {
           TopicPartition partition = KafkaTypes.partition(key);
-          explained.put(partition, guarded.failures().ofPartition(failure, partition));
+          // A plain commit that was split can time out after its first requests succeeded.
+          explained.put(
+              partition,
+              failure instanceof TimeoutException
+                  ? guarded.failures().untold(failure, group)
+                  : guarded.failures().ofPartition(failure, partition));
         });
     return explained;
   }

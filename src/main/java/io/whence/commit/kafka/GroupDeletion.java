@@ -1,13 +1,16 @@
 package io.whence.commit.kafka;
 
+import com.google.common.collect.Lists;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.PartialDeletion;
+import io.whence.commit.kafka.protocol.OffsetBatches;
 import io.whence.commit.rules.CommitFailures;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.model.TopicName;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.LinkedHashMap;
@@ -64,29 +67,36 @@ final class GroupDeletion {
   }
 
   private void remove(String group, List<DeletedOffset> present, Deadline deadline) {
-    DeleteConsumerGroupOffsetsResult answer =
-        admin
-            .client()
-            .deleteConsumerGroupOffsets(
-                group,
-                present.stream()
-                    .map(DeletedOffset::partition)
-                    .map(KafkaTypes::kafka)
-                    .collect(Collectors.toSet()),
-                new DeleteConsumerGroupOffsetsOptions().timeoutMs(deadline.remainingMs()));
+    int longest = OffsetBatches.recordBytes(group, "", "") + TopicName.MAX_LENGTH;
     RuntimeException first = null;
     Map<String, Long> removed = new LinkedHashMap<>();
-    for (DeletedOffset offset : present) {
-      RuntimeException failure = failure(answer, offset.partition(), deadline);
-      if (failure != null) {
-        first = first == null ? failure : first;
-      } else {
-        removed.put(offset.partition().toString(), offset.before());
+    for (List<DeletedOffset> batch : Lists.partition(present, OffsetBatches.MAX_BYTES / longest)) {
+      DeleteConsumerGroupOffsetsResult response = send(group, batch, deadline);
+      for (DeletedOffset offset : batch) {
+        RuntimeException failure = failure(response, offset.partition(), deadline);
+        if (failure != null) {
+          first = first == null ? failure : first;
+        } else {
+          removed.put(offset.partition().toString(), offset.before());
+        }
       }
     }
     if (first != null) {
       throw PartialDeletion.annotate(refusal(first, group, deadline), removed);
     }
+  }
+
+  private DeleteConsumerGroupOffsetsResult send(
+      String group, List<DeletedOffset> offsets, Deadline deadline) {
+    return admin
+        .client()
+        .deleteConsumerGroupOffsets(
+            group,
+            offsets.stream()
+                .map(DeletedOffset::partition)
+                .map(KafkaTypes::kafka)
+                .collect(Collectors.toSet()),
+            new DeleteConsumerGroupOffsetsOptions().timeoutMs(deadline.remainingMs()));
   }
 
   private static @Nullable RuntimeException failure(

@@ -134,7 +134,10 @@ final class GroupFailures {
     ErrorReason reason = reasonOf(failure);
     return reason == ErrorReason.UNKNOWN_PARTITION
         ? WhenceException.of(
-            ErrorReason.UNKNOWN_TOPIC, "the cluster has no topic '" + topic + "'", "topic", topic)
+            ErrorReason.UNKNOWN_TOPIC,
+            "the cluster has no topic '" + topic + "'; check the name",
+            "topic",
+            topic)
         : of(failure, "topic '" + topic + "'", "source", source, "topic", topic);
   }
 
@@ -173,7 +176,8 @@ final class GroupFailures {
       case LEADER_UNAVAILABLE -> "the broker is unreachable or slow; retry later";
       case NOT_AUTHORIZED -> "access denied; check this server's Kafka credentials and ACLs";
       case UNKNOWN_PARTITION, UNKNOWN_TOPIC -> "not found in the cluster";
-      case METADATA_TOO_LARGE -> "the metadata exceeds the broker's offset.metadata.max.bytes";
+      case METADATA_TOO_LARGE ->
+          "the metadata exceeds the broker's offset.metadata.max.bytes; shorten it";
       case GROUP_ACTIVE -> "the group has active members; stop the consumers first";
       case UNKNOWN_GROUP -> "not found in the cluster";
       case INVALID_ARGUMENT -> "the broker rejected the group ID as invalid";

@@ -1,5 +1,6 @@
 package io.whence.commit.kafka;
 
+import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitEntry;
 import io.whence.commit.Expected;
 import io.whence.commit.Group;
@@ -67,9 +68,10 @@ final class TopicChecks {
   }
 
   /** Checks entries, in a single round trip if their topics are cached. */
-  Checked check(String group, List<CommitEntry> entries, Deadline deadline) {
-    return fromCache(group, entries, deadline)
-        .orElseGet(() -> new Checked(facts(entries, deadline), Optional.empty()));
+  Checked check(CommitRequest request, Deadline deadline) {
+    Optional<Checked> cached =
+        request.partitionCounts().isEmpty() ? fromCache(request.group(), request.entries(), deadline) : Optional.empty();
+    return cached.orElseGet(() -> new Checked(facts(request, deadline), Optional.empty()));
   }
 
   private Optional<Checked> fromCache(String group, List<CommitEntry> entries, Deadline deadline) {
@@ -105,11 +107,12 @@ final class TopicChecks {
   }
 
   /**
-   * No later request checks the topic ID. Without a range check, an expected offset would report a
-   * deleted topic as a conflict.
+   * No later request checks the topic ID. Without a range check, an expected
+   * offset would report a deleted topic as a conflict.
    */
   private static boolean needsFreshDescription(CommitEntry entry) {
     return entry.topicId() != null
+        
         || (entry.allowOutOfRange() && !(entry.expected() instanceof Expected.Anything));
   }
 
@@ -127,12 +130,13 @@ final class TopicChecks {
    *
    * @throws WhenceException {@code LEADER_UNAVAILABLE} if nothing can be told of any topic
    */
-  List<EntryFacts> facts(List<CommitEntry> entries, Deadline deadline) {
+  List<EntryFacts> facts(CommitRequest request, Deadline deadline) {
+List<CommitEntry> entries = request.entries();
     Topics topics = topics(entries, deadline);
     List<EntryFacts> facts = new ArrayList<>(entries.size());
     List<TopicPartition> bounded = new ArrayList<>();
     for (CommitEntry entry : entries) {
-      EntryFacts known = facts(entry, topics);
+      EntryFacts known = facts(entry, topics, request.partitionCounts());
       facts.add(known);
       if (known.refusal() == null && !entry.allowOutOfRange()) {
         bounded.add(known.partition());
@@ -191,26 +195,63 @@ final class TopicChecks {
     }
   }
 
-  private EntryFacts facts(CommitEntry entry, Topics topics) {
+  private EntryFacts facts(CommitEntry entry, Topics topics, Map<String, Integer> counts) {
     TopicPartition partition = entry.partition();
     TopicDescription topic = topics.described().get(partition.topic());
     if (topic == null) {
       WhenceException failure = topics.failed().get(partition.topic());
       return EntryFacts.refused(partition, Objects.requireNonNull(failure));
     }
-    return facts(entry, topic);
+    EntryFacts facts = facts(entry, topic);
+    int count = topic.partitions().size();
+    int expected = counts.getOrDefault(topic.name(), count);
+    if (facts.refusal() != null || expected == count) {
+      return facts;
+    }
+    return EntryFacts.refused(
+        partition,
+        WhenceException.of(
+            ErrorReason.PARTITION_COUNT_CHANGED,
+            "topic '" + topic.name() + "' has " + count + " partitions, not " + expected,
+            "topic", topic.name(), "expected", expected, "partition_count", count));
   }
 
   private EntryFacts facts(CommitEntry entry, TopicDescription topic) {
     TopicPartition partition = entry.partition();
     try {
       requirePartition(entry, topic);
-      CommitRules.check(entry, TopicIds.of(topic), METADATA_MAX_CHARS);
+      CommitRules.check(entry, TopicIds.of(topic), Integer.MAX_VALUE);
+      requireMetadataLength(entry);
+      
       return new EntryFacts(partition, TopicIds.of(topic), EVERYWHERE, null);
     } catch (WhenceException e) {
       return EntryFacts.refused(partition, e);
     }
   }
+
+  /** whence.groups.metadata-max-chars applies only to the embedded source. */
+  private static void requireMetadataLength(CommitEntry entry) {
+    int length = entry.metadata().length();
+    if (length > METADATA_MAX_CHARS) {
+      throw WhenceException.of(
+          ErrorReason.METADATA_TOO_LARGE,
+          "metadata: has "
+              + length
+              + " UTF-16 characters; shorten it to "
+              + METADATA_MAX_CHARS
+              + ", the limit for a Kafka source",
+          "topic",
+          entry.partition().topic(),
+          "partition",
+          entry.partition().partition(),
+          "length",
+          length,
+          "limit",
+          METADATA_MAX_CHARS);
+    }
+  }
+
+  
 
   private void requirePartition(CommitEntry entry, TopicDescription topic) {
     TopicPartition partition = entry.partition();
@@ -222,7 +263,9 @@ final class TopicChecks {
               + "' has "
               + topic.partitions().size()
               + " partitions, no partition "
-              + partition.partition(),
+              + partition.partition()
+              + "; specify a partition from 0 to "
+              + (topic.partitions().size() - 1),
           "topic",
           partition.topic(),
           "partition",

@@ -51,6 +51,9 @@ final class PartitionPlanner {
   PlannedReset plan(TopicPartition partition, PartitionFaults faults) {
     CommittedOffset stored = request.group().offset(partition).orElse(null);
     ResetStart start = new ResetStart(partition, null, stored);
+    if (request.skipsStreamsTopic(partition.topic())) {
+      return PlannedReset.skip(start, null, "Kafka Streams internal topic", List.of());
+    }
     try {
       TopicInfo topic = reads.info(partition.topic());
       start = new ResetStart(partition, topic.id(), stored);
@@ -134,6 +137,10 @@ final class PartitionPlanner {
       warnings.add("the effect of this move is unknown: " + e.getMessage());
     }
     futureWarning(record).ifPresent(warnings::add);
+    if (request.movesStreamsTopic(start.partition().topic())
+        && outcome(aim, start) != PlanOutcome.UNCHANGED) {
+      warnings.add("moving a Kafka Streams internal topic can corrupt the application's state");
+    }
     return new PlannedReset(
         start,
         outcome(aim, start),

@@ -6,6 +6,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** Says why a plan is not applied. */
 final class PlanRejections {
@@ -44,8 +45,35 @@ final class PlanRejections {
           outdated(kept, planned, "the topic was deleted or recreated");
       case OFFSET_OUT_OF_RANGE ->
           outdated(kept, planned, "the planned offset is out of range: " + failure.getMessage());
+      case PARTITION_COUNT_CHANGED -> extended(failure, " as planned" + remedy(kept));
       default -> failure;
     };
+  }
+
+  /** Reports a reset that a source without transactions applied to only some partitions. */
+  static WhenceException partial(long applied, PlannedReset failed, WhenceException failure) {
+    return extended(
+        failure,
+        "; the reset failed at "
+            + failed.partition()
+            + " after it changed "
+            + applied
+            + " other offsets without a transaction; check the committed offsets and create a new plan");
+  }
+
+  private static WhenceException extended(WhenceException failure, String text) {
+    return WhenceException.of(
+        failure.reason(),
+        failure.getMessage() + text,
+        failure.metadata().entrySet().stream()
+            .flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()))
+            .toArray());
+  }
+
+  private static String remedy(KeptPlan kept) {
+    return kept.isMaybeApplied()
+        ? "; an earlier attempt to apply this plan may have succeeded; check the committed offsets and create a new plan"
+        : "; nothing was changed, create a new plan";
   }
 
   private static String committed(OptionalLong before, OptionalLong now) {
@@ -63,13 +91,7 @@ final class PlanRejections {
         ErrorReason.PLAN_OUTDATED,
         kept.plan(),
         planned.partition(),
-        planned.partition()
-            + " changed since the plan was created: "
-            + what
-            + (kept.isMaybeApplied()
-                ? "; an earlier attempt to apply this plan may have succeeded;"
-                    + " check the committed offsets and create a new plan"
-                : "; nothing was changed, create a new plan"));
+        planned.partition() + " changed since the plan was created: " + what + remedy(kept));
   }
 
   private static WhenceException refusal(

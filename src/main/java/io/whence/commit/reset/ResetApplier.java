@@ -14,11 +14,13 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 
 /**
  * Does what plans say: all of one or nothing, once. Everything that the plan saw of the partitions
@@ -109,7 +111,7 @@ public final class ResetApplier {
                 true,
                 changesNothing,
                 writer,
-                ChangeCause.RESET),
+                ChangeCause.RESET, plan.partitionCounts()),
             cancellation);
     // Not before: a refusal, too, may be for a commit that the disk has yet to take.
     return reply
@@ -165,9 +167,19 @@ public final class ResetApplier {
       CommitResult result = results.get(i);
       Optional<WhenceException> failure = result.failure();
       if (failure.isPresent()) {
-        throw PlanRejections.outdated(kept, touched.get(i), result, failure.get());
+        long applied = applied(touched, results);
+        throw applied == 0
+            ? PlanRejections.outdated(kept, touched.get(i), result, failure.get())
+            : PlanRejections.partial(applied, touched.get(i), failure.get());
       }
     }
+  }
+
+  /** Only a Kafka source without transactions can apply part of an atomic commit. */
+  private static long applied(List<PlannedReset> touched, List<CommitResult> results) {
+    return IntStream.range(0, touched.size())
+        .filter(i -> isChange(touched.get(i)) && results.get(i).isApplied())
+        .count();
   }
 
   /** Returns whether a commit was refused only because all is already as it was to become. */

@@ -1,21 +1,36 @@
 package io.whence.commit.reset;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * A plan that is kept. Thread safety: immutable.
+ * A stored reset plan. Thread safety: immutable.
  *
- * @param id names the plan: 22 characters of URL-safe base64
- * @param source the source
- * @param group the group
- * @param expiresAtMs until when it can be applied, exclusive, in epoch milliseconds
- * @param partitions what it does, by topic and partition
+ * @param id 22 characters of URL-safe base64
+ * @param expiresAtMs the exclusive end of the plan's lifetime, in epoch milliseconds
+ * @param partitions sorted by topic and partition
+ * @param wholeTopics the topics that were selected without a partition list
  */
 public record ResetPlan(
-    String id, String source, String group, long expiresAtMs, List<PlannedReset> partitions) {
-  /** Copies the partitions. */
+    String id,
+    String source,
+    String group,
+    long expiresAtMs,
+    List<PlannedReset> partitions,
+    Set<String> wholeTopics) {
   public ResetPlan {
     partitions = List.copyOf(partitions);
+    wholeTopics = Set.copyOf(wholeTopics);
+  }
+
+  /** Returns the partition count that each whole topic had when it was planned. */
+  Map<String, Integer> partitionCounts() {
+    return partitions.stream()
+        .map(reset -> reset.partition().topic())
+        .filter(wholeTopics::contains)
+        .collect(Collectors.toMap(topic -> topic, topic -> 1, Integer::sum));
   }
 
   /** Returns whether it can be applied without a decision on fall-backs. */

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,8 +42,14 @@ public final class ResetPlans {
     this.random = random;
   }
 
-  /** Keeps what was planned, under a new id. */
+  /** Stores a plan that does not depend on any partition count. */
   public ResetPlan keep(String source, String group, List<PlannedReset> partitions) {
+    return keep(source, group, partitions, Set.of());
+  }
+
+  /** Stores a plan under a new ID. */
+  public ResetPlan keep(
+      String source, String group, List<PlannedReset> partitions, Set<String> wholeTopics) {
     synchronized (lock) {
       byte[] id = new byte[ID_BYTES];
       random.nextBytes(id);
@@ -52,7 +59,8 @@ public final class ResetPlans {
               source,
               group,
               nextExpiryMs(),
-              partitions);
+              partitions,
+              wholeTopics);
       adopt(plan);
       return plan;
     }
@@ -96,7 +104,7 @@ public final class ResetPlans {
             ErrorReason.UNKNOWN_PLAN,
             "plan_id: unknown plan '"
                 + id
-                + "'; it expired or the server restarted; create a new plan",
+                + "'; it expired, newer plans displaced it, or the server restarted; create a new plan",
             "plan_id",
             id);
       }

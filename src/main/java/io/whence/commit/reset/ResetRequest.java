@@ -6,6 +6,7 @@ import io.whence.model.TopicPartition;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * What a plan is asked for. Thread safety: immutable.
@@ -23,6 +24,15 @@ public record ResetRequest(
     boolean named,
     ResetTarget target,
     IsolationLevel isolation) {
+  /**
+   * The suffixes of the repartition and foreign-key join topics of Kafka Streams. A classic group
+   * reveals them only by name. Streams commits no offsets for changelog topics.
+   */
+  private static final Pattern STREAMS_TOPIC =
+      Pattern.compile(
+          "-(repartition|subscription-(registration|response)-topic"
+              + "|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\\d+-topic)$");
+
   private static final Comparator<TopicPartition> BY_TOPIC_AND_PARTITION =
       Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
@@ -36,5 +46,22 @@ public record ResetRequest(
         && !given.offsets().keySet().containsAll(partitions)) {
       throw new IllegalArgumentException("a partition has no target offset");
     }
+  }
+
+  /**
+   * Returns whether the reset would rewind or advance an internal topic of the group's Kafka
+   * Streams application. The application writes such a topic again when it replays its input, so
+   * rewinding both would process the records twice. A move between sources keeps the position, so
+   * it is safe.
+   */
+  boolean movesStreamsTopic(String topic) {
+    return !(target instanceof ResetTarget.Current || target instanceof ResetTarget.OfSourceGroup)
+        && topic.startsWith(group.name() + "-")
+        && STREAMS_TOPIC.matcher(topic).find(group.name().length());
+  }
+
+  /** Returns whether the plan skips a Streams internal topic, which it does unless it is named. */
+  public boolean skipsStreamsTopic(String topic) {
+    return !named && movesStreamsTopic(topic);
   }
 }

@@ -139,7 +139,7 @@ final class SourceGroupFinder {
               + ours
               + " in '"
               + here.name()
-              + "'; offset translation requires equal partition counts",
+              + "'; offset translation requires equal partition counts, so reset this topic to a time instead",
           "topic",
           topic,
           "expected",

@@ -7,6 +7,7 @@ import io.whence.model.RecordStamp;
 import io.whence.model.TimestampType;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A plan as other nodes read it from the shared state. It omits the bounds, effects and warnings,
@@ -24,19 +25,27 @@ public record StoredPlan(ResetPlan plan, Optional<List<AppliedReset>> applied) {
         .writeList(plan.partitions(), StoredPlan::writePlanned)
         .writeNullable(
             applied.orElse(null), (list, out) -> out.writeList(list, StoredPlan::writeApplied))
+        .writeList(List.copyOf(plan.wholeTopics()), (topic, out) -> out.writeCompactString(topic))
         .toBytes();
   }
 
   static StoredPlan parse(byte[] bytes) {
     BytesReader in = new BytesReader(bytes, "reset plan");
+    String id = in.readCompactString();
+    String source = in.readCompactString();
+    String group = in.readCompactString();
+    long expiresAtMs = in.readLong();
+    List<PlannedReset> partitions = in.readList(StoredPlan::readPlanned);
+    List<AppliedReset> applied = in.readNullable(list -> list.readList(StoredPlan::readApplied));
+    // Earlier releases neither write nor read the whole topics.
+    byte[] rest = in.readRemaining();
+    List<String> wholeTopics =
+        rest.length == 0
+            ? List.of()
+            : new BytesReader(rest, "reset plan").readList(BytesReader::readCompactString);
     return new StoredPlan(
-        new ResetPlan(
-            in.readCompactString(),
-            in.readCompactString(),
-            in.readCompactString(),
-            in.readLong(),
-            in.readList(StoredPlan::readPlanned)),
-        Optional.ofNullable(in.readNullable(list -> list.readList(StoredPlan::readApplied))));
+        new ResetPlan(id, source, group, expiresAtMs, partitions, Set.copyOf(wholeTopics)),
+        Optional.ofNullable(applied));
   }
 
   private static void writePlanned(PlannedReset reset, BytesWriter out) {

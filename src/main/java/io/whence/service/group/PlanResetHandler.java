@@ -28,6 +28,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Handles PlanReset. Reads committed offsets before the logs, which only grow. Thread safety:
@@ -62,22 +63,33 @@ public final class PlanResetHandler {
                               ResetPartitions.areNamed(request, target),
                               target,
                               isolation))
-                  .chain(reset -> checkAndPlan(reset, source, limits, scope));
+                  .chain(
+                      reset ->
+                          checkAndPlan(
+                              reset, ResetPartitions.wholeTopics(request), source, limits, scope));
             });
   }
 
   private Uni<PlanResetResponse> checkAndPlan(
-      ResetRequest reset, LogSource source, ScanLimits limits, CallScope scope) {
+      ResetRequest reset,
+      Set<String> wholeTopics,
+      LogSource source,
+      ScanLimits limits,
+      CallScope scope) {
     PlanAccess.requireToPlan(reset, source.name(), scope.access());
-    return ResetRisks.check(reset.group(), source, scope)
+    return ResetRisks.check(reset, source, scope)
         .chain(
             risks ->
-                plan(reset, source, limits, scope)
+                plan(reset, wholeTopics, source, limits, scope)
                     .map(plan -> plan.toBuilder().mergeFrom(risks).build()));
   }
 
   private Uni<PlanResetResponse> plan(
-      ResetRequest reset, LogSource source, ScanLimits limits, CallScope scope) {
+      ResetRequest reset,
+      Set<String> wholeTopics,
+      LogSource source,
+      ScanLimits limits,
+      CallScope scope) {
     return planner
         .plan(
             reset,
@@ -87,7 +99,7 @@ public final class PlanResetHandler {
             (partition, fault) -> internal(scope, partition, fault),
             PeerReplicas.pinned(scope.peers()))
         .invoke(planned -> report(planned, scope))
-        .map(planned -> plans.keep(source.name(), reset.group().name(), planned))
+        .map(planned -> plans.keep(source.name(), reset.group().name(), planned, wholeTopics))
         .call(
             new SharedPlans(plans, scope.groupOffsets(source).sharedState(), scope.brokerWait())
                 ::publish)

@@ -2,6 +2,7 @@ package io.whence.service.group;
 
 import io.whence.commit.Group;
 import io.whence.commit.reset.ResetTarget;
+import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallLimits;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Selects the partitions of a reset plan. */
@@ -48,6 +50,14 @@ final class ResetPartitions {
     return request.getTopicsCount() > 0 || target instanceof ResetTarget.Offsets;
   }
 
+  /** Returns the topics that the request names without a partition list. */
+  static Set<String> wholeTopics(PlanResetRequest request) {
+    return request.getTopicsList().stream()
+        .filter(topic -> topic.getPartitionsCount() == 0)
+        .map(TopicPartitions::getTopic)
+        .collect(Collectors.toSet());
+  }
+
   /** Returns the partitions, each once. */
   static List<TopicPartition> of(
       PlanResetRequest request,
@@ -63,11 +73,20 @@ final class ResetPartitions {
     }
     Group committed = referenceGroup(target, group);
     if (committed.isEmpty()) {
-      throw BadRequests.missing(
-          TOPICS,
-          "group '"
-              + BadRequests.shown(committed.name())
-              + "' has no committed offsets; specify topics");
+      String name = BadRequests.shown(committed.name());
+      throw WhenceException.of(
+          ErrorReason.INVALID_ARGUMENT,
+          "no such group: '"
+              + name
+              + "' has no committed offsets in source '"
+              + source.name()
+              + "'; check the name, or select topics to give it its first offsets",
+          "field",
+          "topics",
+          "value",
+          "",
+          "group",
+          name);
     }
     budget(limits).take(committed.offsetCount(), TOPICS);
     return committed.partitions();
@@ -117,6 +136,6 @@ final class ResetPartitions {
             + partition.partition()
             + " of topic '"
             + BadRequests.shown(partition.topic())
-            + "' is listed twice");
+            + "' is listed twice; list each partition once");
   }
 }

@@ -6,13 +6,19 @@ import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.Membership;
+import io.whence.commit.reset.ResetRequest;
+import io.whence.commit.reset.ResetTarget;
+import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallScope;
 import io.whence.source.LogSource;
 import io.whence.v1.PlanResetResponse;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** Checks the group of a reset plan for active members, early expiry and a misspelled name. */
+/** Warns of active members, early expiry, a misspelled group and partitions that a plan omits. */
 final class ResetRisks {
   private ResetRisks() {}
 
@@ -20,13 +26,67 @@ final class ResetRisks {
    * Emits a response with only the group-level findings, to merge into the plan. Rejects share
    * groups.
    */
-  static Uni<PlanResetResponse> check(Group group, LogSource source, CallScope scope) {
+  static Uni<PlanResetResponse> check(ResetRequest reset, LogSource source, CallScope scope) {
+    Group group = reset.group();
     GroupOffsets offsets = scope.groupOffsets(source);
     return offsets
         .describe(List.of(group.name()), scope.brokerWait())
         .map(
             described ->
-                findings(group, described).addAllWarnings(offsets.commitWarnings()).build());
+                findings(group, described)
+                    .addAllWarnings(omissions(reset, source))
+                    .addAllWarnings(offsets.commitWarnings())
+                    .build());
+  }
+
+  /** Describes what a plan without named topics leaves out. */
+  private static List<String> omissions(ResetRequest reset, LogSource source) {
+    if (reset.named()) {
+      return List.of();
+    }
+    List<String> internal = new ArrayList<>();
+    List<String> partial = new ArrayList<>();
+    reset.partitions().stream()
+        .collect(Collectors.groupingBy(TopicPartition::topic, TreeMap::new, Collectors.counting()))
+        .forEach(
+            (topic, planned) -> {
+              if (reset.skipsStreamsTopic(topic)) {
+                internal.add(topic);
+              } else if (resolvesWithoutOffset(reset.target())
+                  && planned < partitionCount(source, topic)) {
+                partial.add(topic);
+              }
+            });
+    List<String> warnings = new ArrayList<>();
+    if (!internal.isEmpty()) {
+      warnings.add(
+          "Kafka Streams internal topics are skipped unless named: "
+              + String.join(", ", internal)
+              + ". State stores keep their contents; kafka-streams-application-reset clears them");
+    }
+    if (!partial.isEmpty()) {
+      warnings.add(
+          "partitions without a committed offset are not reset; to include them, name their topics: "
+              + String.join(", ", partial));
+    }
+    return warnings;
+  }
+
+  /** Returns false for targets that skip a partition without an offset even if it is named. */
+  private static boolean resolvesWithoutOffset(ResetTarget target) {
+    return !(target instanceof ResetTarget.ShiftBy
+        || target instanceof ResetTarget.Current
+        || target instanceof ResetTarget.OfGroup
+        || target instanceof ResetTarget.OfSourceGroup);
+  }
+
+  /** Returns 0 for an unavailable topic, whose rows in the plan report the error. */
+  private static int partitionCount(LogSource source, String topic) {
+    try {
+      return source.topic(topic).partitionCount();
+    } catch (WhenceException e) {
+      return 0;
+    }
   }
 
   static PlanResetResponse.Builder findings(Group group, DescribedGroups described) {

@@ -111,7 +111,9 @@ final class ResetTargets {
   private static ResetTarget shift(long distance) {
     if (distance == 0) {
       throw BadRequests.invalid(
-          TARGET.child("shift_by"), distance, "must not be 0; use current to keep the offsets");
+          TARGET.child("shift_by"),
+          distance,
+          "must not be 0; use target.current to keep the offsets");
     }
     return new ResetTarget.ShiftBy(distance);
   }

@@ -320,7 +320,7 @@ class ClusterCommitsIT {
               null));
     }
     rows.add(new PlannedReset(start, PlanOutcome.MOVE, null, target, null, "", List.of(), null));
-    ResetPlan plan = plans().keep("cluster", "reset", rows);
+    ResetPlan plan = plans().keep("cluster", "reset", rows, Set.of("t".repeat(100)));
     BrokerWait.block(
         Cancellation.NONE,
         wait -> new SharedPlans(plans(), owner.sharedState(), wait).publish(plan));
@@ -348,6 +348,7 @@ class ClusterCommitsIT {
     assertThat(found.plan().partitions())
         .map(PlannedReset::start)
         .isEqualTo(plan.partitions().stream().map(PlannedReset::start).toList());
+    assertThat(found.plan().wholeTopics()).isEqualTo(plan.wholeTopics());
     return await(
         new ResetApplier(local)
             .apply(
@@ -415,5 +416,15 @@ class ClusterCommitsIT {
                         BrokerWait.block(
                             Cancellation.NONE,
                             wait -> owner.sharedState().orElseThrow().get("plan", "newer", wait))));
+  }
+
+  @Test
+  void forwardedCommit_keepsItsPartitionCounts() {
+    KafkaGroupOffsets owner = node(null);
+    KafkaGroupOffsets entry = node((member, message, timeout) -> owner.serveForwarded(message, Cancellation.NONE));
+
+    assertThat(commit(entry, request("counted", write(0, 1)).withPartitionCounts(Map.of(Writes.TOPIC, 2))))
+        .map(result -> result.failure().orElseThrow().reason())
+        .containsExactly(ErrorReason.PARTITION_COUNT_CHANGED);
   }
 }

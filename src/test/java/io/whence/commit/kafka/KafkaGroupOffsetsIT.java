@@ -18,8 +18,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitOutcome;
 import io.whence.commit.CommitReply;
+import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Expected;
@@ -28,6 +30,16 @@ import io.whence.commit.Group;
 import io.whence.commit.GroupKind;
 import io.whence.commit.Membership;
 import io.whence.commit.Membership.Member;
+import io.whence.commit.reset.AppliedReset;
+import io.whence.commit.reset.FallbackChoice;
+import io.whence.commit.reset.FallbackDecision;
+import io.whence.commit.reset.PlanLimits;
+import io.whence.commit.reset.PlanOutcome;
+import io.whence.commit.reset.PlannedOffset;
+import io.whence.commit.reset.PlannedReset;
+import io.whence.commit.reset.ResetApplier;
+import io.whence.commit.reset.ResetPlans;
+import io.whence.commit.reset.ResetStart;
 import io.whence.kafka.TopicIds;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -35,15 +47,21 @@ import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
+import io.whence.testkit.KafkaTopics;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -53,6 +71,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KafkaGroupOffsetsIT {
@@ -509,5 +528,103 @@ class KafkaGroupOffsetsIT {
       assertThat(groups.get("listed-classic").isEmpty()).isFalse();
       assertThat(groups.get("listed-simple").offset(P0).orElseThrow().nextOffset()).isEqualTo(5);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"wide-plain, false", "wide-guarded, true"})
+  void commitLargerThanOneCoordinatorBatch_isSplit(String name, boolean guarded) {
+    KafkaGroupOffsets offsets = cluster.open(Duration.ofSeconds(60), "whence-cluster-");
+    // A long group ID is part of every record, so few partitions exceed the default of 1 MiB.
+    String group = name + "\u20ac".repeat(1_000);
+    KafkaTopics.create(cluster.admin, name, 100);
+    String metadata = "\u20ac".repeat(4_000);
+    CommitRequest request =
+        request(
+            group,
+            IntStream.range(0, 100)
+                .mapToObj(
+                    i ->
+                        Writes.entry(
+                            new TopicPartition(name, i), i, -1, metadata, Expected.ANYTHING, true))
+                .toArray(CommitEntry[]::new));
+
+    assertThat(commit(offsets, guarded ? Writes.atomic(request) : request))
+        .hasSize(100)
+        .allMatch(CommitResult::isApplied);
+
+    var stored = offsets.group(group).orElseThrow();
+    assertThat(offsets.commitWarnings()).isEmpty();
+    assertThat(stored.partitions()).hasSize(100);
+    stored.forEach(
+        (topic, partition, offset) -> {
+          assertThat(offset.nextOffset()).isEqualTo(partition);
+          assertThat(offset.metadata()).isEqualTo(metadata);
+        });
+  }
+
+  @Test
+  void planForAWholeTopic_isRejectedOnceTheTopicChanges() {
+    KafkaGroupOffsets offsets = cluster.open();
+    String topic = "grown";
+    KafkaTopics.create(cluster.admin, topic, 2);
+    // Caches the description with two partitions.
+    commit(offsets, request("grown", Writes.inTopic(Writes.anywhere(0, 0), topic, null)));
+    TopicId id = TopicIds.of(describe(topic));
+    await(
+        cluster
+            .admin
+            .createPartitions(Map.of(topic, NewPartitions.increaseTo(4)))
+            .all()
+            .toCompletionStage());
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> describe(topic).partitions().size() == 4);
+
+    assertThatThrownBy(() -> reset(offsets, topic, id, Set.of(topic)))
+        .hasMessageContaining("has 4 partitions, not 2 as planned; nothing was changed")
+        .isInstanceOfSatisfying(
+            WhenceException.class,
+            e -> assertThat(e.reason()).isEqualTo(ErrorReason.PARTITION_COUNT_CHANGED));
+    assertThatThrownBy(() -> reset(offsets, topic, new TopicId(new UUID(1, 2)), Set.of(topic)))
+        .hasMessageContaining("the topic was deleted or recreated; nothing was changed");
+    assertThat(offsets.group("replanned")).isEmpty();
+    assertThat(reset(offsets, topic, id, Set.of())).hasSize(2);
+  }
+
+  private static TopicDescription describe(String topic) {
+    return await(cluster.admin.describeTopics(List.of(topic)).allTopicNames().toCompletionStage())
+        .get(topic);
+  }
+
+  /** Applies a plan that moves the first two partitions to offset 0. */
+  private static List<AppliedReset> reset(
+      KafkaGroupOffsets offsets, String topic, TopicId id, Set<String> wholeTopics) {
+    List<PlannedReset> rows =
+        IntStream.range(0, 2)
+            .mapToObj(i -> new ResetStart(new TopicPartition(topic, i), id, null))
+            .map(
+                start ->
+                    new PlannedReset(
+                        start,
+                        PlanOutcome.MOVE,
+                        null,
+                        new PlannedOffset(0, null),
+                        null,
+                        "",
+                        List.of(),
+                        null))
+            .toList();
+    ResetPlans plans =
+        new ResetPlans(
+            new PlanLimits(Duration.ofMinutes(10), 10, 10), InstantSource.system(), new Random());
+    String planId = plans.keep("cluster", "replanned", rows, wholeTopics).id();
+    return await(
+        new ResetApplier(plans)
+            .apply(
+                planId,
+                new FallbackDecision(FallbackChoice.REFUSE, Set.of()),
+                "test",
+                offsets,
+                Cancellation.NONE));
   }
 }

@@ -1,7 +1,10 @@
 package io.whence.commit.kafka.cluster;
 
+import java.util.List;
+import com.google.common.collect.ImmutableMap;
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Member;
+import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitTransport;
 import io.whence.commit.format.BytesReader;
 import io.whence.commit.format.BytesWriter;
@@ -83,7 +86,7 @@ public final class CommitForwarder {
     Deadline expiry = Deadline.in(Duration.ofNanos(timeoutNanos));
     BytesWriter message =
         new BytesWriter(256).writeShort(VERSION).writeLong(clock.millis()).writeUuid(call.id());
-    CommitCodec.writeRequest(call.request(), message);
+    writeRequest(call.request(), message);
     return CompletableFuture.completedFuture(message.toBytes())
         .thenCompose(bytes -> transport.send(owner, bytes, Duration.ofNanos(timeoutNanos)))
         .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS)
@@ -139,9 +142,28 @@ public final class CommitForwarder {
                 ErrorReason.DEADLINE_EXCEEDED, "the forwarded commit has expired");
           }
         };
-    return runLocally(new CommitCall(CommitCodec.readRequest(in), id, false), expiry)
+    return runLocally(new CommitCall(readRequest(in), id, false), expiry)
         .thenApply(CommitForwarder::encode)
         .exceptionally(CommitForwarder::encodeFailure);
+  }
+
+  /** The partition counts follow the request, where nodes that predate them do not read. */
+  private static void writeRequest(CommitRequest request, BytesWriter out) {
+    CommitCodec.writeRequest(request, out);
+    out.writeList(
+        List.copyOf(request.partitionCounts().entrySet()),
+        (count, to) -> to.writeCompactString(count.getKey()).writeInt(count.getValue()));
+  }
+
+  private static CommitRequest readRequest(BytesReader in) {
+    CommitRequest request = CommitCodec.readRequest(in);
+    byte[] rest = in.readRemaining();
+    if (rest.length == 0) {
+      return request;
+    }
+    return request.withPartitionCounts(
+        ImmutableMap.copyOf(
+            new BytesReader(rest, "forwarded commit").readList(from -> Map.entry(from.readCompactString(), from.readInt()))));
   }
 
   private static byte[] encode(CommitCall.Result result) {

@@ -125,6 +125,16 @@ public final class GroupProducer {
                   .setGroupId(group)),
           deadline);
     }
+    Map<TopicPartition, KafkaException> rejected = new HashMap<>();
+    OffsetBatches.send(
+        group,
+        commits.stream().flatMap(commit -> commit.entrySet().stream()).toList(),
+        batch -> rejected.putAll(sendBatch(batch, deadline)));
+    return rejected;
+  }
+
+  private Map<TopicPartition, KafkaException> sendBatch(
+      List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets, Deadline deadline) {
     var request =
         TxnOffsetCommitRequest.Builder.forTopicNames(
             new TxnOffsetCommitRequestData()
@@ -133,7 +143,7 @@ public final class GroupProducer {
                 .setProducerEpoch(epoch)
                 .setGroupId(group)
                 .setMemberId(MEMBER_ID)
-                .setTopics(topics(commits)),
+                .setTopics(topics(offsets)),
             version2);
     return retry(
         Route.group(group),
@@ -152,22 +162,22 @@ public final class GroupProducer {
   }
 
   private static List<TxnOffsetCommitRequestTopic> topics(
-      List<Map<TopicPartition, OffsetAndMetadata>> commits) {
+      List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets) {
     Map<String, TxnOffsetCommitRequestTopic> topics = new HashMap<>();
-    for (var commit : commits) {
-      commit.forEach(
-          (partition, offset) ->
-              topics
-                  .computeIfAbsent(
-                      partition.topic(), name -> new TxnOffsetCommitRequestTopic().setName(name))
-                  .partitions()
-                  .add(
-                      new TxnOffsetCommitRequestPartition()
-                          .setPartitionIndex(partition.partition())
-                          .setCommittedOffset(offset.offset())
-                          .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(-1))
-                          .setCommittedMetadata(offset.metadata())));
+    for (var entry : offsets) {
+      OffsetAndMetadata offset = entry.getValue();
+      topics
+          .computeIfAbsent(
+              entry.getKey().topic(), name -> new TxnOffsetCommitRequestTopic().setName(name))
+          .partitions()
+          .add(
+              new TxnOffsetCommitRequestPartition()
+                  .setPartitionIndex(entry.getKey().partition())
+                  .setCommittedOffset(offset.offset())
+                  .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(-1))
+                  .setCommittedMetadata(offset.metadata()));
     }
+
     return List.copyOf(topics.values());
   }
 

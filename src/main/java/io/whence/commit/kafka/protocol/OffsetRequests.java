@@ -3,6 +3,7 @@ package io.whence.commit.kafka.protocol;
 import io.whence.kafka.Deadline;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,24 +106,47 @@ public final class OffsetRequests {
   }
 
   /**
-   * Commits without a transaction. Returns errors of single partitions and throws those of the
-   * group.
+   * Commits without a transaction, and returns the errors of single partitions. An error of the
+   * group is thrown, unless an earlier request has succeeded; then it fails the remaining offsets.
    */
   public Map<TopicPartition, KafkaException> commit(
       String group, Map<TopicPartition, OffsetAndMetadata> offsets, Deadline deadline) {
+    Map<TopicPartition, KafkaException> rejected = new HashMap<>();
+    Set<TopicPartition> remaining = new HashSet<>(offsets.keySet());
+    try {
+      OffsetBatches.send(
+          group,
+          List.copyOf(offsets.entrySet()),
+          batch -> {
+            rejected.putAll(commitBatch(group, batch, deadline));
+            batch.forEach(offset -> remaining.remove(offset.getKey()));
+          });
+    } catch (KafkaException e) {
+      if (remaining.size() == offsets.size()) {
+        throw e;
+      }
+      remaining.forEach(partition -> rejected.put(partition, e));
+    }
+    return rejected;
+  }
+
+  private Map<TopicPartition, KafkaException> commitBatch(
+      String group, List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets, Deadline deadline) {
     Map<String, OffsetCommitRequestTopic> topics = new HashMap<>();
-    offsets.forEach(
-        (partition, offset) ->
-            topics
-                .computeIfAbsent(
-                    partition.topic(), name -> new OffsetCommitRequestTopic().setName(name))
-                .partitions()
-                .add(
-                    new OffsetCommitRequestPartition()
-                        .setPartitionIndex(partition.partition())
-                        .setCommittedOffset(offset.offset())
-                        .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(-1))
-                        .setCommittedMetadata(offset.metadata())));
+    for (var entry : offsets) {
+      OffsetAndMetadata offset = entry.getValue();
+      topics
+          .computeIfAbsent(
+              entry.getKey().topic(), name -> new OffsetCommitRequestTopic().setName(name))
+          .partitions()
+          .add(
+              new OffsetCommitRequestPartition()
+                  .setPartitionIndex(entry.getKey().partition())
+                  .setCommittedOffset(offset.offset())
+                  .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(-1))
+                  .setCommittedMetadata(offset.metadata()));
+    }
+
     var request =
         OffsetCommitRequest.Builder.forTopicNames(
             new OffsetCommitRequestData()

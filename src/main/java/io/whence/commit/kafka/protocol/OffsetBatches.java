@@ -1,0 +1,59 @@
+package io.whence.commit.kafka.protocol;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidCommitOffsetSizeException;
+import org.apache.kafka.common.errors.UnknownServerException;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * Splits a group's offsets over several requests. The coordinator writes each request as one record
+ * batch, which must fit the max.message.bytes of the offsets topic.
+ */
+public final class OffsetBatches {
+  /** Half of the brokers' default message size limit. */
+  public static final int MAX_BYTES = 512 << 10;
+
+  /** The record header and the fixed fields of the key and value. */
+  private static final int RECORD_OVERHEAD = 80;
+
+  private OffsetBatches() {}
+
+  /** Returns an upper bound of an offset's size in the offsets topic. */
+  public static int recordBytes(String group, String topic, String metadata) {
+    return RECORD_OVERHEAD + Utils.utf8Length(group) + topic.length() + Utils.utf8Length(metadata);
+  }
+
+  /** Passes the offsets to {@code request} in order, and stops at its first failure. */
+  static void send(
+      String group,
+      List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets,
+      Consumer<List<Map.Entry<TopicPartition, OffsetAndMetadata>>> request) {
+    int limit = MAX_BYTES;
+    for (int from = 0; from < offsets.size(); ) {
+      int to = from;
+      int bytes = 0;
+      do {
+        bytes += recordBytes(group, offsets.get(to++));
+      } while (to < offsets.size() && bytes + recordBytes(group, offsets.get(to)) <= limit);
+      try {
+        request.accept(offsets.subList(from, to));
+        from = to;
+      } catch (UnknownServerException | InvalidCommitOffsetSizeException e) {
+        // The limit may be lower than the default. The coordinator wrote nothing of this request.
+        if (to - from == 1) {
+          throw e;
+        }
+        limit = bytes / 2;
+      }
+    }
+  }
+
+  private static int recordBytes(
+      String group, Map.Entry<TopicPartition, OffsetAndMetadata> offset) {
+    return recordBytes(group, offset.getKey().topic(), offset.getValue().metadata());
+  }
+}
