@@ -1,7 +1,7 @@
 package io.whence.commit;
 
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Offsets to commit for one group. Thread safety: immutable.
@@ -15,7 +15,14 @@ import java.util.List;
  *     sources check it, because other topics cannot gain partitions.
  */
 public record CommitRequest(
-    String group, List<CommitEntry> entries, String requestId, boolean atomic, boolean dryRun, String writer, ChangeCause cause, Map<String, Integer> partitionCounts) {
+    String group,
+    List<CommitEntry> entries,
+    String requestId,
+    boolean atomic,
+    boolean dryRun,
+    String writer,
+    ChangeCause cause,
+    Map<String, Integer> partitionCounts) {
 
   public CommitRequest {
     entries = List.copyOf(entries);
@@ -23,12 +30,20 @@ public record CommitRequest(
   }
 
   /** Creates a request that accepts any partition counts. */
-  public CommitRequest(String group, List<CommitEntry> entries, String requestId, boolean atomic, boolean dryRun, String writer, ChangeCause cause) {
+  public CommitRequest(
+      String group,
+      List<CommitEntry> entries,
+      String requestId,
+      boolean atomic,
+      boolean dryRun,
+      String writer,
+      ChangeCause cause) {
     this(group, entries, requestId, atomic, dryRun, writer, cause, Map.of());
   }
 
   public CommitRequest withEntries(List<CommitEntry> others) {
-    return new CommitRequest(group, others, requestId, atomic, dryRun, writer, cause, partitionCounts);
+    return new CommitRequest(
+        group, others, requestId, atomic, dryRun, writer, cause, partitionCounts);
   }
 
   public CommitRequest withPartitionCounts(Map<String, Integer> counts) {

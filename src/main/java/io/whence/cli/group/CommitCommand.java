@@ -9,6 +9,7 @@ import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Failure;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.ShellText;
 import io.whence.cli.output.Tally;
 import io.whence.v1.CommitEntry;
 import io.whence.v1.CommitOffsetRequest;
@@ -84,6 +85,8 @@ public final class CommitCommand implements Callable<Integer> {
           "TOPIC:PARTITION=OFFSET",
           "Missing required parameter: an offset to commit, such as orders:3=42");
     }
+    UnusedOptions unused = new UnusedOptions(output);
+    unused.warnIf(dryRun, "with --dry-run", "--writer");
     try (Client client = server.connect()) {
       CommitOffsetRequest request = request(client, parsed);
       CommitOffsetResponse response = send(client, request);
@@ -96,6 +99,9 @@ public final class CommitCommand implements Callable<Integer> {
         tally.printFailures(output);
       }
       GroupWarnings.print(request.getGroup(), response.getWarningsList(), output);
+      if (!dryRun) {
+        unused.checkWriter(client, server.source());
+      }
       return tally.exitCodeOfDoing();
     }
   }
@@ -136,13 +142,13 @@ public final class CommitCommand implements Callable<Integer> {
       boolean unknown =
           Failure.of(e).exitCode() != ExitCode.REFUSED
               && !(e.failure().getStatus().getCause() instanceof ConnectException);
-      if (unknown && !request.getRequestId().isEmpty()) {
+      if (unknown && !dryRun) {
         output
             .err()
             .println(
                 "whence: the commit may or may not have been applied. To retry safely, add"
                     + " --request-id "
-                    + DisplayText.printable(request.getRequestId())
+                    + DisplayText.printable(ShellText.quote(request.getRequestId()))
                     + " to the same command. On a Kafka source, also use --expect: a"
                     + " CONFLICT that reports your new offset means that the first"
                     + " attempt succeeded.");

@@ -5,6 +5,7 @@ import io.whence.cli.options.TopicScope;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.Consent;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.FallbackChoice;
 import io.whence.v1.PlanOutcome;
@@ -124,7 +125,24 @@ final class FallbackOptions {
     };
   }
 
-  /** Puts what was decided on a request. */
+  /** Reports what the options do to a plan's fallback offsets, which the plan does not show. */
+  void printDecisions(PlanResetResponse plan, OutputOptions output) {
+    PartitionSet used = new PartitionSet();
+    PartitionSet leftOut = new PartitionSet();
+    for (PlannedReset reset : fallbacks(plan)) {
+      if (commits(plan, reset) || rest.leaveOut) {
+        (commits(plan, reset) ? used : leftOut).add(reset.getTopic(), reset.getPartition());
+      }
+    }
+    if (!used.isEmpty()) {
+      output.warn("group " + plan.getGroup() + ": fallback offsets accepted for " + used);
+    }
+    if (!leftOut.isEmpty()) {
+      output.warn("group " + plan.getGroup() + ": fallback offsets left out for " + leftOut);
+    }
+  }
+
+  /** Adds the decisions to a request. */
   void decide(PlanResetResponse plan, ApplyResetRequest.Builder request) {
     if (rest.accept) {
       request.setFallbacks(FallbackChoice.FALLBACK_CHOICE_ACCEPT);

@@ -2,12 +2,16 @@ package io.whence.cli.group;
 
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.PlanOutcome;
 import io.whence.v1.PlanResetRequest;
 import io.whence.v1.PlanResetResponse;
+import io.whence.v1.PlannedReset;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Prints warnings that concern a whole commit or reset. */
 final class GroupWarnings {
@@ -15,10 +19,32 @@ final class GroupWarnings {
 
   /** Prints to standard error, which keeps exports parsable. JSON output has a field instead. */
   static void print(String group, List<String> warnings, OutputOptions output) {
-    if (output.json()) {
-      return;
+    if (!output.json()) {
+      printAlways(group, warnings, output);
     }
+  }
+
+  static void printAlways(String group, List<String> warnings, OutputOptions output) {
     warnings.forEach(warning -> output.warn("warning: group " + group + ": " + warning));
+  }
+
+  /** Prints the skipped partitions and row warnings of a plan that is not shown itself. */
+  static void printRowNotes(PlanResetResponse plan, OutputOptions output) {
+    Map<String, PartitionSet> notes = new LinkedHashMap<>();
+    for (PlannedReset reset : plan.getPartitionsList()) {
+      List<String> own = new ArrayList<>(reset.getWarningsList());
+      if (reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_SKIP) {
+        own.add(0, "skipped: " + reset.getReason());
+      }
+      own.forEach(
+          note ->
+              notes
+                  .computeIfAbsent(note, key -> new PartitionSet())
+                  .add(reset.getTopic(), reset.getPartition()));
+    }
+    notes.forEach(
+        (note, partitions) ->
+            printAlways(plan.getGroup(), List.of(partitions + ": " + note), output));
   }
 
   /** Prints the warnings of an applied reset that its plan did not have. */

@@ -36,6 +36,9 @@ public final class GroupsCommand implements Callable<Integer> {
 
   private static final int TOPIC_COLUMNS = 48;
 
+  /** The limit of GroupSummary.topics. */
+  private static final int LISTED_TOPICS = 100;
+
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
@@ -56,6 +59,7 @@ public final class GroupsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     TimeDisplay times = zone.display();
+    new UnusedOptions(output).checkZone();
     ListGroupsResponse response = all();
     if (output.json()) {
       output.document(response);
@@ -96,6 +100,7 @@ public final class GroupsCommand implements Callable<Integer> {
             .setIncludeMembers(members || filter.needsMembers());
     try (Client client = server.connect()) {
       ListGroupsResponse all = GroupPages.all(client, request);
+      Membership.checkStateOption(all, output);
       return all.toBuilder()
           .clearGroups()
           .addAllGroups(all.getGroupsList().stream().filter(wanted).toList())
@@ -111,6 +116,14 @@ public final class GroupsCommand implements Callable<Integer> {
     }
     CsvTable csv = CsvTable.start(output, "group,kind,state,members,offsets,topics");
     for (GroupSummary group : response.getGroupsList()) {
+      if (group.getTopicsCount() == LISTED_TOPICS && group.getOffsetCount() > LISTED_TOPICS) {
+        output.warn(
+            "group '"
+                + group.getGroup()
+                + "' may have more than the "
+                + LISTED_TOPICS
+                + " listed topics; whence offsets shows all");
+      }
       csv.row(
           group.getGroup(),
           CsvTable.name(group.getKind(), "GROUP_KIND_"),

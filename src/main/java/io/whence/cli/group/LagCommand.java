@@ -119,13 +119,41 @@ public final class LagCommand implements Callable<Integer> {
     LagTable table = new LagTable(output, zone.display());
     Function<Client, LagReport> query = query();
     Watch rounds = watch();
+    checkUnusedOptions();
     try (Client client = server.connect()) {
       return rounds.run(
           output,
           () -> {
             LagReport report = query.apply(client);
-            return () -> print(report, table);
+            return () -> {
+              int exitCode = print(report, table);
+              if (watch == null) {
+                new SimilarGroups(client, server.source(), output)
+                    .suggestFor(report.missingGroups());
+              }
+              return exitCode;
+            };
           });
+    }
+  }
+
+  private void checkUnusedOptions() {
+    UnusedOptions unused = new UnusedOptions(output);
+    unused.checkZone();
+    unused.warnIf(!allGroups, "without --all-groups", "--sort");
+    unused.warnIf(watch == null, "without --watch", "--rounds");
+    unused.warnIf(true, "in Whence; whence offsets shows leader epochs", "--verbose");
+    if (output.json()) {
+      unused.warnIf(true, "with --format json, which has both sums and partitions", "--sum");
+    } else if (members && output.format() == Format.csv) {
+      unused.warnIf(
+          true,
+          "with --members --format csv, which lists only the members",
+          "--sum",
+          "--state",
+          "--offsets");
+    } else {
+      unused.warnIf(offsets, "with --offsets", "--sum", "--state");
     }
   }
 
@@ -179,6 +207,7 @@ public final class LagCommand implements Callable<Integer> {
     response.getResultsList().forEach(group -> LagTable.count(group, tally));
     Membership.countFailures(report.listing(), tally);
     printResults(report, table);
+    Membership.checkStateOption(report.listing(), output);
     report.listing().getWarningsList().forEach(output::note);
     if (response.getResultsList().stream()
         .anyMatch(group -> group.getSum().getPartitionsUncounted() > 0)) {

@@ -97,6 +97,13 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     return new LagReport(all.clearResults().addAllResults(ranked).build(), shown.build());
   }
 
+  List<String> missingGroups() {
+    return lag.getResultsList().stream()
+        .filter(group -> !group.getExists() && !group.hasError())
+        .map(GroupLag::getGroup)
+        .toList();
+  }
+
   /** Visits each group in order. The summary is empty for a group that is not listed. */
   void forEach(BiConsumer<GroupLag, GroupSummary> action) {
     Map<String, GroupSummary> summaries = new HashMap<>();

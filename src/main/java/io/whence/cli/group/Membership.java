@@ -29,6 +29,19 @@ final class Membership {
     return state(group).isEmpty() ? "" : String.valueOf(group.getMembersCount());
   }
 
+  /** Warns if --state was given for a source without a group coordinator. */
+  static void checkStateOption(ListGroupsResponse listing, OutputOptions output) {
+    if (listing.getGroupsCount() > 0
+        && new UnusedOptions(output).isGiven("--state")
+        && listing.getGroupsList().stream()
+            .allMatch(group -> state(group).isEmpty() && !group.hasMembersError())) {
+      output.warn(
+          "warning: --state: source '"
+              + listing.getSource()
+              + "' reports no group states, so every state is unknown");
+    }
+  }
+
   static void countFailures(ListGroupsResponse listing, Tally tally) {
     listing.getGroupsList().stream()
         .filter(GroupSummary::hasMembersError)

@@ -7,6 +7,7 @@ import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TopicOptions;
 import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Consent;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
@@ -102,6 +103,7 @@ public final class OffsetsCommand implements Callable<Integer> {
     List<String> groups =
         Stream.concat(Stream.ofNullable(firstGroup), moreGroups.stream()).toList();
     checkOptions(groups, topics);
+    checkUnusedOptions();
     if (action.delete || action.deleteOffsets) {
       return delete(groups, topics);
     }
@@ -111,8 +113,23 @@ public final class OffsetsCommand implements Callable<Integer> {
         name -> request.addQueries(GroupQuery.newBuilder().setGroup(name).addAllTopics(topics)));
     try (Client client = server.connect()) {
       FetchOffsetResponse response = client.groups(g -> g.fetchOffset(request.build()));
-      return show(response, new OffsetsTable(output, times));
+      int exitCode = show(response, new OffsetsTable(output, times));
+      new SimilarGroups(client, server.source(), output)
+          .suggestFor(
+              response.getResultsList().stream()
+                  .filter(result -> !result.getExists() && !result.hasError())
+                  .map(GroupOffsetsResult::getGroup)
+                  .toList());
+      return exitCode;
     }
+  }
+
+  private void checkUnusedOptions() {
+    UnusedOptions unused = new UnusedOptions(output);
+    boolean deletes = action.delete || action.deleteOffsets;
+    unused.checkZone();
+    unused.warnIf(output.isTable() && (deletes || action.csv), "with --csv or --delete", "--zone");
+    unused.warnIf(!deletes, "without --delete", "--yes");
   }
 
   private void checkOptions(List<String> groups, List<TopicPartitions> topics) {
@@ -122,7 +139,8 @@ public final class OffsetsCommand implements Callable<Integer> {
     }
     if (action.csv && !output.isTable()) {
       throw new BadInputException(
-          "--csv", "--csv cannot be combined with --format " + output.format());
+          "--csv",
+          "--csv cannot be combined with --format " + output.format() + "; omit one of them");
     }
     if ((action.history != 0 || action.delete || action.deleteOffsets)
         && !output.isTable()
@@ -132,10 +150,11 @@ public final class OffsetsCommand implements Callable<Integer> {
     }
     if (output.format() == Format.kafka && groups.size() > 1) {
       throw new BadInputException(
-          "--format", "--format kafka has no group column; use --csv for several groups");
+          "--format", "--format kafka has no group column; use --csv instead for several groups");
     }
     if (action.deleteOffsets && topics.isEmpty()) {
-      throw new BadInputException("--topic", "--delete-offsets requires a TOPIC");
+      throw new BadInputException(
+          "--topic", "--delete-offsets requires a TOPIC; add one, or use --delete for all offsets");
     }
   }
 
@@ -169,13 +188,19 @@ public final class OffsetsCommand implements Callable<Integer> {
 
   private int delete(List<String> groups, List<TopicPartitions> topics) {
     if (groups.size() > 1) {
-      throw new BadInputException("--group", "--delete applies to a single group; omit --group");
+      throw new BadInputException(
+          "--group", "--delete applies to a single group; run it once per group");
     }
     String group = groups.get(0);
     String what = topics.isEmpty() ? "all offsets" : "the offsets in " + PartitionSet.of(topics);
     consent.require("This deletes " + what + " of group '" + group + "'", output);
     try (Client client = server.connect()) {
-      return topics.isEmpty() ? deleteGroup(client, group) : deleteOffsets(client, group, topics);
+      try {
+        return topics.isEmpty() ? deleteGroup(client, group) : deleteOffsets(client, group, topics);
+      } catch (CallFailedException e) {
+        new SimilarGroups(client, server.source(), output).suggestFor(e);
+        throw e;
+      }
     }
   }
 

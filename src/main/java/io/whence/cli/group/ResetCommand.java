@@ -15,10 +15,10 @@ import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Consent;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Failure;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.Ink;
-import io.whence.cli.output.OutcomeUnknownException;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TopicWords;
@@ -43,8 +43,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Plans resets and applies them: all plans are shown, and all are fit to be applied, before the
- * first is. Single-writer.
+ * Plans resets and applies them. Every plan is shown and must be complete before the first is
+ * applied. Not thread-safe.
  */
 @Command(
     name = "reset",
@@ -101,49 +101,118 @@ public final class ResetCommand implements Callable<Integer> {
     fallbacks.check();
     PlanTable table = new PlanTable(output, times.display());
     Optional<ResetFile> file = target.file().map(this::read);
+    checkUnusedOptions();
     try (Client client = server.connect()) {
-      List<PlanResetResponse> plans = new ArrayList<>();
       List<PlanResetRequest> requests = requests(client, file);
-      for (PlanResetRequest request : requests) {
-        plans.add(client.groups(groups -> groups.planReset(request)));
-      }
+      List<PlanResetResponse> plans = plan(client, requests);
       fallbacks.requirePlanned(plans);
       boolean ready =
           show(
               file.map(rows -> plans.stream().map(rows::markFallbacks).toList()).orElse(plans),
               table);
-      plans.forEach(plan -> GroupWarnings.print(plan.getGroup(), plan.getWarningsList(), output));
+      printWarnings(client, plans);
       if (!ready) {
         return ExitCode.SOME_FAILED;
       }
-      if (plans.stream().allMatch(plan -> plan.getPartitionsCount() == 0)) {
-        output.err().println("whence: no partitions to reset; select them with --topic");
+      if (isEmpty(plans)) {
+        output.warn(
+            "no partitions to reset; "
+                + (file.isPresent()
+                    ? "add --accept-fallbacks to use the skipped rows"
+                    : "name a group and select them with --topic"));
         return ExitCode.NOTHING_FOUND;
       }
       if (export) {
         export(plans);
       }
-      if (isWanted(plans)) {
-        apply(client, plans, table);
-      }
-      return GroupWarnings.exitCode(requests, plans, output);
+      int exitCode = shouldApply(plans) ? apply(client, requests, plans, table) : ExitCode.ANSWERED;
+      return exitCode == ExitCode.ANSWERED
+          ? GroupWarnings.exitCode(requests, plans, output)
+          : exitCode;
     }
+  }
+
+  private static boolean isEmpty(List<PlanResetResponse> plans) {
+    return plans.stream().allMatch(plan -> plan.getPartitionsCount() == 0);
   }
 
   private void checkFormat() {
     if (export && !output.isTable()) {
       throw new BadInputException(
-          "--export", "--export cannot be combined with --format " + output.format());
+          "--export",
+          "--export cannot be combined with --format " + output.format() + "; omit one of them");
     }
     if (mode.apply && output.format() == Format.csv) {
       throw new BadInputException(
-          "--format", "--format csv only previews a plan; use --export with --apply");
+          "--format",
+          "--format csv only previews a plan; use --export instead to print CSV with --apply");
     }
+  }
+
+  private void checkUnusedOptions() {
+    UnusedOptions unused = new UnusedOptions(output);
+    unused.warnIf(
+        !target.isTime(),
+        "without --to-time",
+        "--unit",
+        "--on-clock-change",
+        "--allow-unusual-time");
+    unused.warnIf(!target.isTime() && !printsTable(), "without --to-time or a table", "--zone");
+    unused.warnIf(isPreview(), "unless the plan is applied", "--writer");
+  }
+
+  private boolean printsTable() {
+    return output.isTable() && !export;
+  }
+
+  private boolean isPreview() {
+    return !mode.apply && (mode.dryRun || !printsTable());
+  }
+
+  private List<PlanResetResponse> plan(Client client, List<PlanResetRequest> requests) {
+    List<PlanResetResponse> plans = new ArrayList<>();
+    for (PlanResetRequest request : requests) {
+      try {
+        plans.add(client.groups(groups -> groups.planReset(request)));
+      } catch (CallFailedException e) {
+        if (requests.size() > 1) {
+          output.warn(
+              "no group was reset, because group '"
+                  + request.getGroup()
+                  + "' could not be planned; fix it, or select the others with --group");
+        }
+        new SimilarGroups(client, server.source(), output).suggestFor(e);
+        throw e;
+      }
+    }
+    return plans;
+  }
+
+  private void printWarnings(Client client, List<PlanResetResponse> plans) {
+    // With --apply, JSON output holds the results, which lack what the plans would have shown.
+    boolean plansHidden = export || (output.json() && mode.apply);
+    for (PlanResetResponse plan : plans) {
+      if (!output.json() || plansHidden) {
+        GroupWarnings.printAlways(plan.getGroup(), plan.getWarningsList(), output);
+      }
+      if (plansHidden) {
+        GroupWarnings.printRowNotes(plan, output);
+      }
+      fallbacks.printDecisions(plan, output);
+    }
+    new SimilarGroups(client, server.source(), output)
+        .suggestFor(
+            plans.stream()
+                .filter(PlanResetResponse::getCreatesGroup)
+                .map(PlanResetResponse::getGroup)
+                .toList());
   }
 
   private ResetFile read(String file) {
     if (!scope.topics().isEmpty()) {
-      throw new BadInputException("--topic", "--topic cannot be combined with --from-file");
+      throw new BadInputException(
+          "--topic",
+          "--topic cannot be combined with --from-file; omit it, and keep only the wanted rows in the file");
     }
     return ResetFile.read(file, scope.namedGroups(), output);
   }
@@ -164,17 +233,20 @@ public final class ResetCommand implements Callable<Integer> {
     List<String> arguments =
         Objects.requireNonNull(spec).commandLine().getParseResult().expandedArgs();
     base.setTarget(target.target(times, arguments));
+    if (!printsTable() && !target.note().isEmpty()) {
+      output.warn(target.note());
+    }
     return scope.groups(client, server.source(), output).entrySet().stream()
         .map(group -> base.clone().setGroup(group.getKey()).addAllTopics(group.getValue()).build())
         .toList();
   }
 
-  /** Shows the plans as far as the mode wants it; returns whether all could be planned. */
+  /** Prints the plans if the output mode shows them, and returns whether all are complete. */
   private boolean show(List<PlanResetResponse> plans, PlanTable table) {
     Tally tally = new Tally();
     plans.forEach(plan -> PlanTable.count(plan, tally));
     if (output.json()) {
-      if (!mode.apply || tally.hasFailures()) {
+      if (!mode.apply || tally.hasFailures() || isEmpty(plans)) {
         documents(plans);
       }
       return !tally.hasFailures();
@@ -190,21 +262,21 @@ public final class ResetCommand implements Callable<Integer> {
     }
     if (tally.hasFailures()) {
       tally.printFailuresToStderr(output);
-      output
-          .err()
-          .println(
-              "whence: nothing was changed because some partitions could not be planned; fix or"
-                  + " exclude them and retry");
+      output.warn(
+          "nothing was changed because some partitions could not be planned; fix them, or "
+              + (target.file().isPresent()
+                  ? "remove their rows from the file"
+                  : "select the others with --topic"));
     }
     return !tally.hasFailures();
   }
 
-  private boolean isWanted(List<PlanResetResponse> plans) {
+  private boolean shouldApply(List<PlanResetResponse> plans) {
     if (mode.apply) {
       requireDecisions(plans);
       return true;
     }
-    if (mode.dryRun || export || !output.isTable()) {
+    if (isPreview()) {
       return false;
     }
     if (!Consent.canAsk()) {
@@ -273,49 +345,90 @@ public final class ResetCommand implements Callable<Integer> {
     new OffsetsCsv(true, rows).print(output, plans.size() > 1);
   }
 
-  private void apply(Client client, List<PlanResetResponse> plans, PlanTable table) {
-    PlanApplication application =
-        new PlanApplication(client, span -> Thread.sleep(span.toMillis()));
-    List<ApplyResetResponse> applied = new ArrayList<>();
-    for (PlanResetResponse plan : plans) {
-      ApplyResetRequest.Builder request =
-          ApplyResetRequest.newBuilder()
-              .setSource(server.source())
-              .setPlanId(plan.getPlanId())
-              .setWriter(writer.name());
-      fallbacks.decide(plan, request);
-      try {
-        applied.add(application.apply(plan.getGroup(), request.build()));
-        GroupWarnings.printNew(plan, applied.get(applied.size() - 1), output);
-      } catch (CallFailedException | OutcomeUnknownException e) {
-        applied.forEach(
-            done ->
-                output
-                    .err()
-                    .println(
-                        "whence: group "
-                            + DisplayText.printable(done.getGroup())
-                            + " was reset before this failure"));
+  private int apply(
+      Client client,
+      List<PlanResetRequest> requests,
+      List<PlanResetResponse> plans,
+      PlanTable table) {
+    int exitCode = ExitCode.ANSWERED;
+    if (plans.size() == 1) {
+      ApplyResetResponse applied = apply(client, plans.get(0), plans.get(0).getPlanId(), table);
+      if (output.json()) {
+        output.document(applied);
+      }
+    } else {
+      exitCode =
+          new ResetRun(plans, output)
+              .apply(plan -> applyOrRenew(client, requests.get(plans.indexOf(plan)), plan, table));
+    }
+    new UnusedOptions(output).checkWriter(client, server.source());
+    return exitCode;
+  }
+
+  /**
+   * The server keeps a limited number of plans, so a run over many groups can displace its own. A
+   * new plan replaces a lost one only if it makes the same changes.
+   */
+  private ApplyResetResponse applyOrRenew(
+      Client client, PlanResetRequest request, PlanResetResponse plan, PlanTable table) {
+    try {
+      return apply(client, plan, plan.getPlanId(), table);
+    } catch (CallFailedException e) {
+      if (!Failure.of(e).reason().equals("UNKNOWN_PLAN")) {
         throw e;
       }
-      if (output.isTable() && !export) {
-        table.print(applied.get(applied.size() - 1));
+      PlanResetResponse renewed = client.groups(groups -> groups.planReset(request));
+      if (!changes(renewed).equals(changes(plan))) {
+        throw e;
       }
+      return apply(client, plan, renewed.getPlanId(), table);
     }
-    if (output.json()) {
-      documents(applied);
+  }
+
+  private static List<List<?>> changes(PlanResetResponse plan) {
+    return plan.getPartitionsList().stream()
+        .<List<?>>map(
+            row ->
+                List.of(
+                    row.getTopic(),
+                    row.getPartition(),
+                    row.getOutcome(),
+                    row.hasOffsetBefore(),
+                    row.getOffsetBefore(),
+                    row.getPlannedOffset()))
+        .toList();
+  }
+
+  private ApplyResetResponse apply(
+      Client client, PlanResetResponse plan, String planId, PlanTable table) {
+    ApplyResetRequest.Builder request =
+        ApplyResetRequest.newBuilder()
+            .setSource(server.source())
+            .setPlanId(planId)
+            .setWriter(writer.name());
+    fallbacks.decide(plan, request);
+    ApplyResetResponse applied =
+        new PlanApplication(client, span -> Thread.sleep(span.toMillis()))
+            .apply(plan.getGroup(), request.build());
+    GroupWarnings.printNew(plan, applied, output);
+    if (printsTable()) {
+      table.print(applied);
     }
+    return applied;
   }
 
   /** Prints one document: a response, or with several groups a list of them. */
   private void documents(List<? extends Message> responses) {
     if (responses.size() == 1) {
       output.document(responses.get(0));
-      return;
+    } else {
+      output.line(results(responses));
     }
-    output.line(
-        responses.stream()
-            .map(OutputOptions::json)
-            .collect(Collectors.joining(",\n", "{\"results\": [\n", "\n]}")));
+  }
+
+  static String results(List<? extends Message> responses) {
+    return responses.stream()
+        .map(OutputOptions::json)
+        .collect(Collectors.joining(",\n", "{\"results\": [\n", "\n]}"));
   }
 }

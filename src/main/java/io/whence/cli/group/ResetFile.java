@@ -26,7 +26,7 @@ record ResetFile(OffsetsCsv csv) {
     OffsetsCsv csv = OffsetsCsv.read(file, output::warn);
     if (!csv.hasGroups() && groups.isEmpty()) {
       throw new BadInputException(
-          "GROUP", file + " has no group column; specify the group to reset");
+          "GROUP", file + " has no group column; specify the group to reset, without --all-groups");
     }
     List<Row> rows = new ArrayList<>();
     int skipped = 0;
@@ -42,7 +42,12 @@ record ResetFile(OffsetsCsv csv) {
     }
     for (String group : groups) {
       if (rows.stream().noneMatch(row -> row.group().equals(group))) {
-        throw new BadInputException("GROUP", file + " has no offsets for group '" + group + "'");
+        throw new BadInputException(
+            "GROUP",
+            file
+                + " has no offsets for group '"
+                + group
+                + "'; check the name, or omit it to reset every group in the file");
       }
     }
     if (skipped > 0) {

@@ -17,6 +17,7 @@ import io.whence.v1.ListGroupsResponse;
 import io.whence.v1.OffsetResult;
 import io.whence.v1.PartitionError;
 import io.whence.v1.TopicPartitions;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -62,7 +63,8 @@ final class ResetScope {
   List<TopicPartitions> topics() {
     List<TopicPartitions> topics = selection.scopes(arguments);
     if (allTopics && !topics.isEmpty()) {
-      throw new BadInputException("--all-topics", "--all-topics cannot be combined with --topic");
+      throw new BadInputException(
+          "--all-topics", "--all-topics cannot be combined with --topic; omit one of them");
     }
     return topics;
   }
@@ -84,7 +86,7 @@ final class ResetScope {
     }
     List<TopicPartitions> topics = topics();
     Map<String, List<TopicPartitions>> selected = new LinkedHashMap<>();
-    (allGroups ? consumerGroups(client, source, output) : named)
+    (allGroups ? consumerGroups(client, source, topics.isEmpty(), output) : named)
         .forEach(name -> selected.put(name, topics));
     if (allGroups && !topics.isEmpty()) {
       selected.replaceAll((name, wanted) -> consumed(client, source, name, wanted));
@@ -96,19 +98,31 @@ final class ResetScope {
     return selected;
   }
 
-  private static List<String> consumerGroups(Client client, String source, OutputOptions output) {
+  /** Returns the groups that can be reset, and names the others. */
+  private static List<String> consumerGroups(
+      Client client, String source, boolean needOffsets, OutputOptions output) {
     ListGroupsResponse listing =
         GroupPages.all(
             client, ListGroupsRequest.newBuilder().setSource(source).setIncludeMembers(true));
     listing.getWarningsList().forEach(output::warn);
-    List<String> names =
-        listing.getGroupsList().stream()
-            .filter(each -> each.getKind() != GroupKind.GROUP_KIND_SHARE)
-            .map(GroupSummary::getGroup)
-            .toList();
-    if (names.size() < listing.getGroupsCount()) {
-      output.warn("share groups are omitted; use kafka-share-groups to reset them");
+    List<String> names = new ArrayList<>();
+    Map<String, List<String>> omitted = new LinkedHashMap<>();
+    for (GroupSummary group : listing.getGroupsList()) {
+      String note = "";
+      if (group.getKind() == GroupKind.GROUP_KIND_SHARE) {
+        note = "share groups are omitted; use kafka-share-groups to reset them";
+      } else if (group.getGroup().isEmpty()) {
+        note = "the group with the empty ID is omitted, because it cannot be reset";
+      } else if (needOffsets && group.getOffsetCount() == 0) {
+        note = "groups without committed offsets are omitted";
+      }
+      if (note.isEmpty()) {
+        names.add(group.getGroup());
+      } else {
+        omitted.computeIfAbsent(note, key -> new ArrayList<>()).add("'" + group.getGroup() + "'");
+      }
     }
+    omitted.forEach((note, groups) -> output.warn(note + ": " + String.join(", ", groups)));
     return names;
   }
 
@@ -140,7 +154,8 @@ final class ResetScope {
         "nothing was changed; cannot read the offsets of group '"
             + name
             + "': "
-            + error.getMessage();
+            + error.getMessage()
+            + "; fix this, or select the other groups with --group";
     return new CallFailedException(
         client.server(), Status.ABORTED.withDescription(message).asRuntimeException());
   }

@@ -108,6 +108,10 @@ final class ResetTargetChoice {
     return Optional.ofNullable(file);
   }
 
+  boolean isTime() {
+    return time != null;
+  }
+
   /** Returns what was read, where that could surprise; otherwise empty. */
   String note() {
     return note;

@@ -18,15 +18,18 @@ final class CommitBatch implements Supplier<Boolean> {
   private final CommitWork work;
   private final Duration timeout;
   private final List<PendingCommit> commits = new ArrayList<>();
+
   /** Partition counts are checked for a whole batch, so a commit with them runs alone. */
-private final boolean shareable;
+  private final boolean shareable;
+
   private long bytes;
 
   CommitBatch(PendingCommit first, CommitWork work, Duration timeout) {
     this.work = work;
     this.timeout = timeout;
     commits.add(first);
-    shareable = work.usesTransaction(first.request()) && first.request().partitionCounts().isEmpty();
+    shareable =
+        work.usesTransaction(first.request()) && first.request().partitionCounts().isEmpty();
     for (CommitEntry entry : first.request().entries()) {
       bytes +=
           OffsetBatches.recordBytes(
@@ -41,7 +44,8 @@ private final boolean shareable;
   boolean absorb(CommitBatch next) {
     PendingCommit commit = next.commits.get(0);
     String id = commit.request().requestId();
-    if (!shareable || !next.shareable
+    if (!shareable
+        || !next.shareable
         || commits.size() == MAX_COMMITS
         || bytes + next.bytes > OffsetBatches.MAX_BYTES
         || commits.stream()

@@ -87,7 +87,8 @@ final class CommitWork {
     transactions.requireEnabled();
     List<CommitEntry> entries =
         commits.stream().flatMap(commit -> commit.request().entries().stream()).toList();
-    TopicChecks.Checked checked = checks.check(commits.get(0).request().withEntries(entries), deadline);
+    TopicChecks.Checked checked =
+        checks.check(commits.get(0).request().withEntries(entries), deadline);
     int from = 0;
     for (PendingCommit commit : commits) {
       int to = from + commit.request().entries().size();

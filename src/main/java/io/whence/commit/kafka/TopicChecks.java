@@ -1,7 +1,7 @@
 package io.whence.commit.kafka;
 
-import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitEntry;
+import io.whence.commit.CommitRequest;
 import io.whence.commit.Expected;
 import io.whence.commit.Group;
 import io.whence.commit.kafka.protocol.OffsetRequests;
@@ -70,7 +70,9 @@ final class TopicChecks {
   /** Checks entries, in a single round trip if their topics are cached. */
   Checked check(CommitRequest request, Deadline deadline) {
     Optional<Checked> cached =
-        request.partitionCounts().isEmpty() ? fromCache(request.group(), request.entries(), deadline) : Optional.empty();
+        request.partitionCounts().isEmpty()
+            ? fromCache(request.group(), request.entries(), deadline)
+            : Optional.empty();
     return cached.orElseGet(() -> new Checked(facts(request, deadline), Optional.empty()));
   }
 
@@ -107,12 +109,11 @@ final class TopicChecks {
   }
 
   /**
-   * No later request checks the topic ID. Without a range check, an expected
-   * offset would report a deleted topic as a conflict.
+   * No later request checks the topic ID. Without a range check, an expected offset would report a
+   * deleted topic as a conflict.
    */
   private static boolean needsFreshDescription(CommitEntry entry) {
     return entry.topicId() != null
-        
         || (entry.allowOutOfRange() && !(entry.expected() instanceof Expected.Anything));
   }
 
@@ -131,7 +132,7 @@ final class TopicChecks {
    * @throws WhenceException {@code LEADER_UNAVAILABLE} if nothing can be told of any topic
    */
   List<EntryFacts> facts(CommitRequest request, Deadline deadline) {
-List<CommitEntry> entries = request.entries();
+    List<CommitEntry> entries = request.entries();
     Topics topics = topics(entries, deadline);
     List<EntryFacts> facts = new ArrayList<>(entries.size());
     List<TopicPartition> bounded = new ArrayList<>();
@@ -213,7 +214,12 @@ List<CommitEntry> entries = request.entries();
         WhenceException.of(
             ErrorReason.PARTITION_COUNT_CHANGED,
             "topic '" + topic.name() + "' has " + count + " partitions, not " + expected,
-            "topic", topic.name(), "expected", expected, "partition_count", count));
+            "topic",
+            topic.name(),
+            "expected",
+            expected,
+            "partition_count",
+            count));
   }
 
   private EntryFacts facts(CommitEntry entry, TopicDescription topic) {
@@ -222,7 +228,7 @@ List<CommitEntry> entries = request.entries();
       requirePartition(entry, topic);
       CommitRules.check(entry, TopicIds.of(topic), Integer.MAX_VALUE);
       requireMetadataLength(entry);
-      
+
       return new EntryFacts(partition, TopicIds.of(topic), EVERYWHERE, null);
     } catch (WhenceException e) {
       return EntryFacts.refused(partition, e);
@@ -250,8 +256,6 @@ List<CommitEntry> entries = request.entries();
           METADATA_MAX_CHARS);
     }
   }
-
-  
 
   private void requirePartition(CommitEntry entry, TopicDescription topic) {
     TopicPartition partition = entry.partition();

@@ -14,7 +14,6 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -111,7 +110,8 @@ public final class ResetApplier {
                 true,
                 changesNothing,
                 writer,
-                ChangeCause.RESET, plan.partitionCounts()),
+                ChangeCause.RESET,
+                plan.partitionCounts()),
             cancellation);
     // Not before: a refusal, too, may be for a commit that the disk has yet to take.
     return reply

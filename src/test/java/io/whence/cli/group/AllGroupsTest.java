@@ -37,6 +37,7 @@ class AllGroupsTest extends CommandFixture {
     listing
         .addGroupsBuilder()
         .setGroup("busy")
+        .setOffsetCount(1)
         .setKind(GroupKind.GROUP_KIND_CONSUMER)
         .setState(GroupState.GROUP_STATE_STABLE)
         .addUnsubscribedTopics("legacy")
@@ -52,6 +53,7 @@ class AllGroupsTest extends CommandFixture {
     listing
         .addGroupsBuilder()
         .setGroup("stuck")
+        .setOffsetCount(1)
         .setKind(GroupKind.GROUP_KIND_SIMPLE)
         .setState(GroupState.GROUP_STATE_EMPTY);
     server.answer(listing.build());

@@ -15,6 +15,7 @@ import io.whence.v1.AppliedReset;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ErrorReason;
 import io.whence.v1.FallbackChoice;
+import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.PartitionError;
 import io.whence.v1.PlanOutcome;
 import io.whence.v1.PlanResetRequest;
@@ -97,6 +98,8 @@ class ResetCommandTest extends CommandFixture {
   void apply_appliesWithoutAskingAndShowsWhatWasReadBack() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     server.answer(applied("billing", AppliedReset.newBuilder().setOffsetBefore(50)));
+
+    server.answer(ListTopicsResponse.getDefaultInstance());
 
     assertThat(run("reset", "billing", "--to-offset", "42", "--apply", "--writer", "ann")).isZero();
     ApplyResetRequest request = server.request(ApplyResetRequest.class);

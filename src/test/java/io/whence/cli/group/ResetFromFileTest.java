@@ -114,7 +114,11 @@ class ResetFromFileTest extends CommandFixture {
 
     assertThat(run("reset", "--apply", "--from-file", file("a,orders,0,1\nb,orders,0,2\n")))
         .isEqualTo(2);
-    assertThat(err.toString()).contains("group a was reset before this failure", "PLAN_OUTDATED");
+    assertThat(err.toString())
+        .contains(
+            "whence: reset (1 of 2 groups): 'a'",
+            "not reset (1 of 2 groups): 'b'",
+            "PLAN_OUTDATED");
   }
 
   @Test

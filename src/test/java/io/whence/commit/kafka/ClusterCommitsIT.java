@@ -421,9 +421,13 @@ class ClusterCommitsIT {
   @Test
   void forwardedCommit_keepsItsPartitionCounts() {
     KafkaGroupOffsets owner = node(null);
-    KafkaGroupOffsets entry = node((member, message, timeout) -> owner.serveForwarded(message, Cancellation.NONE));
+    KafkaGroupOffsets entry =
+        node((member, message, timeout) -> owner.serveForwarded(message, Cancellation.NONE));
 
-    assertThat(commit(entry, request("counted", write(0, 1)).withPartitionCounts(Map.of(Writes.TOPIC, 2))))
+    assertThat(
+            commit(
+                entry,
+                request("counted", write(0, 1)).withPartitionCounts(Map.of(Writes.TOPIC, 2))))
         .map(result -> result.failure().orElseThrow().reason())
         .containsExactly(ErrorReason.PARTITION_COUNT_CHANGED);
   }

@@ -1,6 +1,5 @@
 package io.whence.commit.kafka.cluster;
 
-import java.util.List;
 import com.google.common.collect.ImmutableMap;
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Member;
@@ -15,6 +14,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -163,7 +163,8 @@ public final class CommitForwarder {
     }
     return request.withPartitionCounts(
         ImmutableMap.copyOf(
-            new BytesReader(rest, "forwarded commit").readList(from -> Map.entry(from.readCompactString(), from.readInt()))));
+            new BytesReader(rest, "forwarded commit")
+                .readList(from -> Map.entry(from.readCompactString(), from.readInt()))));
   }
 
   private static byte[] encode(CommitCall.Result result) {

@@ -1,0 +1,161 @@
+package io.whence.cli.group;
+
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Failure;
+import io.whence.cli.output.OutcomeUnknownException;
+import io.whence.cli.output.OutputOptions;
+import io.whence.v1.ApplyResetResponse;
+import io.whence.v1.PlanResetResponse;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the plans of several groups, each atomically. A group whose plan is rejected does not
+ * affect the others; a server failure ends the run. However the run ends, it reports the outcome of
+ * every group. One thread runs it, and a shutdown hook may report.
+ */
+final class ResetRun {
+  private enum Outcome {
+    RESET,
+    NOT_RESET,
+    OUTCOME_UNKNOWN,
+    NOT_ATTEMPTED
+  }
+
+  private final List<PlanResetResponse> plans;
+  private final OutputOptions output;
+  private final Outcome[] outcomes;
+  private final List<ApplyResetResponse> applied = new ArrayList<>();
+  private final Map<Integer, Failure> failures = new TreeMap<>();
+
+  ResetRun(List<PlanResetResponse> plans, OutputOptions output) {
+    this.plans = plans;
+    this.output = output;
+    outcomes = new Outcome[plans.size()];
+    Arrays.fill(outcomes, Outcome.NOT_ATTEMPTED);
+  }
+
+  /** Returns the exit code of the last failure, which is the most severe one, or 0. */
+  int apply(Function<PlanResetResponse, ApplyResetResponse> apply) {
+    Thread onInterrupt = new Thread(this::printSummary);
+    Runtime.getRuntime().addShutdownHook(onInterrupt);
+    Failure last = null;
+    for (int i = 0;
+        i < plans.size() && (last == null || last.exitCode() == ExitCode.REFUSED);
+        i++) {
+      Failure failure = apply(i, apply);
+      if (failure != null) {
+        last = failure;
+        failures.put(i, failure);
+        printFailure(plans.get(i).getGroup(), failure);
+      }
+    }
+    Runtime.getRuntime().removeShutdownHook(onInterrupt);
+    if (output.json()) {
+      printJson(last);
+    }
+    if (last == null) {
+      return ExitCode.ANSWERED;
+    }
+    printSummary();
+    return last.exitCode();
+  }
+
+  private @Nullable Failure apply(
+      int index, Function<PlanResetResponse, ApplyResetResponse> apply) {
+    set(index, Outcome.OUTCOME_UNKNOWN);
+    try {
+      applied.add(apply.apply(plans.get(index)));
+      set(index, Outcome.RESET);
+      return null;
+    } catch (CallFailedException e) {
+      set(index, Outcome.NOT_RESET);
+      return Failure.of(e);
+    } catch (OutcomeUnknownException e) {
+      return Failure.of(e);
+    }
+  }
+
+  private synchronized void set(int index, Outcome outcome) {
+    outcomes[index] = outcome;
+  }
+
+  private void printFailure(String group, Failure failure) {
+    if (!output.json()) {
+      output.warn("the reset of group '" + group + "' failed:");
+      failure.print(output.commandSpec());
+    }
+  }
+
+  private synchronized void printSummary() {
+    for (Outcome outcome : Outcome.values()) {
+      List<String> groups =
+          IntStream.range(0, plans.size())
+              .filter(i -> outcomes[i] == outcome)
+              .mapToObj(i -> "'" + plans.get(i).getGroup() + "'")
+              .toList();
+      if (!groups.isEmpty()) {
+        output.warn(
+            "%s (%s of %s groups): %s"
+                .formatted(
+                    label(outcome).replace('_', ' '),
+                    groups.size(),
+                    plans.size(),
+                    String.join(", ", groups)));
+      }
+    }
+  }
+
+  /** After a failure, the document also has the {@code error} that every failed command prints. */
+  private void printJson(@Nullable Failure last) {
+    if (last == null) {
+      output.line(ResetCommand.results(applied));
+      return;
+    }
+    JsonObject document = JsonParser.parseString(ResetCommand.results(applied)).getAsJsonObject();
+    JsonArray unfinished = new JsonArray();
+    for (int i = 0; i < plans.size(); i++) {
+      if (outcomes[i] != Outcome.RESET) {
+        JsonObject group = new JsonObject();
+        group.addProperty("group", plans.get(i).getGroup());
+        group.addProperty("outcome", label(outcomes[i]));
+        Failure failure = failures.get(i);
+        if (failure != null) {
+          group.add("error", json(failure));
+        }
+        unfinished.add(group);
+      }
+    }
+    document.add("unfinished", unfinished);
+    document.add("error", json(last));
+    output.line(new GsonBuilder().setPrettyPrinting().create().toJson(document));
+  }
+
+  private static JsonObject json(Failure failure) {
+    JsonObject metadata = new JsonObject();
+    new TreeMap<>(failure.facts()).forEach(metadata::addProperty);
+    JsonObject error = new JsonObject();
+    error.addProperty("status", failure.status());
+    error.addProperty("reason", failure.reason());
+    error.addProperty("message", failure.message());
+    error.add("metadata", metadata);
+    error.addProperty("hint", failure.hint());
+    return error;
+  }
+
+  private static String label(Outcome outcome) {
+    return outcome.name().toLowerCase(Locale.ROOT);
+  }
+}

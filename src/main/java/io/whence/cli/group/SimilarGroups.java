@@ -1,0 +1,80 @@
+package io.whence.cli.group;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.Failure;
+import io.whence.cli.output.OutputOptions;
+import io.whence.v1.GroupSummary;
+import io.whence.v1.ListGroupsRequest;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Suggests the group that a misspelled name probably means. */
+record SimilarGroups(Client client, String source, OutputOptions output) {
+  private static final int MAX_EDITS = 2;
+
+  /** Suggests a group if the failure reports an unknown one. */
+  void suggestFor(CallFailedException e) {
+    Failure failure = Failure.of(e);
+    String group = failure.facts().get("group");
+    if (group != null && List.of("UNKNOWN_GROUP", "INVALID_ARGUMENT").contains(failure.reason())) {
+      suggestFor(List.of(group));
+    }
+  }
+
+  /** Prints nothing for output that programs read, because listing the groups can be expensive. */
+  void suggestFor(List<String> missing) {
+    if (missing.isEmpty() || !output.isTable()) {
+      return;
+    }
+    List<String> known;
+    try {
+      known =
+          GroupPages.all(client, ListGroupsRequest.newBuilder().setSource(source))
+              .getGroupsList()
+              .stream()
+              .map(GroupSummary::getGroup)
+              .toList();
+    } catch (CallFailedException e) {
+      return; // The command has already reported the missing group.
+    }
+    for (String name : missing) {
+      nearest(name, known)
+          .ifPresent(
+              match ->
+                  output.warn("did you mean group '" + match + "' instead of '" + name + "'?"));
+    }
+  }
+
+  static Optional<String> nearest(String name, List<String> known) {
+    int limit = Math.min(MAX_EDITS, name.length() / 3);
+    return known.contains(name)
+        ? Optional.empty()
+        : known.stream()
+            .filter(
+                other ->
+                    Math.abs(other.length() - name.length()) <= limit
+                        && edits(name, other) <= limit)
+            .min(Comparator.comparingInt(other -> edits(name, other)));
+  }
+
+  /** Returns the Levenshtein distance, ignoring case. */
+  private static int edits(String first, String second) {
+    String a = first.toLowerCase(Locale.ROOT);
+    String b = second.toLowerCase(Locale.ROOT);
+    int[] row = IntStream.rangeClosed(0, b.length()).toArray();
+    for (int i = 1; i <= a.length(); i++) {
+      int diagonal = row[0];
+      row[0] = i;
+      for (int j = 1; j <= b.length(); j++) {
+        int substitution = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+        diagonal = row[j];
+        row[j] = Math.min(substitution, Math.min(row[j], row[j - 1]) + 1);
+      }
+    }
+    return row[b.length()];
+  }
+}

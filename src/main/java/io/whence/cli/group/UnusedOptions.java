@@ -1,0 +1,45 @@
+package io.whence.cli.group;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.OutputOptions;
+import io.whence.v1.ListTopicsRequest;
+import io.whence.v1.SourceKind;
+
+/** Warns about options that were given but have no effect. */
+record UnusedOptions(OutputOptions output) {
+  /** {@code context} completes the sentence "OPTION has no effect". */
+  void warnIf(boolean unused, String context, String... options) {
+    for (String option : options) {
+      if (unused && isGiven(option)) {
+        output.warn("warning: " + option + " has no effect " + context);
+      }
+    }
+  }
+
+  boolean isGiven(String option) {
+    return output.commandSpec().commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  /** Only tables show local times. */
+  void checkZone() {
+    warnIf(!output.isTable(), "with --format " + output.format(), "--zone");
+  }
+
+  /** Call this after a change, so that a failure of the extra request cannot prevent it. */
+  void checkWriter(Client client, String source) {
+    if (!isGiven("--writer")) {
+      return;
+    }
+    ListTopicsRequest request = ListTopicsRequest.newBuilder().setSource(source).build();
+    try {
+      warnIf(
+          client.log(log -> log.listTopics(request)).getSourcesList().stream()
+              .anyMatch(each -> each.getKind() == SourceKind.SOURCE_KIND_KAFKA),
+          "on a Kafka source, which stores no writer",
+          "--writer");
+    } catch (CallFailedException e) {
+      output.warn("warning: --writer is stored only if the source is embedded");
+    }
+  }
+}
