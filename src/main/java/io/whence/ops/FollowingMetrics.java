@@ -4,12 +4,12 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.whence.cluster.Node;
+import io.whence.kafka.KafkaFault;
 import io.whence.model.FailureText;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.kafka.ExpectedDownload;
 import io.whence.source.kafka.KafkaEvents;
-import io.whence.source.kafka.fetch.FetchFault;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -77,17 +77,17 @@ final class FollowingMetrics implements KafkaEvents {
   }
 
   @Override
-  public void asked(String lane, int broker) {
+  public void fetchSent(String lane, int broker) {
     lane(lane).requests().increment();
   }
 
   @Override
-  public void metadataAsked(String lane) {
+  public void metadataRequested(String lane) {
     lane(lane).metadataRequests().increment();
   }
 
   @Override
-  public void answered(String lane, int broker, long records, long bytes, long nanos) {
+  public void fetchCompleted(String lane, int broker, long records, long bytes, long nanos) {
     Lane meters = lane(lane);
     meters.answers().record(nanos, TimeUnit.NANOSECONDS);
     meters.records().increment((double) records);
@@ -108,7 +108,7 @@ final class FollowingMetrics implements KafkaEvents {
   }
 
   @Override
-  public void partitionFailed(String lane, TopicPartition partition, FetchFault fault) {
+  public void partitionFailed(String lane, TopicPartition partition, KafkaFault fault) {
     String reason = fault.reason().name().toLowerCase(Locale.ROOT);
     KafkaMetric.PARTITION_FAILURES.counter(registry, source, lane, reason).increment();
     LOG.debugf("fetch failed: lane=%s partition=%s: %s", lane, partition, fault.message());
@@ -130,7 +130,7 @@ final class FollowingMetrics implements KafkaEvents {
   }
 
   @Override
-  public void laneFailed(String lane, RuntimeException failure) {
+  public void fetcherFailed(String lane, RuntimeException failure) {
     lane(lane).laneFailures().increment();
     LOG.warnf("fetcher failed, reconnecting: lane=%s: %s", lane, FailureText.of(failure));
     LOG.debug("fetcher failed", failure);

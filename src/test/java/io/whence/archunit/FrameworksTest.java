@@ -27,7 +27,7 @@ class FrameworksTest {
   private static final String SOURCE_KAFKA = "io.whence.source.kafka..";
   private static final String KAFKA_CLIENTS = "io.whence.kafka..";
   private static final String COMMIT_KAFKA = "io.whence.commit.kafka..";
-  private static final String FETCH = "io.whence.source.kafka.fetch..";
+  private static final String FETCH = "io.whence.kafka.protocol..";
   private static final String KAFKA = "org.apache.kafka..";
 
   @ArchTest
@@ -155,7 +155,7 @@ class FrameworksTest {
 
   /** Public only because both fetch packages use them. */
   private static final String SHARED_BY_FETCH =
-      "io.whence.source.kafka.fetch.(BrokerClient|ClientSettings|FetcherMetadata|PartitionErrors).*";
+      "io.whence.kafka.protocol.fetch.(BrokerClient|ClientSettings|FetcherMetadata|PartitionErrors).*";
 
   @ArchTest
   static final ArchRule sharedFetchClasses_stayInsideFetch =

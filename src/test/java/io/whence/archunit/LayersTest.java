@@ -48,14 +48,15 @@ class LayersTest {
       source.embedded: source
       source.archive: source log.archive
       kafka: model text
-      source.kafka.fetch: kafka record
-      source.kafka.fetch.direct: source.kafka.fetch remote
-      source.kafka.replica: source source.kafka.fetch.direct log.follower
+      kafka.protocol.fetch: kafka record
+      kafka.protocol.logend: kafka.protocol.fetch
+      kafka.protocol.lookup: kafka.protocol.fetch remote
+      kafka.protocol.produce: kafka.protocol.fetch
+      source.kafka.replica: source kafka.protocol.fetch kafka.protocol.logend log.follower
       source.kafka.index: source.kafka.replica
       source.kafka.membership: cluster kafka log.file
-      source.kafka.fetch.produce: source.kafka.fetch
-      source.kafka.write: source.kafka.replica source.kafka.fetch.produce
-      source.kafka: source.kafka.write source.kafka.index source.kafka.membership source.kafka.fetch.direct
+      source.kafka.write: source.kafka.replica kafka.protocol.produce
+      source.kafka: source.kafka.write source.kafka.index source.kafka.membership kafka.protocol.lookup
       commit: source
       commit.format: commit
       commit.rules: commit.format

@@ -3,13 +3,13 @@ package io.whence.multinode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.kafka.protocol.produce.BatchProducer;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
-import io.whence.source.kafka.fetch.produce.BatchProducer;
 import io.whence.testkit.KafkaAcls;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaTopics;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.whence.kafka.KafkaFault;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.SourceHealth.State;
 import io.whence.source.kafka.KafkaEvents;
-import io.whence.source.kafka.fetch.FetchFault;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -27,16 +27,16 @@ class KafkaMetricsTest {
   @Test
   void lanes_areCountedEachForItself_neverByTopic() {
     KafkaEvents events = metrics.events("prod");
-    events.asked("prod-0", 1);
-    events.asked("prod-0", 2);
-    events.asked("prod-1", 1);
-    events.metadataAsked("prod-0");
-    events.answered("prod-0", 1, 10, 1_000, TimeUnit.MILLISECONDS.toNanos(5));
-    events.answered("prod-0", 2, 5, 500, TimeUnit.MILLISECONDS.toNanos(7));
+    events.fetchSent("prod-0", 1);
+    events.fetchSent("prod-0", 2);
+    events.fetchSent("prod-1", 1);
+    events.metadataRequested("prod-0");
+    events.fetchCompleted("prod-0", 1, 10, 1_000, TimeUnit.MILLISECONDS.toNanos(5));
+    events.fetchCompleted("prod-0", 2, 5, 500, TimeUnit.MILLISECONDS.toNanos(7));
     events.throttled("prod-0", 1, 250);
     events.brokerFailed("prod-0", 1, "can't be reached");
     events.feedFailed("prod-0", new TopicPartition("a", 0), 1, new IllegalStateException("full"));
-    events.laneFailed("prod-1", new IllegalStateException("broken"));
+    events.fetcherFailed("prod-1", new IllegalStateException("broken"));
 
     assertThat(count("whence.kafka.requests", "lane", "prod-0")).isEqualTo(2);
     assertThat(count("whence.kafka.requests", "lane", "prod-1")).isEqualTo(1);
@@ -67,7 +67,7 @@ class KafkaMetricsTest {
       events.partitionFailed(
           "prod-0",
           new TopicPartition("topic-" + i, i),
-          new FetchFault(
+          new KafkaFault(
               i % 2 == 0 ? ErrorReason.NOT_AUTHORIZED : ErrorReason.LEADER_UNAVAILABLE, "no " + i));
     }
 

@@ -16,6 +16,7 @@ import io.whence.app.server.GrpcServerHandle;
 import io.whence.cluster.Cluster;
 import io.whence.commit.lag.LagFindings;
 import io.whence.commit.lag.TopicLag;
+import io.whence.kafka.KafkaFault;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.ops.CallMetrics;
@@ -26,7 +27,6 @@ import io.whence.ops.PeerMetrics;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.State;
 import io.whence.source.kafka.KafkaEvents;
-import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.v1.ClusterServiceGrpc;
 import io.whence.v1.ExportServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc;
@@ -226,7 +226,7 @@ class OperationsTest {
   /** What a source of a cluster registers. */
   private void follow() {
     KafkaEvents events = kafkaMetrics.events("prod");
-    events.asked("prod-0", 1);
+    events.fetchSent("prod-0", 1);
     events.membershipChanged("group", List.of());
     Cluster empty =
         (Cluster)
@@ -237,7 +237,7 @@ class OperationsTest {
                     method.getReturnType() == List.class ? List.of() : Optional.empty());
     Runnable unusedRemoval = kafkaMetrics.watchCluster("prod", empty, 2);
     events.partitionFailed(
-        "prod-0", PARTITION, new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "a test"));
+        "prod-0", PARTITION, new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "a test"));
     Runnable unused =
         kafkaMetrics.watch("prod", () -> true, () -> SourceHealth.of(State.READY, ""));
     kafkaMetrics

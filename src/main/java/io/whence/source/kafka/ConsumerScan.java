@@ -1,6 +1,7 @@
 package io.whence.source.kafka;
 
 import io.whence.kafka.GrouplessConsumer;
+import io.whence.kafka.KafkaFault;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.Durations;
@@ -10,7 +11,6 @@ import io.whence.model.KafkaWait;
 import io.whence.model.WhenceException;
 import io.whence.source.RecordScan;
 import io.whence.source.RecordScan.Chunk;
-import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.replica.LeaderFailures;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -109,7 +109,7 @@ final class ConsumerScan implements RecordScan {
       Cursor cursor = Objects.requireNonNull(assigned.get(e.partitions().iterator().next()));
       throw ranges.get(cursor.rangeIndex()).missing(cursor.offset());
     } catch (KafkaException e) {
-      FetchFault fault = LeaderFailures.of(e);
+      KafkaFault fault = LeaderFailures.of(e);
       throw WhenceException.of(fault.reason(), "cannot read from the cluster: " + fault.message());
     }
   }

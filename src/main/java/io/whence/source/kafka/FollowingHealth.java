@@ -1,9 +1,9 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.KafkaFault;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.SourceHealth.State;
-import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.replica.FollowedPartition;
 import java.time.Duration;
 import java.util.List;
@@ -123,7 +123,7 @@ final class FollowingHealth {
 
     void add(FollowedPartition partition) {
       followed++;
-      Optional<FetchFault> fault = partition.fault();
+      Optional<KafkaFault> fault = partition.fault();
       long stalenessMs = partition.isCaughtUp() ? partition.stalenessMs() : -1;
       boolean answered = stalenessMs >= 0 && stalenessMs <= maxStalenessMs;
       caughtUp += stalenessMs >= 0 ? 1 : 0;
@@ -140,7 +140,7 @@ final class FollowingHealth {
         reason =
             partition.partition()
                 + ": "
-                + fault.map(FetchFault::message).orElseGet(() -> unanswered(stalenessMs));
+                + fault.map(KafkaFault::message).orElseGet(() -> unanswered(stalenessMs));
       }
     }
 

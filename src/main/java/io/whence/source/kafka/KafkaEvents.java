@@ -1,7 +1,7 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.protocol.fetch.FetchEvents;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.fetch.FetchEvents;
 import io.whence.source.kafka.membership.MembershipEvents;
 
 /**

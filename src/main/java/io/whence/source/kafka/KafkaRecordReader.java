@@ -1,6 +1,7 @@
 package io.whence.source.kafka;
 
 import io.whence.kafka.GrouplessConsumer;
+import io.whence.kafka.KafkaFault;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.Durations;
@@ -10,7 +11,6 @@ import io.whence.model.TimestampType;
 import io.whence.model.WhenceException;
 import io.whence.record.SourceRecord;
 import io.whence.source.ReadRange;
-import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.replica.LeaderFailures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ final class KafkaRecordReader {
     } catch (OffsetOutOfRangeException e) {
       throw failure(ErrorReason.OFFSET_OUT_OF_RANGE, range, "the records have been deleted");
     } catch (KafkaException e) {
-      FetchFault fault = LeaderFailures.of(e);
+      KafkaFault fault = LeaderFailures.of(e);
       throw failure(fault.reason(), range, fault.message());
     } finally {
       readers.release();

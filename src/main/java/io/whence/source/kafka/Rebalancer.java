@@ -3,10 +3,10 @@ package io.whence.source.kafka;
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Placement;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaFault;
 import io.whence.model.ErrorReason;
 import io.whence.source.IndexProgress;
 import io.whence.source.SourceHealth;
-import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.index.IndexDemand;
 import io.whence.source.kafka.index.Indexer;
 import io.whence.source.kafka.membership.ClusterMembership;
@@ -195,7 +195,7 @@ final class Rebalancer {
   private static boolean isUnreadable(FollowedPartition replica) {
     return replica
         .fault()
-        .map(FetchFault::reason)
+        .map(KafkaFault::reason)
         .filter(
             reason ->
                 reason == ErrorReason.NOT_AUTHORIZED || reason == ErrorReason.UNSUPPORTED_FORMAT)

@@ -2,6 +2,8 @@ package io.whence.source.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.segment.LogConfig;
@@ -12,8 +14,6 @@ import io.whence.model.TopicPartition;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.SourceHealth.State;
-import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
 import java.io.IOException;
@@ -32,10 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FollowingHealthTest {
   private static final Duration MAX = Duration.ofSeconds(30);
-  private static final FetchFault AWAY =
-      new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "broker 1 can't be reached");
-  private static final FetchFault DENIED =
-      new FetchFault(ErrorReason.NOT_AUTHORIZED, "may not be read");
+  private static final KafkaFault AWAY =
+      new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "broker 1 can't be reached");
+  private static final KafkaFault DENIED =
+      new KafkaFault(ErrorReason.NOT_AUTHORIZED, "may not be read");
 
   @TempDir private Path directory;
   private long nanos;
@@ -217,7 +217,7 @@ class FollowingHealthTest {
 
     nanos = 0;
     partitions.get(1).failed(AWAY);
-    partitions.get(1).failed(new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "still away"));
+    partitions.get(1).failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "still away"));
     assertThat(stateBy(hourly)).as("fails again, for a new time").isEqualTo(State.LOADING);
     nanos = TimeUnit.MINUTES.toNanos(61);
     assertThat(stateBy(hourly)).as("whoever looked meanwhile").isEqualTo(State.STALE);

@@ -1,10 +1,10 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.protocol.fetch.FetchEvents;
+import io.whence.kafka.protocol.fetch.FetchLimits;
+import io.whence.kafka.protocol.fetch.ReplicaFetcher;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
-import io.whence.source.kafka.fetch.FetchEvents;
-import io.whence.source.kafka.fetch.FetchLimits;
-import io.whence.source.kafka.fetch.ReplicaFetcher;
 import io.whence.source.kafka.index.IndexLimits;
 import io.whence.source.kafka.membership.ClusterOptions;
 import io.whence.source.kafka.replica.StartPoint;

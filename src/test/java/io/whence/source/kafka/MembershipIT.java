@@ -80,7 +80,7 @@ class MembershipIT {
 
   private final class Events implements KafkaEvents {
     @Override
-    public void answered(String lane, int node, long records, long bytes, long nanos) {
+    public void fetchCompleted(String lane, int node, long records, long bytes, long nanos) {
       fetchedRecords.addAndGet(records);
     }
 

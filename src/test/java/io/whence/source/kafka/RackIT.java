@@ -43,7 +43,7 @@ class RackIT {
   private final KafkaEvents events =
       new KafkaEvents() {
         @Override
-        public void answered(String lane, int broker, long count, long bytes, long nanos) {
+        public void fetchCompleted(String lane, int broker, long count, long bytes, long nanos) {
           records.merge(broker, count, Long::sum);
         }
       };

@@ -1,13 +1,13 @@
 package io.whence.bench.follow;
 
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.protocol.fetch.FetchPosition;
+import io.whence.kafka.protocol.fetch.FetchedBounds;
+import io.whence.kafka.protocol.fetch.PartitionFeed;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
-import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.FetchPosition;
-import io.whence.source.kafka.fetch.FetchedBounds;
-import io.whence.source.kafka.fetch.PartitionFeed;
 import java.nio.ByteBuffer;
 
 /** Reads what it gets and throws it away. Thread safety: single-writer. */
@@ -85,5 +85,5 @@ final class CountingFeed implements PartitionFeed {
   }
 
   @Override
-  public void failed(FetchFault fault) {}
+  public void failed(KafkaFault fault) {}
 }

@@ -1,9 +1,9 @@
 package io.whence.bench.follow;
 
+import io.whence.kafka.protocol.fetch.FetchEvents;
+import io.whence.kafka.protocol.fetch.FetchLimits;
+import io.whence.kafka.protocol.fetch.ReplicaFetcher;
 import io.whence.model.TopicId;
-import io.whence.source.kafka.fetch.FetchEvents;
-import io.whence.source.kafka.fetch.FetchLimits;
-import io.whence.source.kafka.fetch.ReplicaFetcher;
 import io.whence.testkit.KafkaBroker;
 import java.util.List;
 import java.util.Map;

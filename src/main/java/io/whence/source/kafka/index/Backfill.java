@@ -1,6 +1,10 @@
 package io.whence.source.kafka.index;
 
 import io.whence.kafka.Bandwidth;
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.protocol.fetch.FetchPosition;
+import io.whence.kafka.protocol.fetch.FetchedBounds;
+import io.whence.kafka.protocol.fetch.PartitionFeed;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.BackfillLog;
 import io.whence.log.follower.FollowPosition;
@@ -8,10 +12,6 @@ import io.whence.log.follower.FollowedEnds;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.FetchPosition;
-import io.whence.source.kafka.fetch.FetchedBounds;
-import io.whence.source.kafka.fetch.PartitionFeed;
 import io.whence.source.kafka.replica.FollowedPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -135,7 +135,7 @@ final class Backfill implements PartitionFeed {
   }
 
   @Override
-  public void failed(FetchFault fault) {
+  public void failed(KafkaFault fault) {
     problem = fault.message();
   }
 }

@@ -1,11 +1,11 @@
 package io.whence.source.kafka.index;
 
 import io.whence.kafka.Bandwidth;
+import io.whence.kafka.protocol.fetch.ReplicaFetcher;
 import io.whence.log.UnfollowedHead;
 import io.whence.log.follower.BackfillLog;
 import io.whence.model.WhenceException;
 import io.whence.source.IndexProgress;
-import io.whence.source.kafka.fetch.ReplicaFetcher;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.ReplicaFetchers;
 import java.io.IOException;

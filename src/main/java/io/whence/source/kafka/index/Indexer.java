@@ -1,11 +1,11 @@
 package io.whence.source.kafka.index;
 
+import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.model.TopicId;
 import io.whence.source.IndexProgress;
 import io.whence.source.ReplicaProgress;
-import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.KafkaPartition;

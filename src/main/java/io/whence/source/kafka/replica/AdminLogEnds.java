@@ -1,12 +1,12 @@
 package io.whence.source.kafka.replica;
 
 import io.whence.kafka.Deadline;
+import io.whence.kafka.protocol.logend.LogEndBatch;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.fetch.direct.LogEndBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.whence.source.kafka.replica;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.protocol.fetch.FetchedBounds;
+import io.whence.kafka.protocol.logend.LogEndBatch;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
-import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.FetchedBounds;
-import io.whence.source.kafka.fetch.direct.LogEndBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -105,7 +105,7 @@ public final class CatchUp {
 
   /** A replica that is failing or still in its initial catch-up fails without a request. */
   private void add(Pending pending, ReplicaState state, int partition) {
-    FetchFault fault = state.fault;
+    KafkaFault fault = state.fault;
     if (fault != null) {
       fail(pending.replicas.apply(partition), fault.reason(), NOT_NOW + fault.message());
     } else if (state.isCaughtUp()) {

@@ -1,6 +1,10 @@
 package io.whence.source.kafka.replica;
 
 import io.whence.kafka.Bandwidth;
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.protocol.fetch.FetchPosition;
+import io.whence.kafka.protocol.fetch.FetchedBounds;
+import io.whence.kafka.protocol.fetch.PartitionFeed;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.FollowPosition;
@@ -10,10 +14,6 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.FetchPosition;
-import io.whence.source.kafka.fetch.FetchedBounds;
-import io.whence.source.kafka.fetch.PartitionFeed;
 import io.whence.source.kafka.replica.StartOffsets.Begin;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -128,7 +128,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /** Returns why it can't be followed now, if that is so. */
-  public Optional<FetchFault> fault() {
+  public Optional<KafkaFault> fault() {
     return Optional.ofNullable(state.fault);
   }
 
@@ -194,7 +194,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   private void requireComplete(long nowNanos) {
-    FetchFault now = state.fault;
+    KafkaFault now = state.fault;
     if (!state.isCaughtUp()) {
       throw failure(
           now == null || now.reason().isRetriable() ? ErrorReason.NOT_READY : now.reason(),
@@ -220,7 +220,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   private String progress() {
     FetchedBounds known = state.bounds();
-    FetchFault now = state.fault;
+    KafkaFault now = state.fault;
     if (now != null) {
       return ": " + now.message();
     }
@@ -349,7 +349,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   /** Lets those who watch look, if it fails for a reason that doesn't pass: they may give up. */
   public void tellOfLastingFault() {
-    FetchFault now = state.fault;
+    KafkaFault now = state.fault;
     if (now != null && !now.reason().isRetriable()) {
       log.tellWatchers();
     }
@@ -384,7 +384,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   @Override
-  public void failed(FetchFault newFault) {
+  public void failed(KafkaFault newFault) {
     if (state.bounds() == null && newFault.reason() == ErrorReason.UNKNOWN_PARTITION) {
       return; // The partition is newer than the fetcher's metadata, so it is merely not ready.
     }
@@ -406,7 +406,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   private WhenceException failed(WhenceException failure) {
-    failed(new FetchFault(failure.reason(), String.valueOf(failure.getMessage())));
+    failed(new KafkaFault(failure.reason(), String.valueOf(failure.getMessage())));
     return failure;
   }
 

@@ -1,8 +1,8 @@
 package io.whence.source.kafka.replica;
 
+import io.whence.kafka.KafkaFault;
 import io.whence.kafka.KafkaText;
 import io.whence.model.ErrorReason;
-import io.whence.source.kafka.fetch.FetchFault;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -15,14 +15,14 @@ public final class LeaderFailures {
   private LeaderFailures() {}
 
   /** Returns the reason and what happened. */
-  public static FetchFault of(Throwable failure) {
+  public static KafkaFault of(Throwable failure) {
     Throwable cause = failure;
     while (cause.getCause() != null
         && (cause instanceof CompletionException || cause instanceof ExecutionException)) {
       cause = cause.getCause();
     }
     ErrorReason reason = reason(cause);
-    return new FetchFault(reason, KafkaText.of(cause));
+    return new KafkaFault(reason, KafkaText.of(cause));
   }
 
   private static ErrorReason reason(@Nullable Throwable failure) {

@@ -1,9 +1,9 @@
 package io.whence.source.kafka.replica;
 
+import io.whence.kafka.KafkaFault;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.fetch.FetchFault;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +40,7 @@ public final class LeaderResponses {
     if (cause instanceof TimeoutException || cause.getCause() instanceof TimeoutException) {
       return timedOut(partition, api);
     }
-    FetchFault fault = LeaderFailures.of(cause);
+    KafkaFault fault = LeaderFailures.of(cause);
     return partition.failure(
         fault.reason(), "could not be queried with " + api + ": " + fault.message());
   }

@@ -1,6 +1,6 @@
 package io.whence.source.kafka.replica;
 
-import io.whence.source.kafka.fetch.ReplicaFetcher;
+import io.whence.kafka.protocol.fetch.ReplicaFetcher;
 import java.util.List;
 import java.util.Objects;
 

@@ -1,8 +1,8 @@
 package io.whence.source.kafka.replica;
 
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.LogSnapshot;
-import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.FetchedBounds;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
@@ -31,7 +31,7 @@ final class ReplicaState {
   private volatile int truncations;
 
   /** Why the last fetch failed. */
-  volatile @Nullable FetchFault fault;
+  volatile @Nullable KafkaFault fault;
 
   /** The leader's bounds in the last Fetch response. */
   private volatile @Nullable FetchedBounds bounds;

@@ -1,8 +1,8 @@
 package io.whence.source.kafka.replica;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.whence.kafka.KafkaFault;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.source.kafka.replica.StartOffsets.Begin;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -150,9 +150,9 @@ public final class Starts implements Follower {
     }
   }
 
-  private static FetchFault fault(Throwable failure) {
-    FetchFault fault = LeaderFailures.of(failure);
-    return new FetchFault(fault.reason(), "cannot determine the start offset: " + fault.message());
+  private static KafkaFault fault(Throwable failure) {
+    KafkaFault fault = LeaderFailures.of(failure);
+    return new KafkaFault(fault.reason(), "cannot determine the start offset: " + fault.message());
   }
 
   /** Nobody leads a partition now. */

@@ -1,6 +1,8 @@
 package io.whence.source.kafka.write;
 
+import io.whence.kafka.KafkaFault;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.protocol.produce.BatchProducer;
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -11,8 +13,6 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.SourceWriter;
 import io.whence.source.TopicInfo;
-import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.produce.BatchProducer;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.LeaderFailures;
 import java.time.Duration;
@@ -171,7 +171,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
     try {
       current = admin.currentId(topic.name()).orElse(topic.id());
     } catch (KafkaException e) {
-      FetchFault fault = LeaderFailures.of(e);
+      KafkaFault fault = LeaderFailures.of(e);
       throw WhenceException.of(
           fault.reason(),
           "cannot describe topic '" + topic.name() + "': " + fault.message(),

@@ -2,14 +2,14 @@ package io.whence.source.kafka.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.protocol.fetch.FetchedBounds;
+import io.whence.kafka.protocol.logend.LogEndBatch;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.source.BrokerWait;
 import io.whence.source.kafka.KafkaSourceRig;
-import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.FetchedBounds;
-import io.whence.source.kafka.fetch.direct.LogEndBatch;
 import io.whence.testkit.BrokerWaits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,13 +103,13 @@ class CatchUpTest {
     assertThat(failure()).contains(ErrorReason.OVERLOADED);
     assertThat(leaders.asked()).isEmpty();
 
-    partition.failed(new FetchFault(ErrorReason.NOT_READY, "moves"));
+    partition.failed(new KafkaFault(ErrorReason.NOT_READY, "moves"));
     assertThat(failure()).contains(ErrorReason.NOT_READY);
   }
 
   @Test
   void whatPasses_isToldAsWhatPasses() {
-    partition.failed(new FetchFault(ErrorReason.NOT_READY, "moves"));
+    partition.failed(new KafkaFault(ErrorReason.NOT_READY, "moves"));
     assertThat(failure()).contains(ErrorReason.NOT_READY);
   }
 

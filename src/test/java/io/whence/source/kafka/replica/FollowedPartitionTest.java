@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whence.kafka.Bandwidth;
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.file.LogEvents;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.source.kafka.KafkaSourceRig;
-import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.testkit.BatchBuilder;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -105,7 +105,7 @@ class FollowedPartitionTest {
     quiet.unchanged(new FetchedBounds(0, 0, 0, 0, old + 100_000_000));
     assertThat(quiet.state().stalenessMs(old + 100_000_000)).isZero();
 
-    quiet.failed(new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "disconnected"));
+    quiet.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "disconnected"));
     quiet.unchanged(new FetchedBounds(0, 0, 0, 0, old + 110_000_000));
     assertThat(quiet.fault()).isEmpty();
 
@@ -174,11 +174,11 @@ class FollowedPartitionTest {
     List<Boolean> looks = new ArrayList<>();
     partition.log().watch(40, () -> looks.add(true));
     partition.tellOfLastingFault();
-    partition.failed(new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "is away"));
+    partition.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is away"));
     partition.tellOfLastingFault();
     assertThat(looks).isEmpty();
 
-    partition.failed(new FetchFault(ErrorReason.NOT_AUTHORIZED, "may not be read"));
+    partition.failed(new KafkaFault(ErrorReason.NOT_AUTHORIZED, "may not be read"));
     partition.tellOfLastingFault();
     partition.tellOfLastingFault();
 
@@ -189,9 +189,9 @@ class FollowedPartitionTest {
   void neverFollowed_failsWithAReasonThatLasts_orIsNotReady() {
     FollowedPartition first = maker.make(new TopicPartition("new", 0));
     assertReason(first, ErrorReason.NOT_READY);
-    first.failed(new FetchFault(ErrorReason.LEADER_UNAVAILABLE, "is away"));
+    first.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is away"));
     assertReason(first, ErrorReason.NOT_READY);
-    first.failed(new FetchFault(ErrorReason.UNSUPPORTED_FORMAT, "is too old"));
+    first.failed(new KafkaFault(ErrorReason.UNSUPPORTED_FORMAT, "is too old"));
     assertReason(first, ErrorReason.UNSUPPORTED_FORMAT);
   }
 

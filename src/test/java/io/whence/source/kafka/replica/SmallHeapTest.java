@@ -3,12 +3,12 @@ package io.whence.source.kafka.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
-import io.whence.source.kafka.fetch.FetchFault;
-import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.testkit.BatchBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -83,7 +83,7 @@ class SmallHeapTest {
           Path.of(args[2]),
           List.of(
               thrown,
-              partition.fault().map(FetchFault::reason).orElseThrow().name(),
+              partition.fault().map(KafkaFault::reason).orElseThrow().name(),
               reasonOf(partition::snapshot),
               looks + " looks"));
     }

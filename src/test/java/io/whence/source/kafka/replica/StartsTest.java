@@ -2,11 +2,11 @@ package io.whence.source.kafka.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.kafka.KafkaFault;
 import io.whence.model.ErrorReason;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.source.kafka.KafkaSourceRig;
-import io.whence.source.kafka.fetch.FetchFault;
 import io.whence.testkit.ManualClock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -143,12 +143,12 @@ class StartsTest {
     assertThat(followed).containsExactly(all.get(0));
     assertThat(all.get(1).fault())
         .get()
-        .extracting(FetchFault::reason)
+        .extracting(KafkaFault::reason)
         .isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
     assertThat(all.get(1).fault().orElseThrow().message()).contains("has no leader");
     assertThat(all.get(2).fault())
         .get()
-        .extracting(FetchFault::reason)
+        .extracting(KafkaFault::reason)
         .isEqualTo(ErrorReason.NOT_AUTHORIZED);
     assertThat(leaders.asked())
         .as("not about the one without leader")

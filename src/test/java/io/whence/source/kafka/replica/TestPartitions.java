@@ -1,12 +1,12 @@
 package io.whence.source.kafka.replica;
 
+import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.fetch.FetchedBounds;
 import io.whence.testkit.BatchBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,0 +1,133 @@
+package io.whence.kafka.protocol.logend;
+
+import io.whence.model.TopicId;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call's requests for the high watermarks of some partitions of a topic. Entries are addressed
+ * by index, and each is completed once. Thread safety: thread-safe once submitted.
+ */
+public final class LogEndBatch {
+  private final String topic;
+  private final TopicId topicId;
+  private final BiConsumer<LogEndBatch, int[]> fallback;
+  private final int[] partitions;
+  private final int[] knownEpochs;
+  private final int[] leaderEpochs;
+
+  /** Each end offset plus one, so that 0 means pending. Writing it publishes the leader epoch. */
+  private final AtomicLongArray ends;
+
+  private final Map<Integer, Throwable> failures = new ConcurrentHashMap<>();
+  private final AtomicInteger completed = new AtomicInteger();
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
+  private int size;
+
+  /**
+   * {@code fallback} takes over the entries that {@link LogEndClient} declines. It must not block.
+   */
+  public LogEndBatch(
+      String topic, TopicId topicId, int capacity, BiConsumer<LogEndBatch, int[]> fallback) {
+    this.topic = topic;
+    this.topicId = topicId;
+    this.fallback = fallback;
+    partitions = new int[capacity];
+    knownEpochs = new int[capacity];
+    leaderEpochs = new int[capacity];
+    ends = new AtomicLongArray(capacity);
+  }
+
+  /**
+   * Adds an entry and returns its index. {@code knownEpoch} keeps the request away from the leaders
+   * of earlier epochs.
+   */
+  public int add(int partition, int knownEpoch) {
+    partitions[size] = partition;
+    knownEpochs[size] = knownEpoch;
+    return size++;
+  }
+
+  public String topic() {
+    return topic;
+  }
+
+  TopicId topicId() {
+    return topicId;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  public int partition(int entry) {
+    return partitions[entry];
+  }
+
+  public int knownEpoch(int entry) {
+    return knownEpochs[entry];
+  }
+
+  /** Completes when every entry has. The batch must not be empty. */
+  public CompletableFuture<Void> done() {
+    return done;
+  }
+
+  /** Passes all entries to the fallback. */
+  public void decline() {
+    decline(IntStream.range(0, size).toArray());
+  }
+
+  void decline(int[] entries) {
+    fallback.accept(this, entries);
+  }
+
+  public void complete(int entry, long highWatermark, int leaderEpoch) {
+    if (highWatermark < 0) {
+      fail(entry, new IllegalStateException("the leader returned no offset"));
+    } else {
+      store(entry, highWatermark, leaderEpoch);
+      countCompleted(1);
+    }
+  }
+
+  public void fail(int entry, Throwable cause) {
+    failures.put(entry, cause);
+    countCompleted(1);
+  }
+
+  /** Stores a result. The caller must then include it in {@link #countCompleted}. */
+  void store(int entry, long highWatermark, int leaderEpoch) {
+    leaderEpochs[entry] = leaderEpoch;
+    ends.setRelease(entry, highWatermark + 1);
+  }
+
+  void countCompleted(int entries) {
+    if (completed.addAndGet(entries) == size) {
+      done.complete(null);
+    }
+  }
+
+  /** Returns whether {@link #offset} and {@link #leaderEpoch} are valid. */
+  public boolean hasResult(int entry) {
+    return ends.getAcquire(entry) > 0;
+  }
+
+  public @Nullable Throwable failure(int entry) {
+    return failures.get(entry);
+  }
+
+  public long offset(int entry) {
+    return ends.getAcquire(entry) - 1;
+  }
+
+  public int leaderEpoch(int entry) {
+    return leaderEpochs[entry];
+  }
+}

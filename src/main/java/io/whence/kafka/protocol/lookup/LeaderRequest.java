@@ -1,0 +1,231 @@
+package io.whence.kafka.protocol.lookup;
+
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.protocol.fetch.FetcherMetadata;
+import io.whence.kafka.protocol.fetch.PartitionErrors;
+import io.whence.model.ErrorReason;
+import io.whence.record.BatchFormat;
+import io.whence.record.RecordBatch;
+import io.whence.remote.Brokers;
+import io.whence.remote.FetchedBatches;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+
+/**
+ * One Kafka request that combines compatible partition requests to a leader. Thread safety:
+ * confined to the I/O thread.
+ */
+final class LeaderRequest {
+  private static final int MAX_FETCH_BYTES = 8 << 20;
+  private static final short LAST_FETCH_VERSION_BY_NAME = 12;
+
+  private final String broker;
+  private final FetcherMetadata metadata;
+  private final PartitionRequest first;
+  private final Map<TopicPartition, PartitionRequest> requests = new LinkedHashMap<>();
+  private final Map<Uuid, String> topicNames = new HashMap<>();
+  private int maxBytes;
+
+  LeaderRequest(String broker, FetcherMetadata metadata, PartitionRequest first) {
+    this.broker = broker;
+    this.metadata = metadata;
+    this.first = first;
+  }
+
+  /** Adds a request if it fits. */
+  boolean add(PartitionRequest request) {
+    boolean fits =
+        request.api() == first.api()
+            && (first.api() != PartitionRequest.Api.SPECIAL_TIMESTAMP
+                || request.value() == first.value())
+            && request.isReadCommitted() == first.isReadCommitted()
+            && maxBytes < MAX_FETCH_BYTES
+            && requests.putIfAbsent(request.partition(), request) == null;
+    maxBytes += fits ? request.maxBytes() : 0;
+    return fits;
+  }
+
+  Collection<PartitionRequest> requests() {
+    return requests.values();
+  }
+
+  AbstractRequest.Builder<?> build(int timeoutMs) {
+    IsolationLevel isolation =
+        first.isReadCommitted() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
+    return first.api() == PartitionRequest.Api.FETCH
+        ? fetch(isolation, timeoutMs)
+        : listOffsets(isolation, timeoutMs);
+  }
+
+  private ListOffsetsRequest.Builder listOffsets(IsolationLevel isolation, int timeoutMs) {
+    Map<TopicPartition, ListOffsetsPartition> partitions = new HashMap<>();
+    requests.forEach(
+        (name, request) ->
+            partitions.put(
+                name,
+                new ListOffsetsPartition()
+                    .setPartitionIndex(name.partition())
+                    .setTimestamp(request.value())
+                    .setCurrentLeaderEpoch(metadata.currentLeader(name).epoch.orElse(-1))));
+    return ListOffsetsRequest.Builder.forConsumer(
+            true,
+            isolation,
+            first.value() == Brokers.MAX_TIMESTAMP,
+            first.value() == Brokers.EARLIEST_LOCAL,
+            first.value() == Brokers.LATEST_TIERED,
+            first.value() == Brokers.EARLIEST_PENDING_UPLOAD)
+        .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(partitions))
+        .setTimeoutMs(timeoutMs);
+  }
+
+  private FetchRequest.Builder fetch(IsolationLevel isolation, int timeoutMs) {
+    Map<TopicPartition, FetchRequest.PartitionData> partitions = new LinkedHashMap<>();
+    requests.forEach(
+        (name, request) -> {
+          Uuid id = metadata.topicIds().getOrDefault(name.topic(), Uuid.ZERO_UUID);
+          topicNames.put(id, name.topic());
+          partitions.put(
+              name,
+              new FetchRequest.PartitionData(
+                  id,
+                  request.value(),
+                  FetchRequest.INVALID_LOG_START_OFFSET,
+                  request.maxBytes(),
+                  metadata.currentLeader(name).epoch));
+        });
+    short version =
+        topicNames.containsKey(Uuid.ZERO_UUID)
+            ? LAST_FETCH_VERSION_BY_NAME
+            : ApiKeys.FETCH.latestVersion();
+    // With a minimum of 0 bytes, the wait applies only to remote storage reads on Kafka 3.6 and
+    // 3.7.
+    return FetchRequest.Builder.forConsumer(version, timeoutMs / 2, 0, partitions)
+        .isolationLevel(isolation)
+        .setMaxBytes(maxBytes);
+  }
+
+  /**
+   * Completes the partition requests or schedules their retry. Returns the record bytes received.
+   */
+  long complete(ClientResponse response) {
+    if (response.versionMismatch() != null) {
+      for (PartitionRequest request : requests()) {
+        if (request.value() == Brokers.MAX_TIMESTAMP) {
+          request.listed().complete(Brokers.Listed.NONE);
+        } else {
+          request.fail(
+              new KafkaFault(
+                  ErrorReason.UNSUPPORTED,
+                  broker + " is too old: " + response.versionMismatch().getMessage()));
+        }
+      }
+    } else if (response.responseBody() instanceof ListOffsetsResponse offsets) {
+      listed(offsets);
+    } else if (response.responseBody() instanceof FetchResponse records) {
+      return fetched(records, response.requestHeader().apiVersion());
+    } else {
+      KafkaFault fault =
+          new KafkaFault(
+              ErrorReason.LEADER_UNAVAILABLE,
+              broker + (response.wasTimedOut() ? " timed out" : " disconnected"));
+      requests().forEach(request -> request.retry(fault));
+    }
+    return 0;
+  }
+
+  private void listed(ListOffsetsResponse response) {
+    for (var topic : response.topics()) {
+      for (var partition : topic.partitions()) {
+        PartitionRequest request =
+            requests.get(new TopicPartition(topic.name(), partition.partitionIndex()));
+        if (request != null && succeeded(request, Errors.forCode(partition.errorCode()))) {
+          request.listed().complete(new Brokers.Listed(partition.offset(), partition.timestamp()));
+        }
+      }
+    }
+  }
+
+  private long fetched(FetchResponse response, short version) {
+    Map<TopicPartition, FetchResponseData.PartitionData> partitions =
+        response.responseData(topicNames, version);
+    long bytes = partitions.values().stream().mapToLong(FetchResponse::recordsSize).sum();
+    int batchBytes =
+        partitions.values().stream()
+            .map(LeaderRequest::records)
+            .filter(buffer -> buffer.remaining() >= BatchFormat.UNCOUNTED_BYTES)
+            .mapToInt(buffer -> (int) new RecordBatch().wrap(buffer, 0).sizeInBytes())
+            .max()
+            .orElse(0);
+    requests.forEach(
+        (name, request) -> {
+          FetchResponseData.PartitionData data = partitions.get(name);
+          if (data == null && response.throttleTimeMs() > 0) {
+            // The client sends it again after the throttle time.
+            request.delayedBy(
+                new KafkaFault(
+                    ErrorReason.LEADER_UNAVAILABLE,
+                    broker + " is throttling fetches; raise this client's quota"));
+          } else if (data == null) {
+            request.retry(
+                new KafkaFault(
+                    ErrorReason.LEADER_UNAVAILABLE,
+                    broker + " omitted the partition (" + response.error() + ")"));
+          } else if (succeeded(request, Errors.forCode(data.errorCode()))) {
+            request.fetched().complete(batches(request.value(), data, batchBytes));
+          }
+        });
+    return bytes;
+  }
+
+  private static FetchedBatches batches(
+      long offset, FetchResponseData.PartitionData data, int batchBytes) {
+    List<FetchedBatches.Aborted> aborted =
+        data.abortedTransactions() == null
+            ? List.of()
+            : data.abortedTransactions().stream()
+                .map(txn -> new FetchedBatches.Aborted(txn.producerId(), txn.firstOffset()))
+                .toList();
+    return new FetchedBatches(offset, data.logStartOffset(), records(data), aborted, batchBytes);
+  }
+
+  private static ByteBuffer records(FetchResponseData.PartitionData data) {
+    return ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer().slice();
+  }
+
+  private boolean succeeded(PartitionRequest request, Errors error) {
+    if (error == Errors.NONE) {
+      return true;
+    }
+    KafkaFault fault = PartitionErrors.fault(broker, error);
+    if (error == Errors.OFFSET_OUT_OF_RANGE) {
+      request.fail(
+          new KafkaFault(
+              ErrorReason.LEADER_UNAVAILABLE,
+              "offset " + request.value() + " was deleted or truncated during the request; retry"));
+    } else if (fault.reason().isRetriable()) {
+      metadata.requestUpdate(false);
+      request.retry(fault);
+    } else {
+      request.fail(fault);
+    }
+    return false;
+  }
+}

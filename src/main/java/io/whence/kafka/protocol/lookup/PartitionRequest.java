@@ -1,0 +1,122 @@
+package io.whence.kafka.protocol.lookup;
+
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.TopicIds;
+import io.whence.kafka.protocol.fetch.BrokerClient;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
+import io.whence.remote.FetchedBatches;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A ListOffsets or Fetch for one partition, retried until its deadline. Thread safety: confined to
+ * the I/O thread once queued.
+ */
+final class PartitionRequest {
+  /** Long enough for a leader change, but does not hold up a request for an offline partition. */
+  private static final long RETRY_FOR_MS = 2_000;
+
+  private static final long BACKOFF_MS = 50;
+
+  private final Brokers.Target target;
+  private final Api api;
+  private final long value;
+  private final int maxBytes;
+  private final CompletableFuture<Brokers.Listed> listed = new CompletableFuture<>();
+  private final CompletableFuture<FetchedBatches> fetched = new CompletableFuture<>();
+  private final long deadlineMs;
+  private long retryUntilMs = Long.MAX_VALUE;
+  private long notBeforeMs;
+  private KafkaFault problem =
+      new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "no broker responded in time");
+
+  /**
+   * Newer special timestamps are sent separately, because each raises the minimum request version.
+   */
+  enum Api {
+    LIST_OFFSETS,
+    SPECIAL_TIMESTAMP,
+    FETCH
+  }
+
+  /** {@code value} is the timestamp to search for or the offset to fetch. */
+  PartitionRequest(Brokers.Target target, Api api, long value, int maxBytes, Duration timeout) {
+    this.target = target;
+    this.api = api;
+    this.value = value;
+    this.maxBytes = maxBytes;
+    deadlineMs = BrokerClient.nowMs() + timeout.toMillis();
+  }
+
+  TopicPartition partition() {
+    return new TopicPartition(target.partition().topic(), target.partition().partition());
+  }
+
+  Uuid topicId() {
+    return TopicIds.toKafka(target.topicId());
+  }
+
+  boolean isReadCommitted() {
+    return target.isolation() == IsolationLevel.READ_COMMITTED;
+  }
+
+  Api api() {
+    return api;
+  }
+
+  long value() {
+    return value;
+  }
+
+  int maxBytes() {
+    return maxBytes;
+  }
+
+  CompletableFuture<Brokers.Listed> listed() {
+    return listed;
+  }
+
+  CompletableFuture<FetchedBatches> fetched() {
+    return fetched;
+  }
+
+  /** Fails the request if its deadline has passed, and returns whether it has ended. */
+  boolean expire(long nowMs) {
+    boolean done = listed.isDone() || fetched.isDone();
+    if (!done && nowMs >= deadlineMs) {
+      fail(problem);
+      return true;
+    }
+    return done;
+  }
+
+  boolean isDue(long nowMs) {
+    return nowMs >= notBeforeMs;
+  }
+
+  /** Sets the error to report if the deadline passes. */
+  void delayedBy(KafkaFault cause) {
+    problem = cause;
+  }
+
+  void retry(KafkaFault cause) {
+    long nowMs = BrokerClient.nowMs();
+    problem = cause;
+    notBeforeMs = nowMs + BACKOFF_MS;
+    retryUntilMs = Math.min(retryUntilMs, nowMs + RETRY_FOR_MS);
+    if (nowMs >= retryUntilMs) {
+      fail(cause);
+    }
+  }
+
+  void fail(KafkaFault cause) {
+    WhenceException failure = WhenceException.of(cause.reason(), cause.message());
+    listed.completeExceptionally(failure);
+    fetched.completeExceptionally(failure);
+  }
+}

@@ -1,0 +1,206 @@
+package io.whence.kafka.protocol.produce;
+
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.TopicIds;
+import io.whence.kafka.protocol.fetch.BrokerClient;
+import io.whence.model.ErrorReason;
+import io.whence.model.OffsetRange;
+import io.whence.model.WhenceException;
+import io.whence.record.RecordBatchBuilder;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partition's unacknowledged batches. Only the first is ever in flight, and it keeps its producer
+ * ID and sequence number while the broker may have it. Thread safety: confined to the I/O thread.
+ */
+final class PartitionQueue {
+  private static final long BACKOFF_MS = 100;
+  private static final KafkaFault TIMED_OUT =
+      new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "no broker responded in time");
+
+  private final PendingBatch.Target target;
+  private final Queue<PendingBatch> batches = new ArrayDeque<>();
+  private @Nullable Producer producer;
+
+  /** The last ID used. Its sequence numbers must never start again in this partition. */
+  private long usedProducerId = -1;
+
+  private int sequence;
+  private boolean inFlight;
+  private boolean mayBeWritten;
+  private long notBeforeMs;
+  private long acknowledgedMs;
+  private KafkaFault problem = TIMED_OUT;
+
+  record Producer(long id, short epoch) {}
+
+  PartitionQueue(PendingBatch.Target target) {
+    this.target = target;
+  }
+
+  TopicPartition partition() {
+    return new TopicPartition(target.partition().topic(), target.partition().partition());
+  }
+
+  Uuid topicId() {
+    return TopicIds.toKafka(target.topicId());
+  }
+
+  void add(PendingBatch batch) {
+    batches.add(batch);
+  }
+
+  boolean isEmpty() {
+    return batches.isEmpty();
+  }
+
+  boolean isIdleSince(long sinceMs) {
+    return isEmpty() && acknowledgedMs < sinceMs;
+  }
+
+  boolean isDue(long nowMs) {
+    return !isEmpty() && !inFlight && nowMs >= notBeforeMs;
+  }
+
+  /**
+   * Fails the batches that have waited since {@code cutoffMs} without the partition making
+   * progress.
+   */
+  void expire(long cutoffMs) {
+    while (!inFlight
+        && !isEmpty()
+        && Math.max(acknowledgedMs, batches.element().queuedMs()) < cutoffMs) {
+      fail(problem);
+    }
+  }
+
+  /** Adopts the session's newest producer ID if necessary. Returns false if a new one is needed. */
+  boolean ensureProducer(@Nullable Producer newest) {
+    if (producer == null && newest != null && newest.id() != usedProducerId) {
+      producer = newest;
+      usedProducerId = newest.id();
+      sequence = 0;
+    }
+    return producer != null;
+  }
+
+  /** Marks the first batch as in flight and returns it. */
+  MemoryRecords send() {
+    Producer current = Objects.requireNonNull(producer);
+    ByteBuffer bytes = batches.element().bytes();
+    RecordBatchBuilder.assignProducer(bytes, current.id(), current.epoch(), sequence);
+    inFlight = true;
+    return MemoryRecords.readableRecords(bytes.duplicate());
+  }
+
+  void responseLost(KafkaFault cause) {
+    inFlight = false;
+    mayBeWritten = true;
+    retry(cause);
+  }
+
+  void retry(KafkaFault cause) {
+    problem = cause;
+    notBeforeMs = BrokerClient.nowMs() + BACKOFF_MS;
+  }
+
+  void complete(PartitionProduceResponse response) {
+    inFlight = false;
+    Errors error = Errors.forCode(response.errorCode());
+    String text = "the broker returned " + error.name();
+    KafkaFault unavailable = new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, text);
+    switch (error) {
+      case NONE -> acknowledge(response.baseOffset());
+      case UNSUPPORTED_COMPRESSION_TYPE,
+          UNSUPPORTED_FOR_MESSAGE_FORMAT,
+          INVALID_TOPIC_EXCEPTION,
+          POLICY_VIOLATION ->
+          fail(new KafkaFault(ErrorReason.UNSUPPORTED, text));
+      case NOT_ENOUGH_REPLICAS, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION -> retry(unavailable);
+      case UNKNOWN_PRODUCER_ID, OUT_OF_ORDER_SEQUENCE_NUMBER -> {
+        producer = null;
+        if (mayBeWritten) {
+          fail(unavailable);
+        } else {
+          retry(unavailable);
+        }
+      }
+      case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE ->
+          fail(
+              new KafkaFault(
+                  ErrorReason.RECORD_TOO_LARGE,
+                  "the batch exceeds max.message.bytes or segment.bytes; split it, compress it, or raise that topic setting"),
+              "size_bytes",
+              batches.element().bytes().limit());
+      case INVALID_TIMESTAMP -> rejectRecord(ErrorReason.INVALID_TIMESTAMP, text, response);
+      case INVALID_RECORD -> rejectRecord(ErrorReason.INVALID_ARGUMENT, text, response);
+      case TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> fail(denied(error));
+      // Even NOT_LEADER_OR_FOLLOWER can follow the append, while the leader waits for its replicas.
+      default -> responseLost(unavailable);
+    }
+  }
+
+  static KafkaFault denied(Errors error) {
+    return new KafkaFault(
+        ErrorReason.NOT_AUTHORIZED,
+        "the broker returned " + error.name() + "; grant this server the WRITE ACL on the topic");
+  }
+
+  private void acknowledge(long baseOffset) {
+    PendingBatch batch = batches.remove();
+    sequence = (sequence + batch.recordCount()) & Integer.MAX_VALUE;
+    mayBeWritten = false;
+    problem = TIMED_OUT;
+    acknowledgedMs = BrokerClient.nowMs();
+    batch.result().complete(new OffsetRange(baseOffset, baseOffset + batch.recordCount()));
+  }
+
+  private void rejectRecord(ErrorReason reason, String text, PartitionProduceResponse response) {
+    if (response.recordErrors().isEmpty()) {
+      fail(new KafkaFault(reason, text));
+      return;
+    }
+    var first = response.recordErrors().get(0);
+    int index = first.batchIndex();
+    fail(
+        new KafkaFault(reason, "records[" + index + "]: " + first.batchIndexErrorMessage()),
+        "record_index",
+        index,
+        "timestamp_ms",
+        batches.element().timestampsMs().get(index));
+  }
+
+  void failAll(KafkaFault cause) {
+    mayBeWritten |= inFlight;
+    inFlight = false;
+    while (!isEmpty()) {
+      fail(cause);
+    }
+  }
+
+  private void fail(KafkaFault cause, Object... facts) {
+    PendingBatch batch = batches.remove();
+    if (mayBeWritten) {
+      // With the same ID, the broker could take the next batch for a retry of this one.
+      producer = null;
+      mayBeWritten = false;
+      batch.fail(
+          new KafkaFault(
+              ErrorReason.LEADER_UNAVAILABLE,
+              cause.message() + "; the batch may have been written, so check before retrying"),
+          WhenceException.OUTCOME,
+          WhenceException.UNKNOWN);
+    } else {
+      batch.fail(cause, facts);
+    }
+  }
+}

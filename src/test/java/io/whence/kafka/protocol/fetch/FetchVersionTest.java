@@ -1,0 +1,49 @@
+package io.whence.kafka.protocol.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.kafka.TopicIds;
+import io.whence.model.TopicId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.FetchSessionHandler;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.utils.internals.LogContext;
+import org.junit.jupiter.api.Test;
+
+class FetchVersionTest {
+  private static TopicId id(String topic, Uuid reported) {
+    return TopicIds.of(new TopicDescription(topic, false, List.of(), Set.of(), reported));
+  }
+
+  private static FetchRequest.Builder request(TopicId id) {
+    var session = new FetchSessionHandler(new LogContext(), 1).newBuilder();
+    session.add(
+        new TopicPartition("orders", 0),
+        new FetchRequest.PartitionData(TopicIds.toKafka(id), 0, -1, 1, Optional.empty()));
+    return FetchRequests.of(session.build(), 1, 0);
+  }
+
+  @Test
+  void topicWithId_negotiatesDownToVersion12() {
+    FetchRequest.Builder request = request(id("orders", Uuid.randomUuid()));
+
+    assertThat(request.oldestAllowedVersion()).isEqualTo((short) 12);
+    assertThat(request.latestAllowedVersion()).isEqualTo(ApiKeys.FETCH.latestVersion());
+  }
+
+  @Test
+  void topicWithoutId_hasItsOwnPlaceholderAndIsFetchedByName() {
+    TopicId id = id("orders", Uuid.ZERO_UUID);
+
+    assertThat(id)
+        .isEqualTo(id("orders", Uuid.ZERO_UUID))
+        .isNotEqualTo(id("clicks", Uuid.ZERO_UUID));
+    assertThat(request(id).latestAllowedVersion()).isEqualTo((short) 12);
+  }
+}
