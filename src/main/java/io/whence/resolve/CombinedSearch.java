@@ -58,7 +58,8 @@ final class CombinedSearch implements RecordSearch {
 
   @Override
   public void requireReadable(long startOffset, long endOffset, long fromMs) {
-    if (replica != null && endOffset > headEnd()) {
+    // An open transaction can hold the last stable offset inside the head, hiding the replica.
+    if (replica != null && Math.min(endOffset, bounds().endOffset()) > headEnd()) {
       replica.requireReadable(Math.max(startOffset, headEnd()), endOffset, fromMs);
     }
   }

@@ -233,7 +233,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     boolean isOld =
         !options.start().isEager() || topics.wasThereAtFirst(id, log.partition().partition());
     boolean hasLimit = options.limits().bytesPerSecond().isPresent();
-    return new FollowedPartition(
+    FollowedPartition partition = new FollowedPartition(
         name,
         id,
         log,
@@ -241,6 +241,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         options.timing().maxStaleness(),
         hasLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
         !hasLimit);
+    partition.compaction().restore();
+    return partition;
   }
 
   /**

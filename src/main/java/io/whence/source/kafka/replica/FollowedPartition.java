@@ -42,6 +42,7 @@ public final class FollowedPartition implements PartitionFeed {
   private final FollowedLog log;
   private final ResetOffsetLookup start;
   private final ReplicaState state;
+  private final CompactionStatus compaction;
 
   private final Map<CompletableFuture<Void>, LeaderOffset> awaitedEnds = new ConcurrentHashMap<>();
 
@@ -94,6 +95,7 @@ public final class FollowedPartition implements PartitionFeed {
     this.log = log;
     this.start = start;
     this.state = new ReplicaState(log.snapshot(), maxStaleness);
+    this.compaction = new CompactionStatus(log);
     log.publishTo(state::publish);
   }
 
@@ -140,6 +142,10 @@ public final class FollowedPartition implements PartitionFeed {
   /** Returns what its leader has told last; empty if it has told nothing since the start. */
   public Optional<FetchedBounds> bounds() {
     return Optional.ofNullable(state.bounds());
+  }
+
+  public CompactionStatus compaction() {
+    return compaction;
   }
 
   public Fetched fetchedSoFar() {

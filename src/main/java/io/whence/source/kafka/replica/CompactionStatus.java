@@ -1,0 +1,143 @@
+package io.whence.source.kafka.replica;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.whence.log.LogSnapshot;
+import io.whence.log.follower.BackfillLog;
+import io.whence.log.follower.FollowedLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tracks how far a replica may trail the log cleaner of its leader.
+ *
+ * <p>Invariant: the replica holds no record that the leader had already removed at the check time.
+ * Thread safety: thread-safe; {@link #ageMs} takes no lock and allocates nothing.
+ */
+public final class CompactionStatus {
+  /** The age of a replica that compaction does not affect. */
+  public static final long NOT_COMPACTED = -1;
+
+  /** The age of a replica with records from an earlier run that have not been checked since. */
+  public static final long UNCHECKED = Long.MAX_VALUE;
+
+  /** Stands in for the {@link System#nanoTime} of something that happened in an earlier run. */
+  public static final long BEFORE_STARTUP = Long.MIN_VALUE;
+
+  /** An empty file that makes the next run check the replica, whatever the policy is by then. */
+  private static final String MARKER = "compacted";
+
+  private final FollowedLog log;
+  private volatile boolean affected;
+  private volatile long checkedNanos;
+
+  @GuardedBy("this")
+  private boolean wasCompacted;
+
+  @GuardedBy("this")
+  private boolean hasMarker;
+
+  /** Call before the first fetch. */
+  public CompactionStatus(FollowedLog log) {
+    this.log = log;
+    LogSnapshot stored = log.snapshot();
+    checkedNanos =
+        stored.firstOffset() >= stored.highWatermark() ? System.nanoTime() : BEFORE_STARTUP;
+  }
+
+  /**
+   * Returns the milliseconds since the check time, {@link #NOT_COMPACTED} or {@link #UNCHECKED}.
+   * Read it before the snapshot that it describes, because a check may complete in between.
+   */
+  public long ageMs(long nowNanos) {
+    if (!affected) {
+      return NOT_COMPACTED;
+    }
+    long nanos = checkedNanos;
+    return nanos == BEFORE_STARTUP
+        ? UNCHECKED
+        : Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - nanos));
+  }
+
+  /** Reads whether the previous run left the replica with a check outstanding. */
+  public synchronized void restore() {
+    hasMarker = Files.exists(marker());
+    wasCompacted = hasMarker;
+    affected = hasMarker;
+  }
+
+  /** Returns whether the topic is compacted, or was and the final check is outstanding. */
+  public synchronized boolean needsChecks() {
+    return affected && wasCompacted;
+  }
+
+  /** Records that the topic's {@code cleanup.policy} includes {@code compact}. */
+  public synchronized void policyCompacts() throws IOException {
+    wasCompacted = true;
+    affected = true;
+    if (!hasMarker) {
+      Files.write(marker(), new byte[0]);
+      hasMarker = true;
+    }
+  }
+
+  /** Records that the policy excluded compaction at a time. A final check may still be needed. */
+  public synchronized void policyRetains(long nanos) {
+    if (!needsChecks()) {
+      checkedNanos = nanos;
+      affected = false;
+    }
+  }
+
+  /** Records that the policy has never been readable, so the topic may be compacted. */
+  public synchronized void policyUnknown() {
+    affected = true;
+  }
+
+  /**
+   * Records a successful check, unless a backfill has added records below the checked range.
+   *
+   * @param nanos a time before the check sent its first request
+   * @param firstOffset the replica's first offset before the check
+   * @return whether the check covers the whole replica
+   */
+  public synchronized boolean checked(long nanos, long firstOffset) {
+    if (log.firstOffset() < firstOffset) {
+      return false;
+    }
+    checkedNanos = nanos;
+    return true;
+  }
+
+  /** Like {@link #checked}, for the final check after compaction was disabled. */
+  public synchronized void checkedFinally(long nanos, long firstOffset) throws IOException {
+    if (checked(nanos, firstOffset)) {
+      Files.deleteIfExists(marker());
+      hasMarker = false;
+      affected = false;
+    }
+  }
+
+  /**
+   * Calls {@link FollowedLog#prepend}, after moving the check time back to the start of the
+   * backfill. The leader may have removed staged records since they were fetched.
+   *
+   * @param fetchedSinceNanos when the backfill began, or {@link #BEFORE_STARTUP}
+   */
+  public synchronized boolean prepend(BackfillLog older, long fetchedSinceNanos)
+      throws IOException {
+    if (checkedNanos != BEFORE_STARTUP
+        && (fetchedSinceNanos == BEFORE_STARTUP || fetchedSinceNanos - checkedNanos < 0)) {
+      checkedNanos = fetchedSinceNanos;
+      if (wasCompacted) {
+        policyCompacts(); // A final check has not covered these records.
+      }
+    }
+    return log.prepend(older);
+  }
+
+  private Path marker() {
+    return log.directory().resolve(MARKER);
+  }
+}
