@@ -10,6 +10,7 @@ import io.whence.cli.histogram.HistogramCommand;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.FailureHandler;
+import io.whence.cli.policy.PolicyCommand;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -49,6 +50,7 @@ import picocli.CommandLine.Spec;
       GroupsCommand.class,
       LagCommand.class,
       ResetCommand.class,
+      PolicyCommand.class,
       CompletionCommand.class,
       WarmUpCommand.class
     },

@@ -97,7 +97,8 @@ class LayersTest {
       cli.group: cli.options cli.csv
       cli.export: cli.options
       cli.histogram: cli.options cli.csv
-      cli: cli.export cli.group cli.histogram
+      cli.policy: cli.output auth
+      cli: cli.export cli.group cli.histogram cli.policy
       cli.demo: cli
       """;
 
@@ -128,7 +129,7 @@ class LayersTest {
           .that()
           .resideInAPackage("io.whence.cli..")
           .and()
-          .resideOutsideOfPackage("io.whence.cli.serverless")
+          .resideOutsideOfPackages("io.whence.cli.serverless", "io.whence.cli.policy")
           .should()
           .dependOnClassesThat()
           .haveNameMatching("io[.]whence[.](?!(cli|v1|time|text)[.]).*");

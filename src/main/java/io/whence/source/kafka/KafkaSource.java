@@ -233,14 +233,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     boolean isOld =
         !options.start().isEager() || topics.wasThereAtFirst(id, log.partition().partition());
     boolean hasLimit = options.limits().bytesPerSecond().isPresent();
-    FollowedPartition partition = new FollowedPartition(
-        name,
-        id,
-        log,
-        new ResetOffsetLookup(isOld ? configured : earliest, lanes),
-        options.timing().maxStaleness(),
-        hasLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
-        !hasLimit);
+    FollowedPartition partition =
+        new FollowedPartition(
+            name,
+            id,
+            log,
+            new ResetOffsetLookup(isOld ? configured : earliest, lanes),
+            options.timing().maxStaleness(),
+            hasLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
+            !hasLimit);
     partition.compaction().restore();
     return partition;
   }
