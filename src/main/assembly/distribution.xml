@@ -40,6 +40,18 @@
         <include>CHANGELOG.md</include>
         <include>docs/**</include>
         <include>proto/**</include>
+        <include>k8s/**</include>
+        <!-- The pages and examples that the manual links to. -->
+        <include>CONTRIBUTING.md</include>
+        <include>clients/*.md</include>
+        <include>clients/*/*.md</include>
+        <include>clients/check</include>
+        <include>clients/go/seek/main.go</include>
+        <include>clients/java/seek/src/**</include>
+        <include>clients/python/seek/seek.py</include>
+        <include>load-tests/*.md</include>
+        <include>load-tests/*/*.md</include>
+        <include>src/test/resources/*/README.md</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
