@@ -18,6 +18,18 @@ configMapGenerator:
   - name: whence-settings
     envs:
       - settings.env
+  # Kustomize runs components after your overlay's generators, so a value that a component merged into whence-settings
+  # would replace yours. Components put their values here instead, and whence-settings overrides them.
+  - name: whence-defaults
+  # Declared here so that your overlay can replace it. It is rendered only with components/access.
+  - name: whence-policy
+    files:
+      - policy.yaml
+    options:
+      # With a stable name, the pods reload the policy instead of restarting.
+      disableNameSuffixHash: true
+      annotations:
+        config.kubernetes.io/local-config: "true"
 images:
   - name: whence
     newName: whence

@@ -49,7 +49,10 @@ spec:
         - name: whence
           image: whence
           imagePullPolicy: IfNotPresent
+          # The last source of a variable wins.
           envFrom:
+            - configMapRef:
+                name: whence-defaults
             - configMapRef:
                 name: whence-settings
           env:

@@ -6,11 +6,13 @@ configMapGenerator:
     behavior: merge
     literals:
       - WHENCE_ACCESS_POLICY=/etc/whence/access/policy.yaml
-  - name: whence-policy
-    files:
-      - policy.yaml
-    options:
-      # With a stable name, the pods reload the policy instead of restarting.
-      disableNameSuffixHash: true
 patches:
   - path: stateful-set.yaml
+  # Renders the base's ConfigMap, or your replacement for it.
+  - patch: |-
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        name: whence-policy
+        annotations:
+          config.kubernetes.io/local-config: null

@@ -4,6 +4,10 @@ kind: Component
 configMapGenerator:
   - name: whence-settings
     behavior: merge
+    literals:
+      - WHENCE_GRPC_ALLOW_PLAINTEXT=false
+  - name: whence-defaults
+    behavior: merge
     envs:
       - settings.env
 patches:

@@ -4,7 +4,7 @@ kind: Component
 resources:
   - network-policy-tracing.yaml
 configMapGenerator:
-  - name: whence-settings
+  - name: whence-defaults
     behavior: merge
     envs:
       - settings.env

@@ -124,8 +124,7 @@ class PolicyParserTest {
     String example =
         Files.readString(Path.of("docs/security.md")).split("```yaml")[1].split("```")[0];
     Principal sre = new Principal("oidc:a", List.of("role:sre"), 0);
-    Policy component =
-        PolicyParser.parse(Files.readAllBytes(Path.of("k8s/components/access/policy.yaml")));
+    Policy base = PolicyParser.parse(Files.readAllBytes(Path.of("k8s/base/policy.yaml")));
 
     assertThat(
             PolicyParser.parse(example.getBytes(UTF_8))
@@ -133,6 +132,6 @@ class PolicyParserTest {
                 .grants()
                 .allowsAny(Permission.RESET))
         .isTrue();
-    assertThat(component.entitlements(sre, 0).grants().allowsAny(Permission.LOOKUP)).isFalse();
+    assertThat(base.entitlements(sre, 0).grants().allowsAny(Permission.LOOKUP)).isFalse();
   }
 }

@@ -21,6 +21,9 @@ enum Deployment {
   KAFKA_STACK("kafka", "monitoring", "prometheus-stack"),
   CLUSTER("cluster"),
   CLUSTER_ALL("cluster", "tls", "monitoring", "access"),
+  CLUSTER_CONSOLE("cluster", "console", "monitoring"),
+  // Listing the components that the console includes is harmless.
+  KAFKA_CONSOLE("kafka", "tls", "access", "console"),
   MESH("mesh"),
   MESH_MONITORING("mesh", "monitoring"),
   MESH_TRACING("mesh", "tracing", "access");

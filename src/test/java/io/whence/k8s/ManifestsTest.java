@@ -109,7 +109,7 @@ class ManifestsTest {
         "EMBEDDED_ALL | WHENCE_GRPC_TLS_KEY: /etc/whence/tls/tls.key | WHENCE_GRPC_TLS_KEY: /tmp/tls.key | lies on no volume",
         "EMBEDDED_ALL | path: /q/metrics | path: /metrics | ServiceMonitor: path",
         "EMBEDDED_ALL | path: /q/metrics\\n    port: http | path: /q/metrics\\n    port: grpc | finds each node 2 times",
-        "EMBEDDED_ALL | WHENCE_GRPC_TLS_CERTIFICATE: /etc/whence/tls/tls.crt | WHENCE_DATA: /etc/x | uplicate",
+        "EMBEDDED_ALL | WHENCE_GRPC_TLS_CERTIFICATE: /etc/whence/tls/tls.crt | WHENCE_GRPC_TLS_KEY: /etc/x | uplicate",
         "EMBEDDED_ALL | port: 4317 | port: 4318 | whence.traces.endpoint: otel-collector.monitoring:4317",
         "EMBEDDED_ALL | monitoring:4317 | monitoring:4318 | whence.traces.endpoint: otel-collector.monitoring:4318",
         "EMBEDDED_ALL | port: 53\\n      protocol: UDP | port: 54\\n      protocol: UDP | names",

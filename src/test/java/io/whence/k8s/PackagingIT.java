@@ -26,7 +26,8 @@ class PackagingIT {
 
   @Test
   void tarball_hasEveryFileThatItsDocumentsLinkTo() throws IOException {
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(Path.of("target"), "whence-*.tar.gz")) {
+    try (DirectoryStream<Path> found =
+        Files.newDirectoryStream(Path.of("target"), "whence-*.tar.gz")) {
       String tarball = found.iterator().next().toAbsolutePath().toString();
       Command.run(
           List.of("tar", "-xzf", tarball, "--strip-components=1", "--exclude=libexec"),
@@ -49,7 +50,8 @@ class PackagingIT {
   void imageCli_runsWithoutTheServersJvmOptions() throws IOException {
     Path app = Files.createDirectory(directory.resolve("app"));
     for (String name : List.of("app", "lib", "quarkus-run.jar")) {
-      Files.createSymbolicLink(app.resolve(name), Path.of("target/quarkus-app", name).toAbsolutePath());
+      Files.createSymbolicLink(
+          app.resolve(name), Path.of("target/quarkus-app", name).toAbsolutePath());
     }
     Files.copy(Path.of("src/main/dist/bin/whence"), app.resolve("launcher"));
     Path cli = Files.createDirectories(directory.resolve("usr/local/bin")).resolve("whence");

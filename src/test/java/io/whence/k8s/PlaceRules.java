@@ -22,7 +22,14 @@ final class PlaceRules {
 
   static void check(Rendered rendered, Problems problems) {
     WhenceConfig config = ServerSettings.of(rendered.settings());
-    Map<String, Integer> ports = Map.of("grpc", config.grpc().port(), "http", config.http().port());
+    Map<String, Integer> ports =
+        Map.of(
+            "grpc",
+            config.grpc().port(),
+            "http",
+            config.http().port(),
+            "https",
+            config.http().tlsPort());
     for (ContainerPort port : rendered.container().getPorts()) {
       problems.unless(
           port.getContainerPort().equals(ports.get(port.getName())),

@@ -2,11 +2,13 @@ package io.whence.k8s;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvFromSource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,14 +70,17 @@ record Rendered(List<HasMetadata> documents) {
     return containers.get(0);
   }
 
-  /** Returns the variables of the container that are settings of ours. */
+  /** Returns the container's variables from ConfigMaps. As in a pod, the last source wins. */
   Map<String, String> settings() {
-    return container().getEnvFrom().stream()
-        .map(from -> from.getConfigMapRef().getName())
-        .flatMap(name -> named(ConfigMap.class, name).stream())
-        .map(ConfigMap::getData)
-        .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no ConfigMap has the settings"));
+    Map<String, String> settings = new HashMap<>();
+    for (EnvFromSource source : container().getEnvFrom()) {
+      String name = source.getConfigMapRef().getName();
+      settings.putAll(
+          named(ConfigMap.class, name)
+              .orElseThrow(() -> new IllegalArgumentException("no ConfigMap is named " + name))
+              .getData());
+    }
+    return settings;
   }
 
   /** Returns a variable that the container has besides. */
