@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The complete, validated batches of one fetch. Thread safety: one thread at a time. */
 final class Chunk {
@@ -76,25 +77,43 @@ final class Chunk {
     return endOffset - startOffset;
   }
 
+  boolean covers(long offset) {
+    return startOffset <= offset && offset < endOffset;
+  }
+
+  int visibleBatchCount() {
+    return visiblePositions.size();
+  }
+
   /** Advances a scan whose position is in this chunk. */
   void feed(Scan scan, RecordCursor records, Cancellation cancellation) {
-    if (!scan.isPending() || scan.position() < startOffset || scan.position() >= endOffset) {
+    if (!scan.isPending() || !covers(scan.position())) {
       return;
     }
     for (int i = 0; i < visiblePositions.size() && scan.isPending(); i++) {
       if (batch.wrap(bytes, visiblePositions.get(i)).nextOffset() > scan.position()) {
         cancellation.check();
-        feedBatch(scan, records, cancellation);
+        decode(
+            i,
+            records,
+            cancellation,
+            record -> {
+              scan.accept(record);
+              return scan.isPending();
+            });
       }
     }
     scan.advanceTo(endOffset);
   }
 
-  private void feedBatch(Scan scan, RecordCursor records, Cancellation cancellation) {
+  /** Passes the records of one visible batch to a visitor, until it returns false. */
+  void decode(
+      int index, RecordCursor records, Cancellation cancellation, Predicate<RecordStamp> visitor) {
     try {
-      records.reset(batch, cancellation);
-      while (scan.isPending() && records.next()) {
-        scan.accept(
+      records.reset(batch.wrap(bytes, visiblePositions.get(index)), cancellation);
+      boolean more = true;
+      while (more && records.next()) {
+        more = visitor.test(
             new RecordStamp(
                 records.offset(),
                 records.timestampMs(),

@@ -34,10 +34,11 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a cluster is asked about the work of its log cleaner. What it does not tell is missing in
- * the answers. Each question has a time limit. Thread safety: thread-safe.
+ * The admin requests of compaction checks and the download forecast. Each has a timeout, and
+ * results omit whatever failed. Thread safety: thread-safe.
  */
 final class CleanerQueries {
   private final RenewedAdmin admin;
@@ -49,40 +50,37 @@ final class CleanerQueries {
   }
 
   /**
-   * Which topics are compacted.
+   * The cleanup policies of topics. A topic that the broker does not know is in neither map.
    *
-   * @param compacted those that are
-   * @param untold of which the cluster doesn't say whether they are, and why it doesn't
+   * @param compacts whether each topic is compacted
+   * @param failures why the policy of a topic could not be read
    */
-  record Policies(Set<String> compacted, Map<String, String> untold) {}
+  record Policies(Map<String, Boolean> compacts, Map<String, String> failures) {}
 
-  /** Asks which of some topics are compacted; one that is gone is not. */
   Policies policies(Collection<String> topics) throws InterruptedException {
     if (topics.isEmpty()) {
-      return new Policies(Set.of(), Map.of());
+      return new Policies(Map.of(), Map.of());
     }
-    Set<String> compacted = new HashSet<>();
-    Map<String, String> untold = new HashMap<>();
+    Map<String, Boolean> compacts = new HashMap<>();
+    Map<String, String> failures = new HashMap<>();
     List<ConfigResource> resources =
         topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic)).toList();
-    Map<ConfigResource, KafkaFuture<Config>> answers =
+    Map<ConfigResource, KafkaFuture<Config>> responses =
         admin
             .client()
             .describeConfigs(resources, new DescribeConfigsOptions().timeoutMs(limitMs))
             .values();
-    for (Map.Entry<ConfigResource, KafkaFuture<Config>> answer : answers.entrySet()) {
-      String topic = answer.getKey().name();
+    for (Map.Entry<ConfigResource, KafkaFuture<Config>> response : responses.entrySet()) {
+      String topic = response.getKey().name();
       try {
-        if (isCompacted(get(answer.getValue()))) {
-          compacted.add(topic);
-        }
+        compacts.put(topic, isCompacted(get(response.getValue())));
       } catch (ExecutionException | TimeoutException e) {
         if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-          untold.put(topic, KafkaText.of(e));
+          failures.put(topic, KafkaText.of(e));
         }
       }
     }
-    return new Policies(compacted, untold);
+    return new Policies(compacts, failures);
   }
 
   private static boolean isCompacted(Config config) {
@@ -92,39 +90,44 @@ final class CleanerQueries {
             .anyMatch(each -> each.strip().equals(TopicConfig.CLEANUP_POLICY_COMPACT));
   }
 
-  /**
-   * The copy of a partition that its leader has.
-   *
-   * @param leaderId the broker
-   * @param sizeBytes how large its files are
-   */
+  /** The size of a partition's log on its leader. */
   record LeaderSize(int leaderId, long sizeBytes) {}
 
-  /** Asks how large the copies of partitions are that their leaders have. */
+  /**
+   * The sizes that leaders reported.
+   *
+   * @param failure why a leader reported none; null if all responded
+   */
+  record Sizes(Map<TopicPartition, LeaderSize> known, @Nullable String failure) {}
+
   Map<TopicPartition, LeaderSize> sizes(Collection<TopicPartition> partitions)
       throws InterruptedException {
+    return describeSizes(partitions).known();
+  }
+
+  Sizes describeSizes(Collection<TopicPartition> partitions) throws InterruptedException {
     Map<TopicPartition, Integer> leaders = leaders(Set.copyOf(partitions));
     if (leaders.isEmpty()) {
-      return Map.of();
+      return new Sizes(Map.of(), null);
     }
     Map<TopicPartition, LeaderSize> sizes = new HashMap<>();
-    Map<Integer, KafkaFuture<Map<String, LogDirDescription>>> answers =
+    String failure = null;
+    Map<Integer, KafkaFuture<Map<String, LogDirDescription>>> responses =
         admin
             .client()
             .describeLogDirs(
                 new HashSet<>(leaders.values()), new DescribeLogDirsOptions().timeoutMs(limitMs))
             .descriptions();
-    for (Map.Entry<Integer, KafkaFuture<Map<String, LogDirDescription>>> answer :
-        answers.entrySet()) {
+    for (var response : responses.entrySet()) {
       try {
-        get(answer.getValue())
+        get(response.getValue())
             .values()
-            .forEach(disk -> addSizes(answer.getKey(), disk, leaders, sizes));
+            .forEach(disk -> addSizes(response.getKey(), disk, leaders, sizes));
       } catch (ExecutionException | TimeoutException e) {
-        // Not allowed, or away: its partitions are looked at as if something had been removed.
+        failure = KafkaText.of(e);
       }
     }
-    return sizes;
+    return new Sizes(sizes, failure);
   }
 
   private static void addSizes(
@@ -134,8 +137,8 @@ final class CleanerQueries {
       Map<TopicPartition, LeaderSize> sizes) {
     disk.replicaInfos()
         .forEach(
-            (kafkas, replica) -> {
-              TopicPartition partition = new TopicPartition(kafkas.topic(), kafkas.partition());
+            (name, replica) -> {
+              TopicPartition partition = new TopicPartition(name.topic(), name.partition());
               if (Objects.equals(leaders.get(partition), brokerId) && !replica.isFuture()) {
                 sizes.put(partition, new LeaderSize(brokerId, replica.size()));
               }
@@ -171,9 +174,9 @@ final class CleanerQueries {
   Map<TopicPartition, Integer> leaders(Set<TopicPartition> partitions) throws InterruptedException {
     Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     Map<TopicPartition, Integer> leaders = new HashMap<>();
-    for (KafkaFuture<TopicDescription> answer : describe(topics).values()) {
+    for (KafkaFuture<TopicDescription> response : describe(topics).values()) {
       try {
-        TopicDescription topic = get(answer);
+        TopicDescription topic = get(response);
         for (TopicPartitionInfo info : topic.partitions()) {
           TopicPartition partition = new TopicPartition(topic.name(), info.partition());
           if (info.leader() != null && partitions.contains(partition)) {
@@ -181,34 +184,34 @@ final class CleanerQueries {
           }
         }
       } catch (ExecutionException | TimeoutException e) {
-        // As if something had been removed.
+        // Callers treat the partitions of this topic as leaderless.
       }
     }
     return leaders;
   }
 
   /**
-   * Asks whether the topic of a name is still the one of an id; no, if there is none of the name.
+   * Returns whether a topic still exists with this ID.
    *
-   * @throws IOException if the cluster doesn't say
+   * @throws IOException if the request fails
    */
   boolean hasId(String topic, TopicId id) throws IOException, InterruptedException {
-    KafkaFuture<TopicDescription> answer =
-        Objects.requireNonNull(describe(Set.of(topic)).get(topic), "a topic that was asked for");
+    KafkaFuture<TopicDescription> response =
+        Objects.requireNonNull(describe(Set.of(topic)).get(topic), "a requested topic");
     try {
-      return TopicIds.of(get(answer)).equals(id);
+      return TopicIds.of(get(response)).equals(id);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof UnknownTopicOrPartitionException) {
         return false;
       }
-      throw new IOException(untold(topic, e), e);
+      throw new IOException(idFailure(topic, e), e);
     } catch (TimeoutException e) {
-      throw new IOException(untold(topic, e), e);
+      throw new IOException(idFailure(topic, e), e);
     }
   }
 
-  private static String untold(String topic, Exception why) {
-    return "cannot fetch the ID of topic '" + topic + "': " + KafkaText.of(why);
+  private static String idFailure(String topic, Exception cause) {
+    return "cannot fetch the ID of topic '" + topic + "': " + KafkaText.of(cause);
   }
 
   private Map<String, KafkaFuture<TopicDescription>> describe(Set<String> topics) {
@@ -223,6 +226,6 @@ final class CleanerQueries {
 
   private <T> T get(KafkaFuture<T> future)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return future.get(2L * limitMs, TimeUnit.MILLISECONDS); // The client ends it itself, before.
+    return future.get(2L * limitMs, TimeUnit.MILLISECONDS); // The admin client times out first.
   }
 }

@@ -6,20 +6,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How large a partition was at its leader, and how much of it was fetched: two of these show
- * whether the leader has removed anything between them. Thread safety: immutable.
+ * A partition's size on its leader and the bytes fetched from it. Two measurements show whether the
+ * leader removed anything between them. Thread safety: immutable.
  *
- * @param size the copy of the leader; empty if that is not told
- * @param fetched what had been fetched, before the size was asked for
- * @param endOffset where the log of the leader ended, after that; negative if that is not told
+ * @param size empty if the leader did not report it
+ * @param fetched read before the size was requested
+ * @param endOffset the leader's high watermark after the size was reported; negative if unknown
  */
 record CleaningMeasure(Optional<LeaderSize> size, Fetched fetched, long endOffset) {
   /**
-   * Returns whether nothing was removed since another measure. The files then grew by just what was
-   * fetched. What was written but not fetched would hide as much that was removed, so there must
-   * not be any now; what is not replicated yet is not told, but shows the next time.
+   * Returns whether the leader's log grew by exactly the bytes fetched since an earlier measurement.
+   * Unfetched records could hide a removal of the same size, so the replica must be at the leader's
+   * high watermark. Records above the high watermark can do the same, but only until the next check.
    *
-   * @param before the earlier one; null if there is none
+   * @param before null if there is no earlier measurement
    */
   boolean provesNothingRemovedSince(@Nullable CleaningMeasure before) {
     if (before == null || size.isEmpty() || before.size.isEmpty()) {

@@ -12,6 +12,7 @@ import io.whence.log.follower.FollowedEnds;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.replica.CompactionStatus;
 import io.whence.source.kafka.replica.FollowedPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,7 +28,8 @@ final class Backfill implements PartitionFeed {
   private final BackfillLog log;
   private final Bandwidth bandwidth;
   private final Runnable onEnd;
-  private final int cuts;
+  private final int truncations;
+  private final long fetchedSinceNanos;
 
   /**
    * Set only by a Fetch response, so that the leader has checked a resumed range for divergence.
@@ -42,11 +44,18 @@ final class Backfill implements PartitionFeed {
     this.log = log;
     this.bandwidth = bandwidth;
     this.onEnd = onEnd;
-    this.cuts = replica.cuts();
+    this.truncations = replica.cuts();
+    this.fetchedSinceNanos =
+        log.nextOffset() > log.startOffset() ? CompactionStatus.BEFORE_STARTUP : System.nanoTime();
   }
 
   BackfillLog log() {
     return log;
+  }
+
+  /** Adds the complete chunk to the replica; returns false if it no longer adjoins the replica. */
+  boolean prepend() throws IOException {
+    return replica.compaction().prepend(log, fetchedSinceNanos);
   }
 
   boolean isComplete() {
@@ -55,7 +64,7 @@ final class Backfill implements PartitionFeed {
 
   /** Returns whether a truncation or deletion has made the staged records unusable. */
   boolean isObsolete() {
-    return rejected || cuts != replica.cuts() || log.endOffset() != replica.log().firstOffset();
+    return rejected || truncations != replica.cuts() || log.endOffset() != replica.log().firstOffset();
   }
 
   Optional<String> problem() {

@@ -32,23 +32,23 @@ public final class Backfills {
 
   private final BackfillPlanner planner;
   private final Supplier<ReplicaFetcher> fetchers;
-  private final ReplicaFetchers lanes;
+  private final ReplicaFetchers replicaFetchers;
   private final Bandwidth bandwidth;
   private final Map<FollowedPartition, Backfill> running = new ConcurrentHashMap<>();
   private final Map<FollowedPartition, BackfillRange> ranges = new ConcurrentHashMap<>();
   private @Nullable ReplicaFetcher fetcher;
 
   /**
-   * {@code fetchers} starts the backfill fetcher on first use; {@code lanes} fetch the replicas.
+   * {@code fetchers} starts the backfill fetcher on first use; {@code replicaFetchers} fetch the replicas.
    */
   public Backfills(
       BackfillPlanner planner,
       Supplier<ReplicaFetcher> fetchers,
-      ReplicaFetchers lanes,
+      ReplicaFetchers replicaFetchers,
       Bandwidth bandwidth) {
     this.planner = planner;
     this.fetchers = fetchers;
-    this.lanes = lanes;
+    this.replicaFetchers = replicaFetchers;
     this.bandwidth = bandwidth;
   }
 
@@ -170,8 +170,8 @@ public final class Backfills {
       backfill.log().close();
       if (backfill.isComplete()
           && !backfill.isObsolete()
-          && partition.log().prepend(backfill.log())) {
-        lanes.reposition(partition); // An empty replica now has an epoch for divergence checks.
+          && backfill.prepend()) {
+        replicaFetchers.reposition(partition); // An empty replica now has an epoch for divergence checks.
       } else {
         ranges.remove(partition); // Starts again with small chunks, which outrun broker retention.
         planner.retryLater(partition, "the leader's log changed");

@@ -1,0 +1,42 @@
+package io.whence.remote;
+
+import io.whence.model.Cancellation;
+import io.whence.model.RecordStamp;
+import io.whence.record.RecordCursor;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+
+/**
+ * Looks up ascending offsets among the data records of one fetch, decoding one batch at a time.
+ * Thread safety: one thread at a time.
+ */
+public final class FetchedRecords {
+  private final Chunk chunk;
+  private final Queue<RecordStamp> decoded = new ArrayDeque<>();
+  private int nextBatch;
+
+  /** Fails with {@code DAMAGED_LOG} or {@code UNSUPPORTED_FORMAT} if no batch is readable. */
+  public FetchedRecords(FetchedBatches fetched) {
+    chunk = new Chunk(fetched);
+  }
+
+  /** Returns whether the fetch shows if a record exists at an offset. */
+  public boolean covers(long offset) {
+    return chunk.covers(offset);
+  }
+
+  /** Returns the record at a covered offset that is not below the previous one. */
+  public Optional<RecordStamp> at(long offset, RecordCursor cursor, Cancellation cancellation) {
+    while (true) {
+      RecordStamp next = decoded.peek();
+      if (next == null && nextBatch < chunk.visibleBatchCount()) {
+        chunk.decode(nextBatch++, cursor, cancellation, decoded::add);
+      } else if (next != null && next.offset() < offset) {
+        decoded.remove();
+      } else {
+        return Optional.ofNullable(next).filter(record -> record.offset() == offset);
+      }
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.whence.source.kafka;
+
+import io.whence.model.TopicId;
+import io.whence.source.kafka.CleanerQueries.Policies;
+import io.whence.source.kafka.replica.FollowedPartition;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+
+/**
+ * Polls the {@code cleanup.policy} of replicated topics and records it in each replica's compaction
+ * status. A topic keeps its last known policy while DescribeConfigs fails. Thread safety: one thread
+ * polls; any thread may read.
+ */
+final class CleaningPolicies {
+  private final CleanerQueries queries;
+  private final Duration interval;
+  private final Set<FollowedPartition> polled = new HashSet<>();
+  private final Map<TopicId, Boolean> compacts = new ConcurrentHashMap<>();
+
+  /** Why the policy of a topic could not be read. */
+  private final Map<String, String> failures = new ConcurrentSkipListMap<>();
+
+  private long fullPollNanos = System.nanoTime();
+
+  CleaningPolicies(CleanerQueries queries, Duration interval) {
+    this.queries = queries;
+    this.interval = interval;
+  }
+
+  /** Reads the policies of new replicas, and those of all replicas once per interval. */
+  void poll(List<FollowedPartition> replicas) throws InterruptedException {
+    long nowNanos = System.nanoTime();
+    if (nowNanos - fullPollNanos >= interval.toNanos()) {
+      fullPollNanos = nowNanos;
+      polled.clear();
+      failures.keySet().retainAll(names(replicas));
+      compacts
+          .keySet()
+          .retainAll(replicas.stream().map(FollowedPartition::topicId).collect(Collectors.toSet()));
+    }
+    List<FollowedPartition> due = replicas.stream().filter(r -> !polled.contains(r)).toList();
+    Policies policies = queries.policies(names(due));
+    failures.keySet().removeAll(policies.compacts().keySet());
+    failures.putAll(policies.failures());
+    FirstFailure failure = new FirstFailure();
+    due.forEach(replica -> failure.keep(() -> apply(policies, replica, nowNanos)));
+    try {
+      failure.throwIfAny();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Set<String> names(List<FollowedPartition> replicas) {
+    return replicas.stream().map(each -> each.partition().topic()).collect(Collectors.toSet());
+  }
+
+  private void apply(Policies policies, FollowedPartition replica, long requestNanos)
+      throws IOException {
+    String topic = replica.partition().topic();
+    Boolean current = policies.compacts().get(topic);
+    if (current != null) {
+      compacts.put(replica.topicId(), current);
+    } else if (!policies.failures().containsKey(topic)) {
+      return; // The topic was deleted, or is too new for that broker. The next poll retries.
+    }
+    polled.add(replica);
+    Boolean known = compacts.get(replica.topicId());
+    if (known == null) {
+      replica.compaction().policyUnknown();
+    } else if (known) {
+      replica.compaction().policyCompacts();
+    } else if (current != null) {
+      replica.compaction().policyRetains(requestNanos);
+    }
+  }
+
+  /** Returns whether the last known policy of a replica's topic excludes compaction. */
+  boolean excludesCompaction(FollowedPartition replica) {
+    return !compacts.getOrDefault(replica.topicId(), true);
+  }
+
+  List<String> warnings() {
+    return failures.entrySet().stream()
+        .map(
+            failure ->
+                "cannot read the cleanup.policy of topic '"
+                    + failure.getKey()
+                    + "', so lookups may return records removed by compaction: "
+                    + failure.getValue())
+        .toList();
+  }
+}

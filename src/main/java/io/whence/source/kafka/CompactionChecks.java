@@ -1,0 +1,299 @@
+package io.whence.source.kafka;
+
+import io.whence.model.Durations;
+import io.whence.model.IsolationLevel;
+import io.whence.model.Position;
+import io.whence.model.TopicPartition;
+import io.whence.source.kafka.CleanerQueries.LeaderSize;
+import io.whence.source.kafka.replica.Fetched;
+import io.whence.source.kafka.replica.FollowedPartition;
+import io.whence.source.kafka.replica.LeaderOffset;
+import io.whence.source.kafka.replica.Leaders;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks compacted replicas in rounds. A round measures all due partitions together, and rereads
+ * those whose size does not rule out a removal. Thread safety: one thread runs the rounds; any
+ * thread may read the warnings.
+ */
+final class CompactionChecks {
+  /** A busy partition whose size shows no removal is still reread at every twelfth check. */
+  private static final int MAX_DEFERRALS = 11;
+
+  /** Without sizes, the interval doubles this often while rereads find nothing. */
+  private static final int MAX_DOUBLINGS = 4;
+
+  /** The time allowed for fetching the records that were written during a measurement. */
+  private static final long IN_FLIGHT_MS = 200;
+
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
+  private static final long UNKNOWN_SIZE_FETCH_BYTES = 64 << 10;
+  private static final long UNKNOWN_END = -1;
+
+  private final Leaders leaders;
+  private final CleanerQueries queries;
+  private final CleaningPolicies policies;
+  private final CleaningReads reads;
+  private final Duration interval;
+  private final ObjLongConsumer<TopicPartition> onRemoved;
+  private final long originNanos = System.nanoTime();
+  private final Map<FollowedPartition, State> states = new ConcurrentHashMap<>();
+
+  /** Why DescribeLogDirs failed in the last round. */
+  private volatile @Nullable String sizeFailure;
+
+  private static final class State {
+    private long dueNanos = System.nanoTime();
+    private long firstOffset;
+    private long inFlightBytes;
+    private int deferrals;
+    private int doublings;
+    private boolean retrying;
+
+    /** Whether compaction was already disabled at the last successful check. */
+    private boolean disabled;
+
+    /** The measurement before the last successful check. */
+    private @Nullable CleaningMeasure before;
+
+    private volatile @Nullable String failure;
+  }
+
+  /** One partition in one round. */
+  private record Check(State state, CleaningMeasure measure, long inFlightBytes, long roundNanos) {
+    long expectedBytes() {
+      return measure.size().map(LeaderSize::sizeBytes).orElse(UNKNOWN_SIZE_FETCH_BYTES);
+    }
+  }
+
+  CompactionChecks(
+      Leaders leaders,
+      CleanerQueries queries,
+      CleaningPolicies policies,
+      CleaningReads reads,
+      Duration interval,
+      ObjLongConsumer<TopicPartition> onRemoved) {
+    this.leaders = leaders;
+    this.queries = queries;
+    this.policies = policies;
+    this.reads = reads;
+    this.interval = interval;
+    this.onRemoved = onRemoved;
+  }
+
+  /** Checks the replicas that are due. */
+  void run(List<FollowedPartition> replicas) throws InterruptedException {
+    List<FollowedPartition> due = due(replicas);
+    if (due.isEmpty()) {
+      return;
+    }
+    Map<FollowedPartition, Check> checks = measure(due);
+    Map<FollowedPartition, Long> offsetCounts = new HashMap<>();
+    checks.forEach(
+        (replica, check) -> {
+          if (!settleBySize(replica, check)) {
+            offsetCounts.put(replica, replica.log().snapshot().highWatermark() - check.state().firstOffset);
+          }
+        });
+    // Smallest first, so that one large partition does not delay all others.
+    Queue<FollowedPartition> queue =
+        new ArrayDeque<>(
+            offsetCounts.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .toList());
+    while (!queue.isEmpty()) {
+      for (CleaningPass pass : reads.begin(queue, each -> of(checks, each).expectedBytes())) {
+        reads.cancellation().check();
+        reread(pass, of(checks, pass.replica()));
+      }
+    }
+  }
+
+  private static <V> V of(Map<FollowedPartition, V> values, FollowedPartition replica) {
+    return Objects.requireNonNull(values.get(replica), "a replica in this round");
+  }
+
+  private List<FollowedPartition> due(List<FollowedPartition> replicas) {
+    List<FollowedPartition> compacted =
+        replicas.stream().filter(replica -> replica.compaction().needsChecks()).toList();
+    states.keySet().retainAll(new HashSet<>(compacted));
+    List<FollowedPartition> due = new ArrayList<>();
+    for (FollowedPartition replica : compacted) {
+      State state = states.computeIfAbsent(replica, unused -> new State());
+      // A partition without a leader would hold up the requests for all others.
+      if (replica.isCaughtUp()
+          && replica.fault().isEmpty()
+          && System.nanoTime() - state.dueNanos >= 0) {
+        due.add(replica);
+      }
+    }
+    return due;
+  }
+
+  private Map<FollowedPartition, Check> measure(List<FollowedPartition> due)
+      throws InterruptedException {
+    long roundNanos = System.nanoTime();
+    Map<FollowedPartition, Fetched> fetched = new HashMap<>();
+    Map<TopicPartition, Position> ends = new HashMap<>();
+    for (FollowedPartition replica : due) {
+      of(states, replica).dueNanos = nextRound(roundNanos);
+      fetched.put(replica, replica.fetchedSoFar());
+      ends.put(replica.partition(), new Position.Latest());
+    }
+    CleanerQueries.Sizes sizes = queries.describeSizes(ends.keySet());
+    sizeFailure = sizes.failure();
+    var responses = leaders.ask(ends, IsolationLevel.READ_UNCOMMITTED, reads.timeout());
+    Map<FollowedPartition, CleaningMeasure> measures = new HashMap<>();
+    for (FollowedPartition replica : due) {
+      measures.put(
+          replica,
+          new CleaningMeasure(
+              Optional.ofNullable(sizes.known().get(replica.partition())),
+              of(fetched, replica),
+              await(Objects.requireNonNull(responses.get(replica.partition())))));
+    }
+    boolean busy = measures.values().stream().anyMatch(CleaningMeasure::isBusy);
+    reads.sleep(busy ? IN_FLIGHT_MS : 0);
+    Map<FollowedPartition, Check> checks = new HashMap<>();
+    measures.forEach(
+        (replica, measure) -> {
+          long inFlight = busy ? replica.fetchedSoFar().bytes() - measure.fetched().bytes() : 0;
+          checks.put(replica, new Check(of(states, replica), measure, inFlight, roundNanos));
+        });
+    return checks;
+  }
+
+  /** Rounds fall on multiples of the interval, so that all partitions share their requests. */
+  private long nextRound(long afterNanos) {
+    long step = interval.toNanos();
+    return originNanos + ((afterNanos - originNanos) / step + 1) * step;
+  }
+
+  private long await(CompletableFuture<LeaderOffset> end) throws InterruptedException {
+    try {
+      return end.get(reads.timeout().toMillis(), TimeUnit.MILLISECONDS).offset();
+    } catch (ExecutionException | TimeoutException e) {
+      return UNKNOWN_END;
+    }
+  }
+
+  /** Returns whether the partition's size makes a reread unnecessary in this round. */
+  private boolean settleBySize(FollowedPartition replica, Check check) {
+    State state = check.state();
+    long firstOffset = replica.log().firstOffset();
+    if (firstOffset < state.firstOffset) {
+      state.before = null; // Backfilled records may predate a compaction that the last pass saw.
+    }
+    state.firstOffset = firstOffset;
+    if (state.deferrals < MAX_DEFERRALS
+        && check.measure().suggestsNothingRemovedSince(state.before, state.inFlightBytes)) {
+      state.deferrals++; // This is no proof, so the check time stays.
+      return true;
+    }
+    if (!check.measure().provesNothingRemovedSince(state.before)) {
+      return false;
+    }
+    succeeded(replica, check, check.roundNanos(), firstOffset);
+    return true;
+  }
+
+  private void reread(CleaningPass pass, Check check) {
+    FollowedPartition replica = pass.replica();
+    State state = check.state();
+    OptionalLong removed;
+    try {
+      removed = replica.log().keepOnly(pass);
+    } catch (IOException | RuntimeException e) {
+      reads.cancellation().check();
+      state.failure = String.valueOf(e.getMessage());
+      removed = OptionalLong.empty();
+    }
+    if (removed.isEmpty()) {
+      retry(state);
+      return;
+    }
+    if (removed.getAsLong() > 0) {
+      onRemoved.accept(replica.partition(), removed.getAsLong());
+    }
+    boolean backOff = removed.getAsLong() == 0 && check.measure().size().isEmpty();
+    state.doublings = backOff ? Math.min(state.doublings + 1, MAX_DOUBLINGS) : 0;
+    state.dueNanos += ((1L << state.doublings) - 1) * interval.toNanos();
+    state.firstOffset = pass.firstOffset();
+    succeeded(replica, check, pass.startNanos(), pass.firstOffset());
+  }
+
+  /** Retries early only once, because a failure near the end of a pass wastes its download. */
+  private static void retry(State state) {
+    long earlyNanos = System.nanoTime() + FIRST_RETRY.toNanos();
+    if (!state.retrying && earlyNanos - state.dueNanos < 0) {
+      state.dueNanos = earlyNanos;
+    }
+    state.retrying = true;
+    state.before = null;
+  }
+
+  private void succeeded(FollowedPartition replica, Check check, long nanos, long firstOffset) {
+    State state = check.state();
+    state.before = check.measure();
+    state.inFlightBytes = check.inFlightBytes();
+    state.deferrals = 0;
+    state.retrying = false;
+    state.failure = null;
+    // The leader may still have been cleaning at the first check after the policy changed.
+    boolean wasDisabled = state.disabled;
+    state.disabled = policies.excludesCompaction(replica);
+    try {
+      if (wasDisabled && state.disabled) {
+        replica.compaction().checkedFinally(nanos, firstOffset);
+      } else if (!replica.compaction().checked(nanos, firstOffset)) {
+        retry(state);
+      }
+    } catch (IOException e) {
+      state.failure = e.toString();
+    }
+  }
+
+  List<String> warnings() {
+    List<String> all = new ArrayList<>();
+    String noSizes = sizeFailure;
+    if (noSizes != null && !states.isEmpty()) {
+      all.add(
+          "DescribeLogDirs failed, so every compaction check downloads the compacted partitions"
+              + " again. While nothing is removed, checks back off to one every "
+              + Durations.format(interval.multipliedBy(1L << MAX_DOUBLINGS))
+              + ". Grant Describe on the cluster, raise compaction-check or exclude those topics."
+              + " Cause: "
+              + noSizes);
+    }
+    states.forEach(
+        (replica, state) -> {
+          String failure = state.failure;
+          if (failure != null) {
+            all.add(
+                replica.partition()
+                    + ": lookups may return records removed by compaction: "
+                    + failure);
+          }
+        });
+    return all;
+  }
+}

@@ -1,0 +1,23 @@
+package io.whence.source.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.kafka.Bandwidth;
+import org.junit.jupiter.api.Test;
+
+class CleaningReadsTest {
+  private final Bandwidth bandwidth = new Bandwidth(1_000, () -> 0);
+
+  @Test
+  void idleBandwidth_isFullyAvailableToChecks() {
+    assertThat(CleaningReads.charge(bandwidth, 100)).isEqualTo(100);
+  }
+
+  @Test
+  void queuedBackfills_leaveChecksHalfTheRate_andAbsorbTheirBytes() {
+    assertThat(bandwidth.charge(30_000)).isEqualTo(30_000);
+
+    assertThat(CleaningReads.charge(bandwidth, 100)).isEqualTo(200);
+    assertThat(bandwidth.charge(1_000)).isEqualTo(31_100);
+  }
+}
