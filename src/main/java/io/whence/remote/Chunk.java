@@ -113,12 +113,13 @@ final class Chunk {
       records.reset(batch.wrap(bytes, visiblePositions.get(index)), cancellation);
       boolean more = true;
       while (more && records.next()) {
-        more = visitor.test(
-            new RecordStamp(
-                records.offset(),
-                records.timestampMs(),
-                batch.timestampType(),
-                batch.partitionLeaderEpoch()));
+        more =
+            visitor.test(
+                new RecordStamp(
+                    records.offset(),
+                    records.timestampMs(),
+                    batch.timestampType(),
+                    batch.partitionLeaderEpoch()));
       }
     } catch (InvalidBatchException e) {
       throw WhenceException.of(

@@ -82,6 +82,7 @@ public final class ViewOracle {
     check(new Position.MaxTimestamp());
     check(new Position.Earliest());
     check(new Position.AtOrAfter(Long.MAX_VALUE));
+    checkOffset(oracle.bounds(isolation).endOffset());
     for (int i = 0; i < rounds; i++) {
       check(new Position.AtOrAfter(time()));
       check(new Position.AtOrBefore(time()));
@@ -133,6 +134,10 @@ public final class ViewOracle {
             partial -> {
               WindowResolution expected = without(partial.gap()).resolveWindow(window, isolation);
               assertThat(partial.value().range()).isEqualTo(expected.range());
+              if (!hasLateRecord(partial.gap(), window.toMs())) {
+                WindowResolution full = oracle.resolveWindow(window, isolation);
+                assertThat(partial.value().outcome()).as("%s", window).isEqualTo(full.outcome());
+              }
               assertThat(partial.value().recordCount())
                   .isEqualTo(partial.gap().countsUnknown() ? 0 : expected.recordCount());
             });
@@ -142,6 +147,14 @@ public final class ViewOracle {
     } else {
       assertThat(found.range()).isEqualTo(expected.range());
     }
+  }
+
+  /** Returns whether an unsearched record precedes a time, which voids a bounded result. */
+  private boolean hasLateRecord(Bounded.Gap gap, long endMs) {
+    return gap.unsearched() != null
+        && oracle.visible(isolation).stream()
+            .filter(r -> gap.unsearched().intersects(r.offset(), r.offset() + 1))
+            .anyMatch(r -> r.isTimed() && r.timestampMs() < endMs);
   }
 
   /** Returns the oracle of the log without its unsearched records. */
@@ -189,6 +202,8 @@ public final class ViewOracle {
   private void checkOffset(long offset) {
     OffsetResolution found = run(ScanLimits.DEFAULT, log -> log.offset(new LogResolver(), offset));
     assertThat(BruteForce.comparable(found)).isEqualTo(oracle.resolveOffset(offset, isolation));
+    assertThat(run(ScanLimits.DEFAULT, log -> log.recordAt(offset)).orElse(null))
+        .isEqualTo(oracle.resolveOffset(offset, isolation).record());
     UnreadRecords unread = run(ScanLimits.DEFAULT, log -> log.unread(offset));
     assertThat(unread).isEqualTo(oracle.unread(offset, isolation));
     long to = any().offset();
@@ -198,6 +213,6 @@ public final class ViewOracle {
             oracle.visible(isolation).stream()
                 .filter(r -> r.offset() >= offset && r.offset() < to)
                 .count());
-    exact += 3;
+    exact += 4;
   }
 }

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 record CleaningMeasure(Optional<LeaderSize> size, Fetched fetched, long endOffset) {
   /**
-   * Returns whether the leader's log grew by exactly the bytes fetched since an earlier measurement.
-   * Unfetched records could hide a removal of the same size, so the replica must be at the leader's
-   * high watermark. Records above the high watermark can do the same, but only until the next check.
+   * Returns whether the leader's log grew by exactly the bytes fetched since an earlier
+   * measurement. Unfetched records could hide a removal of the same size, so the replica must be at
+   * the leader's high watermark. Records above the high watermark can do the same, but only until
+   * the next check.
    *
    * @param before null if there is no earlier measurement
    */

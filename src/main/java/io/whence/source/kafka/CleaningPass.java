@@ -90,7 +90,10 @@ final class CleaningPass implements LeaderRecords {
       if (System.nanoTime() - sinceNanos > reads.timeout().toNanos()) {
         throw replica.failure(
             ErrorReason.LEADER_UNAVAILABLE,
-            "fetch from offset " + offset + " timed out after " + Durations.format(reads.timeout()));
+            "fetch from offset "
+                + offset
+                + " timed out after "
+                + Durations.format(reads.timeout()));
       }
       reads.sleep(EMPTY_FETCH_BACKOFF_MS);
     }

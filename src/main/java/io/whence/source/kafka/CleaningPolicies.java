@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * Polls the {@code cleanup.policy} of replicated topics and records it in each replica's compaction
- * status. A topic keeps its last known policy while DescribeConfigs fails. Thread safety: one thread
- * polls; any thread may read.
+ * status. A topic keeps its last known policy while DescribeConfigs fails. Thread safety: one
+ * thread polls; any thread may read.
  */
 final class CleaningPolicies {
   private final CleanerQueries queries;

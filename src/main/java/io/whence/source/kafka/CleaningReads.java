@@ -134,7 +134,9 @@ final class CleaningReads {
     sleep(TimeUnit.NANOSECONDS.toMillis(resumeNanos - System.nanoTime()));
   }
 
-  /** Returns whether all fetches so far came from the replica's topic. Before 3.1, they use names. */
+  /**
+   * Returns whether all fetches so far came from the replica's topic. Before 3.1, they use names.
+   */
   boolean isSameTopic(FollowedPartition replica) throws IOException {
     try {
       if (!verified.contains(replica.topicId())

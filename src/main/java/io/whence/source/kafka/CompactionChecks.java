@@ -110,7 +110,8 @@ final class CompactionChecks {
     checks.forEach(
         (replica, check) -> {
           if (!settleBySize(replica, check)) {
-            offsetCounts.put(replica, replica.log().snapshot().highWatermark() - check.state().firstOffset);
+            offsetCounts.put(
+                replica, replica.log().snapshot().highWatermark() - check.state().firstOffset);
           }
         });
     // Smallest first, so that one large partition does not delay all others.

@@ -61,8 +61,14 @@ final class Compactions implements AutoCloseable {
     Duration tick = min(interval, TICK);
     this.threads =
         List.of(
-            options.resources().threads().newThread(() -> repeat(tick, () -> policies.poll(replicas.get()))),
-            options.resources().threads().newThread(() -> repeat(tick, () -> checks.run(replicas.get()))));
+            options
+                .resources()
+                .threads()
+                .newThread(() -> repeat(tick, () -> policies.poll(replicas.get()))),
+            options
+                .resources()
+                .threads()
+                .newThread(() -> repeat(tick, () -> checks.run(replicas.get()))));
   }
 
   private static Duration min(Duration one, Duration other) {

@@ -215,12 +215,15 @@ class CompactionChecksIT {
         .ignoreExceptions() // The cleaner replaces files while they are read.
         .until(
             () ->
-                BrokerComparison.oracle(broker, admin, new TopicPartition(topic, 0)).records().size()
+                BrokerComparison.oracle(broker, admin, new TopicPartition(topic, 0))
+                        .records()
+                        .size()
                     == KEYS + 1);
   }
 
   private void setPolicy(String policy) throws Exception {
-    var change = new AlterConfigOp(new ConfigEntry("cleanup.policy", policy), AlterConfigOp.OpType.SET);
+    var change =
+        new AlterConfigOp(new ConfigEntry("cleanup.policy", policy), AlterConfigOp.OpType.SET);
     admin
         .incrementalAlterConfigs(
             Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
@@ -228,7 +231,8 @@ class CompactionChecksIT {
         .get();
   }
 
-  private static void deny(AclOperation operation, ResourceType type, String name) throws Exception {
+  private static void deny(AclOperation operation, ResourceType type, String name)
+      throws Exception {
     ResourcePattern resource = new ResourcePattern(type, name, PatternType.LITERAL);
     var allow = new AccessControlEntry("User:*", "*", AclOperation.ALL, AclPermissionType.ALLOW);
     var deny = new AccessControlEntry("User:*", "*", operation, AclPermissionType.DENY);
@@ -288,7 +292,12 @@ class CompactionChecksIT {
   private int count(int partition) {
     return rig.source()
         .snapshot(new TopicPartition(topic, partition))
-        .read(0, Integer.MAX_VALUE, Long.MAX_VALUE, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE)
+        .read(
+            0,
+            Integer.MAX_VALUE,
+            Long.MAX_VALUE,
+            IsolationLevel.READ_UNCOMMITTED,
+            Cancellation.NONE)
         .size();
   }
 }

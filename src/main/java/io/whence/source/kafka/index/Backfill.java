@@ -64,7 +64,9 @@ final class Backfill implements PartitionFeed {
 
   /** Returns whether a truncation or deletion has made the staged records unusable. */
   boolean isObsolete() {
-    return rejected || truncations != replica.cuts() || log.endOffset() != replica.log().firstOffset();
+    return rejected
+        || truncations != replica.cuts()
+        || log.endOffset() != replica.log().firstOffset();
   }
 
   Optional<String> problem() {

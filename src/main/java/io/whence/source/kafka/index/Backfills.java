@@ -39,7 +39,8 @@ public final class Backfills {
   private @Nullable ReplicaFetcher fetcher;
 
   /**
-   * {@code fetchers} starts the backfill fetcher on first use; {@code replicaFetchers} fetch the replicas.
+   * {@code fetchers} starts the backfill fetcher on first use; {@code replicaFetchers} fetch the
+   * replicas.
    */
   public Backfills(
       BackfillPlanner planner,
@@ -168,10 +169,9 @@ public final class Backfills {
     fetcher().unfollow(backfill).toCompletableFuture().join();
     try {
       backfill.log().close();
-      if (backfill.isComplete()
-          && !backfill.isObsolete()
-          && backfill.prepend()) {
-        replicaFetchers.reposition(partition); // An empty replica now has an epoch for divergence checks.
+      if (backfill.isComplete() && !backfill.isObsolete() && backfill.prepend()) {
+        replicaFetchers.reposition(
+            partition); // An empty replica now has an epoch for divergence checks.
       } else {
         ranges.remove(partition); // Starts again with small chunks, which outrun broker retention.
         planner.retryLater(partition, "the leader's log changed");
