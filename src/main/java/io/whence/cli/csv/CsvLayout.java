@@ -27,7 +27,9 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
     TOPIC("topic(name)?"),
     PARTITION("partition(id|no|number)?"),
     OFFSET("(new|next|current|committed|planned|target|start)?offset"),
-    IGNORED(".*");
+    IGNORED(".*"),
+    /** Recognized only in a reset plan, so it follows the catch-all. */
+    OUTCOME("outcome");
 
     private final Pattern names;
 
@@ -35,8 +37,12 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
       this.names = Pattern.compile(names);
     }
 
+    static String normalize(String text) {
+      return text.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+    }
+
     static Field of(String header) {
-      String name = header.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+      String name = normalize(header);
       return Stream.of(values())
           .filter(field -> field.names.matcher(name).matches())
           .findFirst()
@@ -70,10 +76,39 @@ record CsvLayout(char delimiter, List<Field> fields, boolean hasHeader) {
             .allMatch(NUMERIC.asMatchPredicate())) {
       return Optional.of(positional(delimiter, count));
     }
-    List<Field> fields = cells.stream().map(Field::of).toList();
+    List<Field> fields = fields(cells);
     return fields.containsAll(List.of(Field.TOPIC, Field.PARTITION, Field.OFFSET))
         ? Optional.of(new CsvLayout(delimiter, fields, true))
         : Optional.empty();
+  }
+
+  /** The CSV output of a reset plan has its offsets in offset_after. */
+  private static List<Field> fields(List<String> names) {
+    List<Field> fields = new ArrayList<>(names.stream().map(Field::of).toList());
+    List<String> plain = names.stream().map(Field::normalize).toList();
+    int after = plain.indexOf("offsetafter");
+    int outcome = plain.indexOf("outcome");
+    if (!fields.contains(Field.OFFSET) && after >= 0 && outcome >= 0) {
+      fields.set(after, Field.OFFSET);
+      fields.set(outcome, Field.OUTCOME);
+    }
+    return fields;
+  }
+
+  /** Returns a plan row's outcome in lower case. Rows of other files are moves. */
+  String outcome(CsvLine line) {
+    int index = fields.indexOf(Field.OUTCOME);
+    if (index < 0) {
+      return "move";
+    }
+    List<String> cells = line.cells(delimiter);
+    String outcome = index < cells.size() ? Field.normalize(cells.get(index)) : "";
+    if (!List.of("move", "unchanged", "fallback", "skip").contains(outcome)) {
+      throw line.invalid(
+          index,
+          "the outcome is not move, unchanged, fallback or skip; remove the row or plan again");
+    }
+    return outcome;
   }
 
   /** Explains why a line is neither a header nor a data row. */

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  *
  * @param hasGroups whether the lines name their group
  * @param rows the lines
- * @param fallbacks the partitions that Kafka's export warned about, as {@code topic:partition}
+ * @param fallbacks the partitions that Kafka's export warned about, as {@code topic:partition}, and
+ *     the fallback rows of a saved plan, as {@code topic:partition:group}
  */
 public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallbacks) {
   private static final int MAX_MEBIBYTES = 8;
@@ -80,6 +81,12 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
   /** Returns whether Kafka's export substituted the log end offset in this partition. */
   public boolean isFallback(String topic, int partition) {
     return fallbacks.contains(topic + ":" + partition);
+  }
+
+  /** Returns whether a saved plan, with or without a group column, has a fallback offset here. */
+  public boolean isPlannedFallback(String group, String topic, int partition) {
+    String key = topic + ":" + partition + ":";
+    return fallbacks.contains(key + group) || fallbacks.contains(key);
   }
 
   /** Takes what can be used as it is; says on standard error what is left out, and why. */

@@ -125,7 +125,15 @@ final class OffsetsCsvReader {
     if (rows.size() == MAX_ROWS) {
       throw line.invalid(0, "the file exceeds the limit of " + MAX_ROWS + " rows; split it");
     }
+    String outcome = columns.outcome(line);
+    if (outcome.equals("skip")) {
+      warnings.accept(line.location() + ": skipped a row that the plan skips");
+      return;
+    }
     Row row = columns.row(line);
+    if (outcome.equals("fallback")) {
+      fallbacks.add(row.topic() + ":" + row.partition() + ":" + row.group());
+    }
     Integer first =
         firstLines.put(new Row(row.group(), row.topic(), row.partition(), 0), line.number());
     if (first != null) {

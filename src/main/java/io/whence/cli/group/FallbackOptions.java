@@ -176,8 +176,9 @@ final class FallbackOptions {
                         || scope.getPartitionsList().contains(partition)));
   }
 
-  /** Returns whether to plan a row that Kafka's export marked as a fallback. */
-  boolean keeps(OffsetsCsv.Row row, boolean preview, boolean mayPrompt, OutputOptions output) {
+  /** Returns whether to plan a row that its file marks as a fallback. */
+  boolean keeps(
+      OffsetsCsv.Row row, String reason, boolean preview, boolean mayPrompt, OutputOptions output) {
     if (rest.accept || isNamed(row.topic(), row.partition())) {
       return true;
     }
@@ -189,7 +190,7 @@ final class FallbackOptions {
             + " partition "
             + row.partition()
             + ": "
-            + ResetFile.FALLBACK_REASON;
+            + reason;
     if (rest.leaveOut) {
       output.warn("skipped " + problem);
       return false;

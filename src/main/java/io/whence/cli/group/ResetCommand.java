@@ -228,7 +228,9 @@ public final class ResetCommand implements Callable<Integer> {
       boolean unattended = mode.apply || export;
       boolean preview = !unattended && (mode.dryRun || !output.isTable() || !Consent.canAsk());
       return file.get()
-          .requests(base.build(), row -> fallbacks.keeps(row, preview, !unattended, output));
+          .requests(
+              base.build(),
+              (row, reason) -> fallbacks.keeps(row, reason, preview, !unattended, output));
     }
     List<String> arguments =
         Objects.requireNonNull(spec).commandLine().getParseResult().expandedArgs();

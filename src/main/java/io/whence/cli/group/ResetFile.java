@@ -14,12 +14,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /** The rows of {@code --from-file} that a reset uses, each with its group. Immutable. */
 record ResetFile(OffsetsCsv csv) {
-  static final String FALLBACK_REASON =
-      "Kafka's export found no matching record and substituted the log end offset";
 
   /** Selects the rows of the given groups. An empty list selects all. */
   static ResetFile read(String file, List<String> groups, OutputOptions output) {
@@ -60,10 +59,12 @@ record ResetFile(OffsetsCsv csv) {
    * Returns one request per group, in file order. The server sees the file's fallbacks as ordinary
    * offsets, so {@code keepFallback} must decide on them before planning.
    */
-  List<PlanResetRequest> requests(PlanResetRequest base, Predicate<Row> keepFallback) {
+  List<PlanResetRequest> requests(PlanResetRequest base, BiPredicate<Row, String> keepFallback) {
     Map<String, PlanResetRequest.Builder> requests = new LinkedHashMap<>();
     for (Row row : csv.rows()) {
-      if (!csv.isFallback(row.topic(), row.partition()) || keepFallback.test(row)) {
+      if (fallbackReason(row.group(), row.topic(), row.partition())
+          .map(reason -> keepFallback.test(row, reason))
+          .orElse(true)) {
         requests
             .computeIfAbsent(row.group(), group -> base.toBuilder().setGroup(group))
             .getTargetBuilder()
@@ -85,10 +86,22 @@ record ResetFile(OffsetsCsv csv) {
       boolean planned =
           reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_MOVE
               || reset.getOutcome() == PlanOutcome.PLAN_OUTCOME_UNCHANGED;
-      if (planned && csv.isFallback(reset.getTopic(), reset.getPartition())) {
-        reset.setOutcome(PlanOutcome.PLAN_OUTCOME_FALLBACK).setReason(FALLBACK_REASON);
-      }
+      fallbackReason(plan.getGroup(), reset.getTopic(), reset.getPartition())
+          .filter(reason -> planned)
+          .ifPresent(
+              reason -> reset.setOutcome(PlanOutcome.PLAN_OUTCOME_FALLBACK).setReason(reason));
     }
+
     return marked.build();
+  }
+
+  private Optional<String> fallbackReason(String group, String topic, int partition) {
+    if (csv.isFallback(topic, partition)) {
+      return Optional.of(
+          "Kafka's export found no matching record and substituted the log end offset");
+    }
+    return csv.isPlannedFallback(group, topic, partition)
+        ? Optional.of("the saved plan proposed this offset as a fallback")
+        : Optional.empty();
   }
 }

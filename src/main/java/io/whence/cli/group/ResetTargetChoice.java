@@ -65,7 +65,7 @@ final class ResetTargetChoice {
       paramLabel = "FILE",
       description =
           "Offsets from a CSV file (- for standard input), as exported by kafka-consumer-groups:"
-              + " topic,partition,offset or group,topic,partition,offset.")
+              + " topic,partition,offset or group,topic,partition,offset. Also reads a plan saved with --format csv.")
   private @Nullable String file;
 
   @ArgGroup(exclusive = false)

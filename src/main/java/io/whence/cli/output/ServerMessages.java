@@ -49,6 +49,9 @@ record ServerMessages(CommandSpec command) {
           alias("max_timestamp", "--max-timestamp", "--to-max-timestamp"),
           alias("target.offset", "--to-offset"),
           alias("target.group", "--to-group"),
+          alias("target.current", "--to-current"),
+          alias("topic_names", "--mirror-topic"),
+          alias("topic_prefix", "--mirror-prefix"),
           alias("source_group", "--from-source"),
           alias("source_group.source", "--from-source"),
           alias("source_group.group", "--from-group"),
@@ -108,6 +111,7 @@ record ServerMessages(CommandSpec command) {
     // Single words such as "topic" are prose, except for the remedy for an ambiguous local time.
     boolean isField =
         token.matches("[a-z]+(_[a-z]+)+|[a-z_]+\\[\\d+].*|local_time\\.choice|scan\\.[a-z_]+")
+            || token.matches("target\\.(group|current)")
             || (token.equals(field) && token.contains("."))
             || (token.equals("choice") && field.contains("local_time"));
     return isField

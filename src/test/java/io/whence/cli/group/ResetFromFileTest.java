@@ -1,6 +1,7 @@
 package io.whence.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.rpc.Code;
 import io.whence.cli.CommandFixture;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -209,6 +211,60 @@ class ResetFromFileTest extends CommandFixture {
         .flatMap(request -> request.getTarget().getOffsets().getOffsetsList())
         .hasSize(planned);
     assertThat(out + "\n" + err).contains(message);
+  }
+
+  @Test
+  void savedPlan_isReadBack_andItsFallbacksStillNeedAccepting() throws IOException {
+    var skipped = ResetResponses.reset(2, PlanOutcome.PLAN_OUTCOME_SKIP).setReason("a, \"b\"");
+    server.answer(
+        ResetResponses.plan("=a", ResetResponses.move(0, 9, 1), ResetResponses.fallback(1), skipped)
+            .build());
+    server.answer(ResetResponses.plan("b", ResetResponses.move(1, 9, 2)).build());
+    assertThat(run("reset --group =a --group b --to-latest --dry-run --format csv".split(" ")))
+        .isZero();
+    String saved = file(out.toString());
+
+    assertThat(run("reset", "--from-file", saved, "--apply")).isEqualTo(2);
+    assertThat(err.toString()).contains("the saved plan proposed this offset as a fallback");
+
+    server
+        .answer(plan("=a", PlanOutcome.PLAN_OUTCOME_MOVE))
+        .answer(plan("b", PlanOutcome.PLAN_OUTCOME_MOVE));
+    assertThat(run("reset", "--from-file", saved, "--export", "--leave-out-fallbacks")).isZero();
+    assertThat(server.requests(PlanResetRequest.class).subList(2, 4))
+        .extracting(
+            PlanResetRequest::getGroup,
+            request -> request.getTarget().getOffsets().getOffsetsList())
+        .containsExactly(tuple("=a", List.of(offset(0, 1))), tuple("b", List.of(offset(1, 2))));
+  }
+
+  @Test
+  void savedPlanWithAFailedRow_isRejected() throws IOException {
+    String saved =
+        file("topic,partition,offset_after,outcome\norders,0,5,move\norders,1,,failed\n");
+
+    assertThat(run("reset", "g", "--from-file", saved, "--apply")).isEqualTo(2);
+
+    assertThat(err.toString()).contains("line 3", "remove the row or plan again");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "target.shift_by, use target.current, use --to-current",
+    "target.source_group.source, use target.group, use --to-group",
+    "target.source_group.topic_names, no such topic, --mirror-topic: no such topic"
+  })
+  void serverAdvice_namesOptionsOfTheCommand(String field, String advice, String shown) {
+    server.fail(
+        FakeServer.failure(
+            Code.INVALID_ARGUMENT,
+            "INVALID_ARGUMENT",
+            field + ": " + advice,
+            Map.of("field", field)));
+
+    assertThat(run("reset", "g", "--from-source", "s", "--mirror-topic", "a=b")).isEqualTo(2);
+
+    assertThat(err.toString()).contains(shown);
   }
 
   private String file(String lines) throws IOException {
