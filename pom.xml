@@ -813,12 +813,20 @@
                     <from>${whence.image.root}/var</from>
                     <into>/var</into>
                   </path>
+                  <path>
+                    <from>${whence.image.root}/usr</from>
+                    <into>/usr</into>
+                  </path>
                 </paths>
                 <permissions>
                   <!-- For whoever runs it without a volume; a volume hides it. -->
                   <permission>
                     <file>/var/lib/whence</file>
                     <mode>777</mode>
+                  </permission>
+                  <permission>
+                    <file>/usr/local/bin/whence</file>
+                    <mode>755</mode>
                   </permission>
                 </permissions>
               </extraDirectories>

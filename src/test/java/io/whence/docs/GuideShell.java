@@ -30,6 +30,9 @@ final class GuideShell implements AutoCloseable {
     this.directory = directory;
     this.replacements = new HashMap<>(replacements);
     this.replacements.put("localhost:8080", "127.0.0.1:" + httpPort);
+    int httpsPort = FreePorts.next();
+    this.replacements.put("localhost:8443", "localhost:" + httpsPort);
+    this.replacements.put("tls-port=8443", "tls-port=" + httpsPort);
     this.replacements.put("0.0.0.0", "127.0.0.1");
   }
 

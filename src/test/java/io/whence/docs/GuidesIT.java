@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the commands in docs/guides against the distribution and real brokers, and compares their
- * exit codes and output with the guides. Needs Bash, tar and curl.
+ * exit codes and output with the guides. Needs Bash, tar, curl and OpenSSL.
  */
 @Tag(Tags.EXTERNAL_TOOLS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -107,14 +107,12 @@ class GuidesIT {
   }
 
   @Test
-  void deploy_servesOverMutualTls() throws IOException {
+  void deploy_servesTheConsoleWithTlsAndAPolicy() throws IOException {
     CertificateAuthority authority = CertificateAuthority.create(directory, "guide");
     Files.copy(authority.file(), directory.resolve("ca.pem"));
-    for (String name : List.of("server", "client")) {
-      CertificateAuthority.Issued issued = authority.issue(name);
-      Files.copy(issued.certificate(), directory.resolve(name + ".pem"));
-      Files.copy(issued.key(), directory.resolve(name + ".key"));
-    }
+    CertificateAuthority.Issued issued = authority.issue("server");
+    Files.copy(issued.certificate(), directory.resolve("server.pem"));
+    Files.copy(issued.key(), directory.resolve("server.key"));
     Files.writeString(directory.resolve("client.properties"), "security.protocol=PLAINTEXT\n");
     List<GuideStep> steps = steps("deploy.md");
     run(directory, steps.subList(1, steps.size()));
