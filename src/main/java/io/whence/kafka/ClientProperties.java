@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
-/**
- * A file of settings of Kafka's clients, as Kafka's tools take it with {@code --command-config}.
- */
+/** Reads and checks a file of Kafka client settings, as given to Kafka's tools. */
 public final class ClientProperties {
   /**
    * Settings that tune an application's own producer or consumer. Transactional commits, admin
@@ -42,17 +42,31 @@ public final class ClientProperties {
           "retries",
           "transaction.two.phase.commit.enable");
 
+  /** The producer and consumer settings that take effect, in addition to all admin settings. */
+  private static final Set<String> USED =
+      Set.of(
+          "check.crcs",
+          "client.rack",
+          "fetch.max.bytes",
+          "fetch.max.wait.ms",
+          "max.partition.fetch.bytes",
+          "transaction.timeout.ms");
+
+  /** librdkafka has no escapes, so a backslash in these lines is part of the value. */
+  private static final Pattern LIBRDKAFKA_LOGIN =
+      Pattern.compile("(?m)^[ \\t]*sasl\\.(?:username|password)[ \\t]*=.*");
+
   private ClientProperties() {}
 
-  /**
-   * Reads a file of at most 1 MiB, in a Unicode encoding or in ISO 8859-1 as Kafka's tools do.
-   *
-   * @throws IOException if it can't be read
-   */
+  /** Reads a file of at most 1 MiB, in a Unicode encoding or in ISO 8859-1 as Kafka's tools do. */
   public static Map<String, String> read(Path file) throws IOException {
     Properties properties = new Properties();
     try (InputStream input = Files.newInputStream(file)) {
-      properties.load(new StringReader(TextInput.read(input, 1, StandardCharsets.ISO_8859_1)));
+      String text =
+          LIBRDKAFKA_LOGIN
+              .matcher(TextInput.read(input, 1, StandardCharsets.ISO_8859_1))
+              .replaceAll(line -> Matcher.quoteReplacement(line.group().replace("\\", "\\\\")));
+      properties.load(new StringReader(text));
     } catch (FileSystemException e) {
       throw e; // Already names the file.
     } catch (IOException e) {
@@ -74,14 +88,30 @@ public final class ClientProperties {
   public static List<String> unknownKeys(Set<String> keys) {
     return keys.stream()
         .filter(key -> !isKnown(key))
-        .map(
-            key ->
-                key.matches("[A-Za-z]{1,20}([._-][A-Za-z]{1,20}){1,9}") ? key : "(malformed key)")
+        .map(key -> isPrintable(key) ? key : "(malformed key)")
         .sorted()
         .toList();
   }
 
-  private static boolean isKnown(String key) {
+  /** Returns the producer and consumer settings that Whence overrides or has no use for. */
+  public static List<String> unusedKeys(Set<String> keys) {
+    return keys.stream()
+        .filter(key -> IGNORED.contains(key) || (isKnown(key) && !isUsed(key)))
+        .sorted()
+        .toList();
+  }
+
+  static boolean isPrintable(String key) {
+    return key.matches("[A-Za-z]{1,20}([._-][A-Za-z]{1,20}){1,9}");
+  }
+
+  private static boolean isUsed(String key) {
+    return key.startsWith("config.providers")
+        || AdminClientConfig.configNames().contains(key)
+        || USED.contains(key);
+  }
+
+  static boolean isKnown(String key) {
     return key.startsWith("config.providers")
         || AdminClientConfig.configNames().contains(key)
         || ConsumerConfig.configNames().contains(key)

@@ -6,17 +6,15 @@ import java.util.Map;
 public final class BrokerUnreachableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  public BrokerUnreachableException(String message) {
+  private final String hint;
+
+  public BrokerUnreachableException(String message, String hint) {
     super(message);
+    this.hint = hint;
   }
 
   Failure failure() {
     return new Failure(
-        ExitCode.UNREACHABLE,
-        "UNAVAILABLE",
-        "",
-        String.valueOf(getMessage()),
-        Map.of(),
-        "Check --bootstrap-server. A TLS or SASL listener also needs --command-config FILE.");
+        ExitCode.UNREACHABLE, "UNAVAILABLE", "", String.valueOf(getMessage()), Map.of(), hint);
   }
 }

@@ -5,7 +5,7 @@ import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.BrokerUnreachableException;
 import io.whence.commit.kafka.KafkaGroupOffsets;
 import io.whence.commit.kafka.KafkaGroupOptions;
-import io.whence.kafka.ClientProperties;
+import io.whence.kafka.ClientSecurity;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.service.call.OpenSources;
@@ -19,9 +19,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -29,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.CommonClientConfigs;
 import org.jspecify.annotations.Nullable;
 
 /** A Kafka source that indexes and stores nothing. Thread safety: single-writer. */
@@ -37,15 +36,15 @@ final class LocalKafka implements LocalSource {
   private static final Duration UNLIMITED = Duration.ofDays(1);
   private static final long PROBE_AFTER_MS = 1000;
   private static final int MAX_REQUEST_IDS = 100;
+  private static final long SMALL_HEAP_BYTES = 640L << 20;
 
   private final String name;
   private final BootstrapServers bootstrap;
-  private final Map<String, String> fileSettings;
+
   private final Duration requestTimeout;
-  private final Consumer<String> warnings;
 
   /** Computed once, so that reopening the source does not repeat the warnings. */
-  private final Supplier<Map<String, Object>> settings = Suppliers.memoize(this::readSettings);
+  private final Supplier<Map<String, Object>> settings;
 
   private @Nullable ScheduledExecutorService scheduler;
   private @Nullable KafkaSource source;
@@ -59,8 +58,7 @@ final class LocalKafka implements LocalSource {
       Consumer<String> warnings) {
     this.name = name;
     this.bootstrap = bootstrap;
-    this.fileSettings = fileSettings;
-    this.warnings = warnings;
+    settings = Suppliers.memoize(() -> CommandSettings.of(fileSettings, bootstrap, warnings));
     // A call consists of several broker requests.
     requestTimeout = Duration.ofMillis(Math.min(60_000, Math.max(1000, timeout.toMillis() / 3)));
   }
@@ -68,6 +66,7 @@ final class LocalKafka implements LocalSource {
   @Override
   public OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads)
       throws InterruptedException {
+    protectSmallHeap();
     FirstListing listing = new FirstListing();
     try {
       KafkaSource opened = KafkaSource.open(name, options(topics, threads, listing));
@@ -89,7 +88,12 @@ final class LocalKafka implements LocalSource {
           new SourceCatalog(List.of(opened)), groups == null ? Map.of() : Map.of(name, groups));
     } catch (IllegalArgumentException | IOException e) {
       throw new BadInputException(
-          "--command-config", "cannot create a Kafka client: " + e.getMessage());
+          ClientFile.OPTION,
+          "cannot create a Kafka client: "
+              + e.getMessage()
+              + ClientSecurity.loginAdvice(settings.get())
+                  .map(advice -> ". In " + ClientFile.OPTION + ", " + advice)
+                  .orElse(""));
     }
   }
 
@@ -106,26 +110,19 @@ final class LocalKafka implements LocalSource {
             Clock.systemUTC(), scheduler, threads, events, LogEvents.NOOP, LogMemory.usual()));
   }
 
-  private Map<String, Object> readSettings() {
-    // Without JMX and telemetry, clients start faster. The probe reports unknown hosts.
-    Map<String, Object> client =
-        new HashMap<>(
-            Map.of(
-                "metric.reporters",
-                "",
-                "enable.metrics.push",
-                false,
-                CommonClientConfigs.BOOTSTRAP_RESOLVE_TIMEOUT_MS_CONFIG,
-                Integer.MAX_VALUE));
-    client.putAll(fileSettings);
-    client.keySet().removeAll(ClientProperties.IGNORED);
-    client.put("bootstrap.servers", bootstrap.toString());
-    List<String> unknown = ClientProperties.unknownKeys(client.keySet());
-    if (!unknown.isEmpty()) {
-      warnings.accept(
-          "--command-config has unknown client settings: " + String.join(", ", unknown));
+  private Optional<BrokerUnreachableException> diagnose(boolean timedOut) {
+    return new ConnectionDiagnosis(bootstrap, settings.get()).run(timedOut);
+  }
+
+  /** Without TLS, Kafka's client reads a TLS alert as the size of a 336 MiB response. */
+  private void protectSmallHeap() {
+    if (Runtime.getRuntime().maxMemory() < SMALL_HEAP_BYTES
+        && ClientSecurity.protocol(settings.get()).equals("PLAINTEXT")) {
+      Optional<BrokerUnreachableException> failure = diagnose(false);
+      if (failure.isPresent()) {
+        throw failure.get();
+      }
     }
-    return client;
   }
 
   @Override
@@ -163,11 +160,21 @@ final class LocalKafka implements LocalSource {
 
     void await(KafkaSource opened) throws InterruptedException {
       if (!finished.await(PROBE_AFTER_MS, TimeUnit.MILLISECONDS)) {
-        bootstrap.requireReachable();
+        Optional<BrokerUnreachableException> failure = diagnose(false);
+        // The client may have succeeded meanwhile, or reported a more specific error.
+        if (failure.isPresent() && finished.getCount() > 0) {
+          throw failure.get();
+        }
       }
-      if (!finished.await(3 * requestTimeout.toMillis(), TimeUnit.MILLISECONDS)
-          || !opened.isReady()) {
-        throw new BrokerUnreachableException(problem);
+      boolean reported = finished.await(3 * requestTimeout.toMillis(), TimeUnit.MILLISECONDS);
+      if (!reported || !opened.isReady()) {
+        BrokerUnreachableException failure =
+            new BrokerUnreachableException(
+                problem,
+                "Check --bootstrap-server. A TLS or SASL listener also needs --command-config FILE.");
+        // A rejected password is not tried again, as that could lock the account.
+        boolean unexplained = !reported || problem.matches("(?s).*(timed out|does not support).*");
+        throw unexplained ? diagnose(true).orElse(failure) : failure;
       }
     }
   }

@@ -1,0 +1,163 @@
+package io.whence.cli.serverless;
+
+import io.whence.kafka.ClientSecurity;
+import io.whence.model.FailureText;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.ChannelState;
+import org.apache.kafka.common.network.NetworkSend;
+import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/**
+ * Opens one connection to a bootstrap address and reports how far it gets. Kafka's clients report a
+ * wrong security protocol and an unreachable advertised listener alike as a timeout. Used once, by
+ * one thread.
+ */
+final class BootstrapProbe {
+  private static final String ID = "0";
+
+  /** Also rejects a TLS alert, whose first bytes read as a response size of 336 MiB. */
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
+
+  /**
+   * The outcome of a probe. Both parts are empty if the address did not respond in time.
+   *
+   * @param brokers the advertised listeners, if the address returned metadata
+   * @param problem what the address did instead, as the predicate of a sentence, and the remedy
+   */
+  record Result(List<Node> brokers, Optional<String> problem) {}
+
+  private final Selector selector;
+  private final String protocol;
+  private final long deadlineNanos;
+  private int responses;
+
+  private BootstrapProbe(Selector selector, String protocol, Duration timeout) {
+    this.selector = selector;
+    this.protocol = protocol;
+    deadlineNanos = System.nanoTime() + timeout.toNanos();
+  }
+
+  /** Blocks for at most the timeout, plus the time of a SASL login. */
+  static Result run(Map<String, Object> settings, String host, int port, Duration timeout) {
+    LogContext log = new LogContext();
+    try (Metrics metrics = new Metrics();
+        Selector selector =
+            new Selector(
+                MAX_RESPONSE_BYTES,
+                Selector.NO_IDLE_TIMEOUT_MS,
+                metrics,
+                Time.SYSTEM,
+                "whence-probe",
+                Map.of(),
+                false,
+                ClientUtils.createChannelBuilder(new AdminClientConfig(settings), Time.SYSTEM, log),
+                log)) {
+      int buffer = Selectable.USE_DEFAULT_BUFFER_SIZE;
+      selector.connect(ID, new InetSocketAddress(host, port), buffer, buffer);
+      return new BootstrapProbe(selector, ClientSecurity.protocol(settings), timeout).probe();
+    } catch (IOException | KafkaException e) {
+      Throwable cause = e;
+      while (cause.getCause() != null) {
+        cause = cause.getCause();
+      }
+      return new Result(List.of(), Optional.of("cannot be used: " + FailureText.of(cause)));
+    }
+  }
+
+  private Result probe() throws IOException {
+    while (!selector.isChannelReady(ID)) {
+      if (!poll()) {
+        return failure();
+      }
+    }
+    Optional<AbstractResponse> versions = call(new ApiVersionsRequest.Builder().build((short) 0));
+    if (versions.isEmpty()) {
+      return failure();
+    }
+    ApiVersion supported = ((ApiVersionsResponse) versions.get()).apiVersion(ApiKeys.METADATA.id);
+    if (supported == null) {
+      return problem("is a controller listener; use the address of a broker listener");
+    }
+    short version = (short) Math.min(supported.maxVersion(), ApiKeys.METADATA.latestVersion(false));
+    return call(new MetadataRequest.Builder(List.of(), true).build(version))
+        .map(metadata -> List.copyOf(((MetadataResponse) metadata).brokers()))
+        .map(brokers -> new Result(brokers, Optional.empty()))
+        .orElseGet(this::failure);
+  }
+
+  private Optional<AbstractResponse> call(AbstractRequest request) throws IOException {
+    RequestHeader header =
+        new RequestHeader(request.apiKey(), request.version(), "whence-probe", responses);
+    selector.send(new NetworkSend(ID, request.toSend(header)));
+    do {
+      if (!poll()) {
+        return Optional.empty();
+      }
+    } while (selector.completedReceives().isEmpty());
+    responses++;
+    return Optional.of(
+        AbstractResponse.parseResponse(
+            selector.completedReceives().iterator().next().payload(), header));
+  }
+
+  /** Returns false once the connection is closed or the time is up. */
+  private boolean poll() throws IOException {
+    selector.poll(50);
+    return selector.disconnected().isEmpty() && System.nanoTime() - deadlineNanos < 0;
+  }
+
+  private Result failure() {
+    ChannelState state = selector.disconnected().get(ID);
+    if (state == null) {
+      return new Result(List.of(), Optional.empty());
+    }
+    if (state.exception() != null) {
+      return problem("failed the handshake: " + state.exception().getMessage());
+    }
+    if (state.state() == ChannelState.State.NOT_CONNECTED) {
+      return problem("did not accept the connection");
+    }
+    boolean tls = protocol.endsWith("SSL");
+    boolean sasl = protocol.startsWith("SASL_");
+    // A SASL listener responds to ApiVersions, and then closes at anything but a SASL handshake.
+    if (responses > 0 && !sasl) {
+      return problem(
+          "requires a SASL login; set security.protocol=%s, sasl.mechanism and sasl.jaas.config"
+              .formatted(tls ? "SASL_SSL" : "SASL_PLAINTEXT"));
+    }
+    return problem(
+        tls
+            ? "closed the connection during the handshake; if the listener does not use TLS, set"
+                + " security.protocol="
+                + (sasl ? "SASL_PLAINTEXT" : "PLAINTEXT")
+            : "does not speak Kafka's protocol without TLS; check the port, or set"
+                + " security.protocol="
+                + (sasl ? "SASL_SSL" : "SSL (SASL_SSL with a login)"));
+  }
+
+  private static Result problem(String text) {
+    return new Result(List.of(), Optional.of(text));
+  }
+}

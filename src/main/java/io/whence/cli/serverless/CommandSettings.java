@@ -1,0 +1,44 @@
+package io.whence.cli.serverless;
+
+import io.whence.kafka.ClientProperties;
+import io.whence.kafka.ClientSecurity;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Builds the Kafka client settings of a serverless command from its client file. */
+final class CommandSettings {
+  private CommandSettings() {}
+
+  /** Warns about every setting of the file that will not take effect. */
+  static Map<String, Object> of(
+      Map<String, String> file, BootstrapServers bootstrap, Consumer<String> warnings) {
+    Consumer<String> warn = text -> warnings.accept(ClientFile.OPTION + ": " + text);
+    Map<String, Object> client = new HashMap<>(file);
+    for (String key : List.of("bootstrap.servers", "metadata.broker.list")) {
+      Object servers = client.remove(key);
+      if (servers != null && !bootstrap.isAmong(servers.toString())) {
+        warn.accept("ignoring " + key + "=" + servers + ", as --bootstrap-server is " + bootstrap);
+      }
+    }
+    client.remove("isolation.level"); // Each request carries it.
+    ClientSecurity.normalize(client, warn);
+    List<String> unknown = ClientProperties.unknownKeys(client.keySet());
+    if (!unknown.isEmpty()) {
+      warnings.accept(
+          ClientFile.OPTION + " has unknown client settings: " + String.join(", ", unknown));
+    }
+    List<String> unused = ClientProperties.unusedKeys(client.keySet());
+    if (!unused.isEmpty()) {
+      warn.accept("ignoring producer and consumer settings: " + String.join(", ", unused));
+    }
+    client.keySet().removeAll(ClientProperties.IGNORED);
+    client.put("bootstrap.servers", bootstrap.toString());
+    // Without JMX and telemetry, clients start faster. ConnectionDiagnosis reports unknown hosts.
+    client.putIfAbsent("metric.reporters", "");
+    client.putIfAbsent("enable.metrics.push", false);
+    client.putIfAbsent("bootstrap.resolve.timeout.ms", Integer.MAX_VALUE);
+    return client;
+  }
+}

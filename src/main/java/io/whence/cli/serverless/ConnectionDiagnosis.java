@@ -1,0 +1,99 @@
+package io.whence.cli.serverless;
+
+import com.google.common.net.HostAndPort;
+import io.whence.cli.output.BrokerUnreachableException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Node;
+
+/** Finds out why Kafka's client cannot reach a cluster, which it reports only as a timeout. */
+record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> settings) {
+  private static final int CONNECT_TIMEOUT_MS = 500;
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+  private static final int MAX_NAMED_BROKERS = 3;
+
+  /**
+   * Returns the failure, or empty if the cluster may only be slow.
+   *
+   * @param timedOut whether the client has given up, so that a slow broker counts as unreachable
+   */
+  Optional<BrokerUnreachableException> run(boolean timedOut) {
+    List<String> closed = new ArrayList<>();
+    List<String> rejected = new ArrayList<>();
+    for (HostAndPort address : bootstrap.addresses()) {
+      Optional<String> failure = connect(address, false);
+      if (failure.isPresent()) {
+        closed.add(address + " (" + failure.get() + ")");
+        continue;
+      }
+      BootstrapProbe.Result result =
+          BootstrapProbe.run(settings, address.getHost(), address.getPort(), PROBE_TIMEOUT);
+      if (result.problem().isEmpty()) {
+        return checkAdvertised(address, result.brokers(), timedOut);
+      }
+      rejected.add(address + " " + result.problem().get());
+    }
+    return Optional.of(
+        rejected.isEmpty()
+            ? new BrokerUnreachableException(
+                "cannot connect to Kafka at " + String.join(", ", closed),
+                "Check the address in --bootstrap-server, and that the broker is running.")
+            : new BrokerUnreachableException(
+                "Kafka at " + rejected.get(0), "Pass client settings with --command-config FILE."));
+  }
+
+  private static Optional<BrokerUnreachableException> checkAdvertised(
+      HostAndPort address, List<Node> brokers, boolean timedOut) {
+    List<String> failures = new ArrayList<>();
+    for (Node broker : brokers) {
+      HostAndPort advertised = HostAndPort.fromParts(broker.host(), broker.port());
+      Optional<String> failure = connect(advertised, timedOut);
+      if (failure.isEmpty()) {
+        return Optional.empty();
+      }
+      failures.add("broker " + broker.id() + " at " + advertised + " (" + failure.get() + ")");
+    }
+    if (failures.isEmpty()) {
+      return Optional.empty();
+    }
+    int named = Math.min(MAX_NAMED_BROKERS, failures.size());
+    return Optional.of(
+        new BrokerUnreachableException(
+            address
+                + " responds, but the cluster advertises addresses that are unreachable from here: "
+                + String.join(", ", failures.subList(0, named))
+                + (named < failures.size() ? " and " + (failures.size() - named) + " more" : ""),
+            "Use a listener that is advertised for this network, or change the brokers'"
+                + " advertised.listeners. With Docker or a port forward, forward that address too."));
+  }
+
+  /** Returns why no IP address of the host accepts a TCP connection. */
+  private static Optional<String> connect(HostAndPort address, boolean slowFails) {
+    String failure = "";
+    try {
+      for (InetAddress host : InetAddress.getAllByName(address.getHost())) {
+        try (Socket socket = new Socket()) {
+          socket.connect(new InetSocketAddress(host, address.getPort()), CONNECT_TIMEOUT_MS);
+          return Optional.empty();
+        } catch (IOException e) {
+          if (e instanceof SocketTimeoutException && !slowFails) {
+            return Optional.empty();
+          }
+          failure = String.valueOf(e.getMessage());
+        }
+      }
+    } catch (UnknownHostException e) {
+      failure = "unknown host";
+    }
+    return Optional.of(failure);
+  }
+}

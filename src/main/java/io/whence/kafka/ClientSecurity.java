@@ -1,0 +1,119 @@
+package io.whence.kafka;
+
+import static io.whence.kafka.LibrdkafkaSettings.JAAS;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Checks and completes the TLS and SASL settings of a Kafka client. Never prints a secret. */
+public final class ClientSecurity {
+  private static final String MECHANISM = "sasl.mechanism";
+  private static final Set<String> MECHANISMS =
+      Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "GSSAPI", "OAUTHBEARER");
+
+  private ClientSecurity() {}
+
+  /** Translates librdkafka's spellings in place, and warns about settings that have no effect. */
+  public static void normalize(Map<String, Object> settings, Consumer<String> warnings) {
+    if (!settings.containsKey(MECHANISM) && settings.containsKey("sasl.mechanisms")) {
+      settings.put(MECHANISM, settings.remove("sasl.mechanisms"));
+    }
+    String protocol = protocol(settings);
+    LibrdkafkaSettings librdkafka = new LibrdkafkaSettings(settings, warnings);
+    // A config provider resolves a reference only later, inside Kafka's client.
+    boolean unresolved = protocol.contains("${");
+    if (unresolved || protocol.startsWith("SASL_")) {
+      fixMechanism(settings, warnings);
+      librdkafka.translateLogin(mechanism(settings));
+    } else {
+      warnOfUnused(settings, "sasl.", "SASL_SSL or SASL_PLAINTEXT", warnings);
+    }
+    if (unresolved || protocol.endsWith("SSL")) {
+      librdkafka.translateTls();
+    } else {
+      warnOfUnused(settings, "ssl.", "SSL or SASL_SSL", warnings);
+    }
+  }
+
+  /** Returns {@code security.protocol} in upper case. */
+  public static String protocol(Map<String, Object> settings) {
+    return text(settings, "security.protocol", "PLAINTEXT").toUpperCase(Locale.ROOT);
+  }
+
+  /** Returns the lines that an incomplete SASL login lacks, for a client that failed to start. */
+  public static Optional<String> loginAdvice(Map<String, Object> settings) {
+    if (!protocol(settings).startsWith("SASL_")) {
+      return Optional.empty();
+    }
+    if (!settings.containsKey(MECHANISM)) {
+      return Optional.of(
+          "sasl.mechanism is not set, which means Kerberos; for a password, add"
+              + " sasl.mechanism=PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512");
+    }
+    String mechanism = mechanism(settings);
+    if (settings.containsKey(JAAS)) {
+      return text(settings, JAAS, "").endsWith(";")
+          ? Optional.empty()
+          : Optional.of(
+              JAAS + " must end with ';', and a line that continues must end with a backslash");
+    }
+    String password = " required username=\"USER\" password=\"PASSWORD\";";
+    return switch (mechanism) {
+      case "PLAIN" -> jaas(LibrdkafkaSettings.PLAIN_MODULE + password);
+      case "SCRAM-SHA-256", "SCRAM-SHA-512" -> jaas(LibrdkafkaSettings.SCRAM_MODULE + password);
+      case "GSSAPI" ->
+          jaas("com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true;");
+      case "OAUTHBEARER" -> {
+        String oauth = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLogin";
+        yield jaas(
+            oauth
+                + "Module required clientId=\"ID\" clientSecret=\"SECRET\"; and the line"
+                + " sasl.login.callback.handler.class="
+                + oauth
+                + "CallbackHandler");
+      }
+      default -> jaas("LOGIN_MODULE required; with the login module of " + mechanism);
+    };
+  }
+
+  private static Optional<String> jaas(String entry) {
+    return Optional.of("add the line " + JAAS + "=" + entry);
+  }
+
+  private static void fixMechanism(Map<String, Object> settings, Consumer<String> warnings) {
+    String given = mechanism(settings);
+    String upper = given.toUpperCase(Locale.ROOT);
+    if (!upper.equals(given) && MECHANISMS.contains(upper)) {
+      warnings.accept("sasl.mechanism is case-sensitive; using " + upper + " for " + given);
+      settings.put(MECHANISM, upper);
+    }
+  }
+
+  private static void warnOfUnused(
+      Map<String, Object> settings, String prefix, String protocols, Consumer<String> warnings) {
+    List<String> keys =
+        settings.keySet().stream()
+            .filter(key -> key.startsWith(prefix) && ClientProperties.isPrintable(key))
+            .sorted()
+            .toList();
+    if (!keys.isEmpty()) {
+      warnings.accept(
+          "ignoring %s, because security.protocol is %s; set it to %s"
+              .formatted(String.join(", ", keys), protocol(settings), protocols));
+      // They are reported now, so keep them out of the list of unknown keys.
+      keys.stream().filter(key -> !ClientProperties.isKnown(key)).forEach(settings::remove);
+    }
+  }
+
+  private static String mechanism(Map<String, Object> settings) {
+    return text(settings, MECHANISM, "GSSAPI");
+  }
+
+  private static String text(Map<String, Object> settings, String key, String fallback) {
+    return String.valueOf(settings.getOrDefault(key, fallback)).strip();
+  }
+}
