@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** The files recorded from one release. The README in {@link #ROOT} describes them. */
 record Baseline(String release) {
   static final Path ROOT = Path.of("src/test/resources/compat").toAbsolutePath();
   static final List<String> SNAPSHOTS = List.of("stopped", "killed");
+  private static final String FIRST_RELEASE = "44194ec";
   private static final Duration TAR_TIMEOUT = Duration.ofMinutes(1);
 
   static List<Baseline> all() throws IOException {
@@ -27,6 +29,18 @@ record Baseline(String release) {
     }
   }
 
+  /** Returns all baselines but the first, which had no cluster mode, HTTP API or libraries. */
+  static List<Baseline> sinceClusterMode() throws IOException {
+    return all().stream().filter(baseline -> !baseline.release.equals(FIRST_RELEASE)).toList();
+  }
+
+  /** Returns the lines of a file in {@link #ROOT} that are neither blank nor comments. */
+  static List<String> script(String name) throws IOException {
+    return Files.readAllLines(ROOT.resolve(name)).stream()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .toList();
+  }
+
   Path file(String name) {
     return ROOT.resolve(release).resolve(name);
   }
@@ -35,6 +49,16 @@ record Baseline(String release) {
     List<String> lines = Files.readAllLines(file(name));
     assertThat(lines).as(name).isNotEmpty();
     return lines;
+  }
+
+  /** Asserts that each list contains all entries of the baseline file that its key names. */
+  void assertContainedIn(Map<String, List<String>> current) throws IOException {
+    for (Map.Entry<String, List<String>> names : current.entrySet()) {
+      assertThat(read(names.getKey()))
+          .filteredOn(name -> !names.getValue().contains(name))
+          .as("entries of %s/%s that this build lacks", release, names.getKey())
+          .isEmpty();
+    }
   }
 
   void write(String name, Collection<String> lines) throws IOException {

@@ -7,6 +7,7 @@ import io.whence.testkit.KafkaBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -29,6 +30,42 @@ class BaselineRecorder {
     write(baseline, PublicNames.ofBuild());
     recordData(baseline, temp.toRealPath().resolve("written"));
     recordResults(baseline, temp.toRealPath().resolve("restored"));
+    write(baseline, ClientLibraries.publicNames());
+    Files.copy(Baseline.ROOT.resolve("policy.yaml"), baseline.file("policy.yaml"));
+    Map<String, String> planIds = recordNode(baseline, temp.toRealPath().resolve("node-written"));
+    recordNodeResults(baseline, temp.toRealPath().resolve("node-restored"), planIds);
+  }
+
+  /** Returns the IDs of the stored plans, keyed by their placeholders in {@code requests.txt}. */
+  private static Map<String, String> recordNode(Baseline baseline, Path work) throws Exception {
+    Path home = Files.createDirectories(work.resolve("whence"));
+    Map<String, String> planIds;
+    try (KafkaBroker broker = Deployment.startBroker(work.resolve("broker"))) {
+      NodeWorkload.fillBroker(broker);
+      try (ClusterNode node =
+          new ClusterNode(baseline, home, broker, "whence.kafka.live.bandwidth=64K")) {
+        planIds = NodeWorkload.storeClusterState(node.http());
+        NodeWorkload.killDuringBackfill(node);
+      }
+      broker.stop();
+    }
+    baseline.pack("node", home);
+    baseline.pack("node-broker", work.resolve("broker"));
+    return planIds;
+  }
+
+  private static void recordNodeResults(Baseline baseline, Path work, Map<String, String> planIds)
+      throws Exception {
+    List<String> requests = new ArrayList<>(Baseline.script("requests.txt"));
+    planIds.forEach((name, id) -> requests.replaceAll(request -> request.replace(name, id)));
+    try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("node-broker", work));
+        ClusterNode node = new ClusterNode(baseline, baseline.unpack("node", work), broker)) {
+      node.awaitIndexedFrom(0);
+      baseline.write("node-fetched-records.txt", List.of(String.valueOf(node.fetchedRecords())));
+      baseline.write(
+          "node-results.jsonl",
+          requests.stream().map(node.http()::run).map(CliResult::toJson).toList());
+    }
   }
 
   private static void recordData(Baseline baseline, Path work) throws Exception {
@@ -74,8 +111,7 @@ class BaselineRecorder {
 
   private static void recordResults(Baseline baseline, Path work) throws IOException {
     List<String> commands =
-        Files.readAllLines(Baseline.ROOT.resolve("commands.txt")).stream()
-            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        Baseline.script("commands.txt").stream()
             .flatMap(
                 line ->
                     Stream.of("embedded", "live", "old")

@@ -18,9 +18,10 @@ import java.util.Set;
 
 /**
  * The exit code and standard output of one CLI command, without values that vary between runs.
+ * {@link HttpCalls} stores an HTTP status and response in the same form.
  *
  * @param command the arguments, separated by spaces
- * @param output the JSON documents, or the lines of a CSV export
+ * @param output the JSON documents, or the lines of any other format
  */
 record CliResult(String command, int exitCode, JsonArray output) {
   private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
@@ -47,20 +48,33 @@ record CliResult(String command, int exitCode, JsonArray output) {
           "delete",
           Set.of("topicId"));
 
-  /** Runs a command with JSON output, unless the command exports CSV. */
+  /** Runs a command with JSON output, unless the command selects another format. */
   static CliResult run(int port, String command) {
-    boolean csv = command.contains("--csv") || command.contains("--export");
-    String[] args = (command + " --timeout 60s" + (csv ? "" : " --format json")).split(" ");
+    boolean text = command.matches(".*--(csv|export|format).*");
+    String name = command.split(" ")[0];
     StringWriter out = new StringWriter();
-    int exitCode = Invocation.run("127.0.0.1:" + port, out, new StringWriter(), args);
+    int exitCode = 0;
+    if (name.equals("export")) {
+      // It writes JSON Lines to file descriptor 1, so it needs its own process.
+      String script = "./whence %s --server 127.0.0.1:%d --timeout 60s 2>/dev/null";
+      out.write(PublicNames.shell(script.formatted(command, port)));
+    } else {
+      String[] args = (command + " --timeout 60s" + (text ? "" : " --format json")).split(" ");
+      exitCode = Invocation.run("127.0.0.1:" + port, out, new StringWriter(), args);
+    }
     JsonArray output = new JsonArray();
-    if (csv) {
+    if (text) {
       out.toString().lines().forEach(output::add);
     } else {
       new JsonStreamParser(out.toString()).forEachRemaining(output::add);
-      mask(output, VARIABLE);
-      mask(output, VARIABLE_BY_COMMAND.getOrDefault(args[0], Set.of()));
     }
+    return masked(command, exitCode, output, VARIABLE_BY_COMMAND.getOrDefault(name, Set.of()));
+  }
+
+  /** Masks the fields that always vary, and those in {@code variable}. */
+  static CliResult masked(String command, int exitCode, JsonArray output, Set<String> variable) {
+    mask(output, VARIABLE);
+    mask(output, variable);
     return new CliResult(command, exitCode, output);
   }
 

@@ -5,18 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whence.testkit.KafkaBroker;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the packaged build against the baseline of every release. */
 class CompatibilityIT {
+  /** A chunk's last fetch reads beyond its end. The staged records are more than this. */
+  private static final long OVERSHOOT = 1_000;
+
   @ParameterizedTest
   @MethodSource("io.whence.compat.Baseline#all")
   void releasedNames_stillExist(Baseline baseline) throws IOException {
-    assertContainsReleased(baseline, PublicNames.ofBuild());
+    baseline.assertContainedIn(PublicNames.ofBuild());
   }
 
   @ParameterizedTest
@@ -32,8 +33,27 @@ class CompatibilityIT {
             deployment.run(released.command()).assertCompatibleWith(released, snapshot);
           }
           assertReused(baseline, snapshot, deployment);
-          assertContainsReleased(baseline, PublicNames.ofServer(deployment.server()));
+          baseline.assertContainedIn(PublicNames.ofServer(deployment.server()));
         }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.whence.compat.Baseline#sinceClusterMode")
+  void releasedNode_resumesItsBackfillAndKeepsItsPlansRequestIdsAndPolicy(
+      Baseline baseline, @TempDir Path temp) throws Exception {
+    Path work = temp.toRealPath();
+    try (KafkaBroker broker = Deployment.startBroker(baseline.unpack("node-broker", work));
+        ClusterNode node = new ClusterNode(baseline, baseline.unpack("node", work), broker)) {
+      node.awaitIndexedFrom(0);
+      assertThat(node.fetchedRecords())
+          .as("records fetched to complete the backfill")
+          .isBetween(
+              1L, Long.parseLong(baseline.read("node-fetched-records.txt").get(0)) + OVERSHOOT);
+      for (String line : baseline.read("node-results.jsonl")) {
+        CliResult released = CliResult.fromJson(line);
+        node.http().run(released.command()).assertCompatibleWith(released, "HTTP");
       }
     }
   }
@@ -49,15 +69,5 @@ class CompatibilityIT {
         .containsAll(baseline.read(snapshot + "-reused-files.txt"))
         .anyMatch(file -> file.startsWith("data-cache/"))
         .noneMatch(file -> file.startsWith("data-cache/old/*/" + ArchiveCache.STALE_PARTITION));
-  }
-
-  private static void assertContainsReleased(Baseline baseline, Map<String, List<String>> current)
-      throws IOException {
-    for (Map.Entry<String, List<String>> names : current.entrySet()) {
-      assertThat(baseline.read(names.getKey()))
-          .filteredOn(name -> !names.getValue().contains(name))
-          .as("entries of %s/%s that this build lacks", baseline.release(), names.getKey())
-          .isEmpty();
-    }
   }
 }

@@ -14,14 +14,12 @@ import io.whence.ops.MetricNames;
 import io.whence.server.ServerProcess;
 import io.whence.testkit.Command;
 import io.whence.testkit.FreePorts;
-import io.whence.v1.CommitOffsetRequest;
+import io.whence.testkit.TextCalls;
 import io.whence.v1.ErrorReason;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.LogBounds;
 import io.whence.v1.LogServiceGrpc;
-import io.whence.v1.ReadRequest;
-import io.whence.v1.ResolveTimestampRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -42,7 +40,8 @@ final class PublicNames {
   private static final Pattern FLAG_IN_HELP =
       Pattern.compile("(?m)(?:^ {1,8}|(?<=-\\w), )(--[a-z][a-z-]*|-[a-zA-Z])");
   private static final List<String> ROUTES =
-      List.of("/q/health", "/q/health/live", "/q/health/ready", "/q/health/started", "/q/metrics");
+      List.of(
+          "/", "/q/health", "/q/health/live", "/q/health/ready", "/q/health/started", "/q/metrics");
 
   private PublicNames() {}
 
@@ -142,12 +141,10 @@ final class PublicNames {
   }
 
   private static Stream<String> jsonFields() {
-    return Stream.of(
-            LogBounds.getDescriptor(),
-            ReadRequest.getDescriptor(),
-            CommitOffsetRequest.getDescriptor(),
-            ResolveTimestampRequest.getDescriptor())
-        .flatMap(member -> member.getFile().getMessageTypes().stream())
+    return Stream.concat(
+            Stream.of(LogBounds.getDescriptor().getFile()),
+            TextCalls.RPCS.stream().map(rpc -> rpc.getFile()))
+        .flatMap(file -> file.getMessageTypes().stream())
         .flatMap(message -> message.getFields().stream())
         .map(field -> field.getContainingType().getName() + "." + field.getJsonName());
   }
@@ -160,7 +157,8 @@ final class PublicNames {
         .map(Map.Entry::getKey);
   }
 
-  private static String shell(String script) {
+  /** Runs a script that may use the launcher of the packaged build, and returns its output. */
+  static String shell(String script) {
     return Command.run(
             List.of(
                 "env",

@@ -1,5 +1,6 @@
 package io.whence.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.testkit.ClassArchive;
@@ -11,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,20 +74,30 @@ public final class ServerProcess implements AutoCloseable {
     List<String> options =
         new ArrayList<>(ClassArchive.options("server", version, ServerProcess::dumpClasses));
     options.addAll(jvmOptions);
-    return launch(options, Map.of(), data, settings);
+    return launch(JAR, options, Map.of(), data, settings);
+  }
+
+  /** Starts another build of the server, such as an earlier release; returns before it is ready. */
+  public static ServerProcess launchJar(
+      Path jar, List<String> jvmOptions, Path data, String... settings) {
+    return launch(jar, jvmOptions, Map.of(), data, settings);
   }
 
   private static void dumpClasses(Path archive) {
     List<String> options = List.of("-XX:ArchiveClassesAtExit=" + archive);
     try (ServerProcess server =
-        awaitLog(" ready: ", launch(options, Map.of(), archive.resolveSibling("data")))) {
+        awaitLog(" ready: ", launch(JAR, options, Map.of(), archive.resolveSibling("data")))) {
       server.terminate();
       assertThat(server.exitCode()).as(server.log()).isZero();
     }
   }
 
   private static ServerProcess launch(
-      List<String> options, Map<String, String> environment, Path data, String... settings) {
+      Path jar,
+      List<String> options,
+      Map<String, String> environment,
+      Path data,
+      String... settings) {
     Path home = Directories.temporary("whence-process");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -95,7 +107,7 @@ public final class ServerProcess implements AutoCloseable {
     command.addAll(List.of("-Dwhence.grpc.port=0", "-Dwhence.http.port=0"));
     command.add("-Dwhence.data=" + data);
     Arrays.stream(settings).map(setting -> "-D" + setting).forEach(command::add);
-    command.addAll(List.of("-jar", JAR.toString()));
+    command.addAll(List.of("-jar", jar.toString()));
     Path log = home.resolve("server.log");
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -121,7 +133,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Starts a server with additional environment variables and waits until it is ready. */
   static ServerProcess start(Map<String, String> environment, Path data, String... settings) {
-    return awaitLog(" ready: ", launch(List.of(), environment, data, settings));
+    return awaitLog(" ready: ", launch(JAR, List.of(), environment, data, settings));
   }
 
   /** Starts a server and waits until it has opened its sources, but is not ready. */
@@ -172,15 +184,16 @@ public final class ServerProcess implements AutoCloseable {
     return Integer.parseInt(matcher.group(1));
   }
 
-  /** Fetches something over HTTP. */
   public HttpResponse<String> get(String path) {
+    return send(path, HttpRequest.newBuilder().timeout(Duration.ofSeconds(10)), UTF_8);
+  }
+
+  /** Sends a request to a path on the server's HTTP port, and decodes the response. */
+  public HttpResponse<String> send(String path, HttpRequest.Builder builder, Charset charset) {
     int port = port("Listening on: http://127\\.0\\.0\\.1:(\\d+)");
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-            .timeout(Duration.ofSeconds(10))
-            .build();
+    HttpRequest request = builder.uri(URI.create("http://127.0.0.1:" + port + path)).build();
     try {
-      return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+      return HTTP.send(request, HttpResponse.BodyHandlers.ofString(charset));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
