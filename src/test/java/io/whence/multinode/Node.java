@@ -21,6 +21,7 @@ import io.whence.v1.ResolverServiceGrpc;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -45,10 +46,23 @@ public final class Node implements AutoCloseable {
   /** Odd while a fault excuses failed calls. */
   private final AtomicInteger faultEpoch = new AtomicInteger();
 
+  /** Empty for the current build. */
+  private Optional<Path> releaseJar;
+
   private ServerProcess process;
 
   /** Starts a server with one writable source, "kafka", and returns before it is ready. */
   public Node(String id, String bootstrap, List<String> jvmOptions, List<String> overrides) {
+    this(id, bootstrap, jvmOptions, overrides, Optional.empty());
+  }
+
+  Node(
+      String id,
+      String bootstrap,
+      List<String> jvmOptions,
+      List<String> overrides,
+      Optional<Path> releaseJar) {
+    this.releaseJar = releaseJar;
     this.id = id;
     this.jvmOptions = jvmOptions;
     settings.addAll(
@@ -64,7 +78,19 @@ public final class Node implements AutoCloseable {
   }
 
   private ServerProcess launch() {
-    return ServerProcess.launch(jvmOptions, home.resolve("data"), settings.toArray(String[]::new));
+    Path data = home.resolve("data");
+    String[] all = settings.toArray(String[]::new);
+    return releaseJar
+        .map(jar -> ServerProcess.launchJar(jar, jvmOptions, data, all))
+        .orElseGet(() -> ServerProcess.launch(jvmOptions, data, all));
+  }
+
+  /** Stops the process cleanly and starts the current build on its data. */
+  void upgrade() {
+    process.terminate();
+    assertThat(process.exitCode()).as(this::output).isZero();
+    releaseJar = Optional.empty();
+    restart();
   }
 
   /** Starts a new process after the previous one has exited. */

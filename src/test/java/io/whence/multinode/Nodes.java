@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
@@ -34,6 +35,15 @@ public final class Nodes implements AutoCloseable {
 
   /** Starts a node and returns before it is ready. */
   Node add(String bootstrap, String... overrides) {
+    return add(Optional.empty(), bootstrap, overrides);
+  }
+
+  /** Starts a node of an earlier release and returns before it is ready. */
+  Node addRelease(Path jar, String bootstrap) {
+    return add(Optional.of(jar), bootstrap);
+  }
+
+  private Node add(Optional<Path> releaseJar, String bootstrap, String... overrides) {
     String id = "node-" + (nodes.size() + 1);
     List<String> all =
         new ArrayList<>(
@@ -43,7 +53,7 @@ public final class Nodes implements AutoCloseable {
                 "whence.cluster.session-timeout=6s"));
     all.addAll(settings);
     all.addAll(List.of(overrides));
-    Node node = new Node(id, bootstrap, jvmOptions, all);
+    Node node = new Node(id, bootstrap, jvmOptions, all, releaseJar);
     nodes.add(node);
     return node;
   }

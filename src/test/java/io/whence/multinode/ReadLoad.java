@@ -36,6 +36,14 @@ import java.util.stream.IntStream;
  * Thread-safe.
  */
 final class ReadLoad {
+  private static final List<String> ROUTED_KINDS =
+      List.of(
+          "timestamp ORIGIN_PEER",
+          "timestamp ORIGIN_MEMORY",
+          "window ORIGIN_PEER",
+          "watch ORIGIN_PEER",
+          "lag LAG_STATUS_BEHIND");
+
   private final WriteLoad writes;
   private final Queue<Consumer<List<long[]>>> checks = new ConcurrentLinkedQueue<>();
   private final Queue<String> outages = new ConcurrentLinkedQueue<>();
@@ -78,25 +86,31 @@ final class ReadLoad {
 
   /** Watches for a time that no partition has reached yet. */
   void watch(Node node) {
-    new Call(node).run(call -> call.watch(writes.clockMs() + 3 * WriteLoad.TICK_MS));
+    watch(node, writes.clockMs() + 3 * WriteLoad.TICK_MS);
   }
 
-  void verify(List<long[]> logs) {
+  void watch(Node node, long timeMs) {
+    new Call(node).run(call -> call.watch(timeMs));
+  }
 
+  boolean hasRoutedEveryKind() {
+    return counts.keySet().containsAll(ROUTED_KINDS);
+  }
+
+  /** Checks every result against the final timestamps of each partition. */
+  void verifyResults(List<long[]> logs) {
     System.out.println("checking " + checks.size() + " partition results: " + counts);
-    System.out.println(outages.size() + " failed calls to healthy nodes");
     checks.forEach(check -> check.accept(logs));
+  }
+
+  /** Also checks that healthy nodes never failed and that the run covered every kind of call. */
+  void verify(List<long[]> logs) {
+    System.out.println(outages.size() + " failed calls to healthy nodes");
+    verifyResults(logs);
     assertThat(outages.stream().limit(20))
         .as("%d failed calls to healthy nodes", outages.size())
         .isEmpty();
-    assertThat(counts)
-        .containsKeys(
-            "timestamp ORIGIN_PEER",
-            "timestamp ORIGIN_MEMORY",
-            "window ORIGIN_PEER",
-            "watch ORIGIN_PEER",
-            "lag LAG_STATUS_BEHIND",
-            "failed calls to faulty nodes");
+    assertThat(counts.keySet()).containsAll(ROUTED_KINDS).contains("failed calls to faulty nodes");
   }
 
   private static TimePoint time(long epochMs) {

@@ -72,21 +72,22 @@ final class KafkaLibraries {
   }
 
   private static void runMaven(String version, Path output, List<String> options) {
-    List<String> command = new ArrayList<>(List.of(maven(), "-q", "-B", "-f", POM.toString()));
+    List<String> command = new ArrayList<>(maven());
+    command.addAll(List.of("-f", POM.toString()));
     command.addAll(options);
     command.add("-Dkafka.version=" + version);
     command.add("-Dmdep.outputFile=" + output);
     command.add("-DincludeScope=runtime");
-    // Surefire hands down where the build that runs us keeps its artifacts.
-    String repository = System.getProperty("localRepository", "");
-    if (!repository.isEmpty()) {
-      command.add("-Dmaven.repo.local=" + repository);
-    }
     command.add("dependency:build-classpath");
     Command.run(command, Build.directory(), TIME_LIMIT);
   }
 
-  private static String maven() {
-    return File.separatorChar == '\\' ? "mvn.cmd" : "mvn";
+  /** Returns a quiet Maven command that uses the local repository of the running build. */
+  static List<String> maven() {
+    String program = File.separatorChar == '\\' ? "mvn.cmd" : "mvn";
+    String repository = System.getProperty("localRepository", ""); // Set by Surefire.
+    return repository.isEmpty()
+        ? List.of(program, "-q", "-B")
+        : List.of(program, "-q", "-B", "-Dmaven.repo.local=" + repository);
   }
 }
