@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dbrokers=REGEX} selects releases by name. A failed release keeps its temporary directory.
  */
 @Tag(Tags.CAMPAIGN)
+@EnabledIfSystemProperty(
+    named = "brokers",
+    matches = ".+",
+    disabledReason = "run load-tests/brokers")
 class BrokerMatrixIT {
   private static final List<String> SOURCES = List.of("indexed", "unindexed");
   private static final List<String> ROWS = new ArrayList<>();
@@ -40,7 +45,7 @@ class BrokerMatrixIT {
   }
 
   static Stream<KafkaRelease> releases() {
-    Pattern selected = Pattern.compile(System.getProperty("brokers", ""));
+    Pattern selected = Pattern.compile(System.getProperty("brokers"));
     return KafkaRelease.MATRIX.stream()
         .filter(release -> selected.matcher(release.toString()).find());
   }

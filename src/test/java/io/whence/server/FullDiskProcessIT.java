@@ -1,11 +1,11 @@
 package io.whence.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.ByteString;
 import io.whence.testkit.Directories;
 import io.whence.testkit.Tags;
+import io.whence.testkit.Tmpfs;
 import io.whence.v1.AppendEntry;
 import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResult;
@@ -15,20 +15,18 @@ import io.whence.v1.ErrorReason;
 import io.whence.v1.ReadRequest;
 import io.whence.v1.ReadResponse;
 import io.whence.v1.RecordData;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A server whose disk gets full: a file system in memory of 8 MiB, which only root can mount. */
+/** Fills the 8 MiB file system that holds a server's data. */
 @Tag(Tags.ROOT)
 class FullDiskProcessIT {
   private static final String TOPIC = "orders";
@@ -40,28 +38,19 @@ class FullDiskProcessIT {
   private final Path data = disk.resolve("data");
   private final Map<Long, ByteString> acknowledged = new TreeMap<>();
   private final SplittableRandom random = new SplittableRandom(1);
+  private Tmpfs tmpfs;
 
   @BeforeEach
-  void mount() throws Exception {
-    assumeThat(run("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", disk.toString()))
-        .as("mount needs root")
-        .isZero();
+  void mount() {
+    tmpfs = Tmpfs.mount(disk, 8);
   }
 
   @AfterEach
-  void unmount() throws Exception {
-    run("umount", disk.toString());
+  void unmount() {
+    if (tmpfs != null) {
+      tmpfs.close();
+    }
     Directories.delete(disk);
-  }
-
-  private static int run(String... command) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-    return process.exitValue();
   }
 
   @Test
