@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 class ResolverServiceTest {
   private static final long T = ServerTestProfile.NOW_MS - 10_000;
   private static int topics;
+  private static boolean hasWideTopic;
 
   @Inject GrpcServerHandle server;
 
@@ -203,10 +204,18 @@ class ResolverServiceTest {
         .containsEntry("partition_count", "3");
   }
 
+  /** Returns an empty topic of 10,000 partitions. Tests share it, because it is slow to create. */
+  private String wideTopic() {
+    if (!hasWideTopic) {
+      client.topic("resolver-wide", 10_000);
+      hasWideTopic = true;
+    }
+    return "resolver-wide";
+  }
+
   @Test
   void tenThousandPartitions_answeredInOneCall() {
-    client.topic("ten-thousand-" + topic, 10_000);
-    ResolveTimestampResponse response = ask(query("ten-thousand-" + topic, atOrAfter(T)));
+    ResolveTimestampResponse response = ask(query(wideTopic(), atOrAfter(T)));
     assertThat(response.getResults(0).getAnswersList())
         .hasSize(10_000)
         .allMatch(answer -> answer.getOutcome() == Outcome.OUTCOME_EMPTY);
@@ -226,8 +235,7 @@ class ResolverServiceTest {
 
   @Test
   void tooManyPartitions_refusedWithBothNumbers() {
-    client.topic("many-" + topic, 10_000);
-    TimestampQuery all = query("many-" + topic, atOrAfter(T));
+    TimestampQuery all = query(wideTopic(), atOrAfter(T));
     StatusRuntimeException failure = Client.failure(() -> ask(all, all, all));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure)

@@ -30,7 +30,7 @@ public final class ClassArchive {
     if (!System.getProperty("java.vm.info", "").contains("sharing")) {
       return List.of(); // This JDK has no CDS support.
     }
-    Path directory = Build.directory().resolve("target/cds");
+    Path directory = directory(name);
     int key = Objects.hash(version, System.getProperty("java.vm.version"));
     Path archive = directory.resolve(name).resolve(Integer.toHexString(key) + ".jsa");
     try {
@@ -53,5 +53,15 @@ public final class ClassArchive {
     }
     // Tests parse the child's output, so CDS warnings must stay out of it.
     return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off");
+  }
+
+  /**
+   * The broker's archive does not depend on this build, so it is kept where it survives a clean.
+   */
+  private static Path directory(String name) {
+    Path home = Path.of(System.getProperty("user.home"));
+    return name.equals("broker") && Files.isWritable(home)
+        ? home.resolve(".cache/whence-tests")
+        : Build.directory().resolve("target/cds");
   }
 }
