@@ -53,6 +53,20 @@ public interface LogSource {
 
   TopicInfo topic(String topic);
 
+  /**
+   * Emits once {@link #topic} and {@link #logs} reflect the topics as of the check's maximum age.
+   * Use it through {@code PartitionLookups}. It does not block.
+   *
+   * @return the topics whose check failed, with the reason
+   */
+  default Uni<Map<String, WhenceException>> checkTopics(
+      Collection<String> topics, MetadataCheck check, BrokerWait wait) {
+    return Uni.createFrom().item(Map.of());
+  }
+
+  /** Starts checking a topic's metadata in the background. It does not block. */
+  default void checkTopicSoon(String topic) {}
+
   /** Returns the logs of a topic. Takes no lock. */
   PartitionLogs logs(String topic);
 
@@ -137,7 +151,7 @@ public interface LogSource {
 
   /**
    * Emits once the replicas contain everything their leaders had at this call. Use it through
-   * {@link PartitionReads}. It does not block.
+   * {@code PartitionLookups}. It does not block.
    *
    * @return the partitions that did not catch up, with the reason
    */
@@ -146,7 +160,7 @@ public interface LogSource {
     return Uni.createFrom().item(Map.of());
   }
 
-  /** Returns the client that reads unindexed offsets. Use it through {@link LogViews}. */
+  /** Returns the client that reads unindexed offsets. Use it through {@code PartitionLookups}. */
   default Optional<Brokers> brokers() {
     return Optional.empty();
   }

@@ -1,22 +1,44 @@
 package io.whence.source;
 
 import io.whence.log.LogSnapshot;
+import io.whence.model.WhenceException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs of one topic, found once and then asked by number: without a lock, and without garbage
- * for each partition. Those of a topic that is deleted go on as they were. Thread safety:
- * implementations are thread-safe.
+ * The logs of one topic, read by partition number without locking or allocating. They stay readable
+ * after the topic is deleted. Thread safety: implementations are thread-safe.
  */
 public interface PartitionLogs {
   /** Beyond this, routing prefers another replica. */
   long HEALTHY_STALENESS_MS = 10_000;
 
-  /**
-   * Returns how many partitions the topic has: one more than the highest number. Always the same; a
-   * topic that grows has other logs from then on.
-   */
+  /** An age that does not apply. */
+  long NO_AGE = -1;
+
+  /** The compaction check age of a replica that has not been checked since startup. */
+  long UNCHECKED = Long.MAX_VALUE;
+
+  /** Returns the partition count. It never changes: a topic that grows gets a new instance. */
   int count();
+
+  /** Returns the time since Kafka reported {@link #count}, or {@link #NO_AGE} for other sources. */
+  default long partitionListAgeMs() {
+    return NO_AGE;
+  }
+
+  /**
+   * Returns how long records that compaction has removed may have stayed in a partition's replica,
+   * or {@link #NO_AGE} if it has none or is not compacted. On {@link #asOfNow} logs, it holds for
+   * every snapshot that they return.
+   */
+  default long compactionCheckAgeMs(int partition) {
+    return NO_AGE;
+  }
+
+  /** Returns the error to report if the topic is now known to be deleted or recreated. */
+  default @Nullable WhenceException invalidation() {
+    return null;
+  }
 
   /**
    * Returns these logs with staleness measured up to this moment, for one request. Reading the
@@ -48,11 +70,10 @@ public interface PartitionLogs {
   }
 
   /**
-   * Returns for how long, in milliseconds, the log of a partition may have gone on without this
-   * being seen.
+   * Returns the time since a partition's log was last known to be complete.
    *
-   * @param partition one that has a snapshot
-   * @param ofSource what {@link LogSource#stalenessMs} says, which holds unless partitions differ
+   * @param partition a partition that has a snapshot
+   * @param ofSource {@link LogSource#stalenessMs()}, which applies unless partitions differ
    */
   default long stalenessMs(int partition, long ofSource) {
     return ofSource;

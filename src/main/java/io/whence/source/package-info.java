@@ -1,5 +1,5 @@
 /**
- * The interface to a named set of topics, and the rules for reading it consistently.
+ * The interface to a named set of topics, and waiting for its brokers.
  *
  * <p>Entry point: {@link io.whence.source.LogSource}.
  */

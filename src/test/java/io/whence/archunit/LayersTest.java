@@ -10,10 +10,12 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PartitionReads;
 import io.whence.service.call.CallScope;
+import io.whence.service.lookup.TimestampLookup;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
-import io.whence.source.PartitionReads;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,6 +47,7 @@ class LayersTest {
       resolve: log remote
       cluster: model
       source: cluster log.leader log.preload resolve
+      lookup: source
       source.embedded: source
       source.archive: source log.archive
       kafka: model text
@@ -57,7 +60,7 @@ class LayersTest {
       source.kafka.membership: cluster kafka log.file
       source.kafka.write: source.kafka.replica kafka.protocol.produce
       source.kafka: source.kafka.write source.kafka.index source.kafka.membership kafka.protocol.lookup
-      commit: source
+      commit: lookup
       commit.format: commit
       commit.rules: commit.format
       commit.local: commit.rules
@@ -70,7 +73,7 @@ class LayersTest {
       v1.peer: v1
       auth: model
       service.access: auth commit.format
-      service.peer: source v1.peer
+      service.peer: lookup v1.peer
       service.call: service.access service.peer
       service.encoding:
       service.request: service.call service.encoding resolve
@@ -154,7 +157,7 @@ class LayersTest {
               "io.whence.log..*[.](LogSegments?|SegmentFile|SegmentIndex.*|IndexFiles|TimelineFile)");
 
   @ArchTest
-  static final ArchRule freshness_isDecidedOnlyByPartitionReads =
+  static final ArchRule logEnds_areConfirmedOnlyByTheLookupPackage =
       noClasses()
           .that()
           .doNotBelongToAnyOf(PartitionReads.class)
@@ -162,6 +165,16 @@ class LayersTest {
           .doNotHaveSimpleName("SourceView")
           .should()
           .callMethod(LogSource.class, "catchUp", Collection.class, BrokerWait.class);
+
+  @ArchTest
+  static final ArchRule confirmations_areStartedOnlyByTheEntryPointAndTheTimestampPath =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(PartitionLookups.class, TimestampLookup.class)
+          .should()
+          .callMethod(PartitionLookups.class, "startConfirmation", BrokerWait.class)
+          .orShould()
+          .callMethod(PartitionLookups.class, "applyConfirmation");
 
   @ArchTest
   static final ArchRule handlers_areReachedOnlyThroughTheDispatcher =

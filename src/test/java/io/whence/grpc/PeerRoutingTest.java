@@ -12,6 +12,9 @@ import io.whence.commit.lag.LagSurvey;
 import io.whence.commit.lag.TopicLag;
 import io.whence.grpc.TestNodes.TestNode;
 import io.whence.log.LogSnapshot;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionLookups;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Origin;
@@ -28,8 +31,6 @@ import io.whence.resolve.RandomLog;
 import io.whence.resolve.RandomLogs;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.BrokerWait;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.OracleRecord;
 import io.whence.testkit.TextCalls;
@@ -164,14 +165,15 @@ class PeerRoutingTest {
         BrokerWait.block(
             Cancellation.NONE,
             wait -> {
-              LogViews views =
-                  new LogViews(
-                      new PartitionReads(entry.a),
-                      ScanLimits.DEFAULT,
-                      wait,
-                      PeerReplicas.oneRound(entry.peers));
-              return views.resolveAll(
-                  List.of(FIRST), name -> lookup.apply(views.view(name, isolation)));
+              LookupOptions options =
+                  new LookupOptions(
+                      isolation, ScanLimits.DEFAULT, PeerReplicas.oneRound(entry.peers), wait);
+              return PartitionLookups.onCachedMetadata(entry.a, options)
+                  .run(
+                      List.of(FIRST),
+                      FreshnessRule.<TopicPartition, R>never(),
+                      (name, log) -> lookup.apply(log.view()))
+                  .<Function<TopicPartition, R>>map(found -> found::of);
             });
     return results.apply(FIRST);
   }
@@ -253,7 +255,7 @@ class PeerRoutingTest {
   }
 
   @Test
-  void failingReplicas_areReplacedByHealthyOnes() throws IOException {
+  void fullDisks_areBypassedThroughHealthyReplicas_andThenTheBrokers() throws IOException {
     start(PATIENCE);
     TextCalls.Open watch = watch(entry.calls);
     await(() -> cluster.node(1).watches.partitionCount() == 2);
@@ -274,8 +276,10 @@ class PeerRoutingTest {
         "source: 'b' group: 'h' target {source_group {source: 'a' group: 'g'}}");
 
     cluster.node(2).kill();
-    assertThat(entry.calls.call("ResolveTimestamp", LATEST)).contains("STORAGE_FULL");
-    assertThat(entry.calls.call("ResolveWindow", WINDOW)).contains("STORAGE_FULL");
+    assertThat(entry.calls.ok("ResolveTimestamp", LATEST)).contains("ORIGIN_BROKER");
+    assertThat(entry.calls.ok("ResolveWindow", WINDOW))
+        .contains("ORIGIN_BROKER")
+        .doesNotContain("FAILED");
   }
 
   @Test

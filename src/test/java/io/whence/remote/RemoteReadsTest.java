@@ -3,6 +3,10 @@ package io.whence.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -18,8 +22,6 @@ import io.whence.record.SourceRecord;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
 import io.whence.testkit.BatchBuilder;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -191,15 +193,15 @@ class RemoteReadsTest {
     return BrokerWait.block(
         cancellation,
         wait -> {
-          LogViews views = new LogViews(new PartitionReads(source), ScanLimits.DEFAULT, wait);
-          return views
-              .reads()
-              .confirm(() -> ALL, wait)
-              .chain(
-                  () ->
-                      views.resolveAll(
-                          IntStream.range(0, count).boxed().toList(),
-                          i -> offsetAt(views.view(ALL.get(0), LEVEL), T + i)));
+          LookupOptions options =
+              new LookupOptions(LEVEL, ScanLimits.DEFAULT, PeerViews.NONE, wait);
+          return PartitionLookups.onCachedMetadata(source, options)
+              .run(
+                  IntStream.range(0, count).boxed().toList(),
+                  i -> ALL.get(0),
+                  FreshnessRule.<Integer, Long>always(),
+                  (i, log) -> offsetAt(log.view(), T + i))
+              .<Function<Integer, Long>>map(results -> results::of);
         });
   }
 

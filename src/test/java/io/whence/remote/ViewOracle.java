@@ -2,6 +2,10 @@ package io.whence.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -18,8 +22,6 @@ import io.whence.resolve.LogResolver;
 import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.OracleRecord;
 import java.util.List;
@@ -28,7 +30,10 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Compares random lookups through {@link LogViews} with brute force, at several scan budgets. */
+/**
+ * Compares random lookups through {@link PartitionLookups} with brute force, at several scan
+ * budgets.
+ */
 public final class ViewOracle {
   public int exact;
   public int bounded;
@@ -62,14 +67,13 @@ public final class ViewOracle {
     return BrokerWait.block(
         Cancellation.NONE,
         wait -> {
-          LogViews views = new LogViews(new PartitionReads(source), limits, wait);
-          return views
-              .reads()
-              .confirm(() -> partitions, wait)
-              .chain(
-                  () ->
-                      views.resolveAll(
-                          partitions, name -> lookup.apply(views.confirmed(name, isolation))));
+          return PartitionLookups.onCachedMetadata(
+                  source, new LookupOptions(isolation, limits, PeerViews.NONE, wait))
+              .run(
+                  partitions,
+                  FreshnessRule.<TopicPartition, T>always(),
+                  (name, log) -> lookup.apply(log.view()))
+              .<Function<TopicPartition, T>>map(results -> results::of);
         });
   }
 

@@ -4,6 +4,10 @@ import io.smallrye.mutiny.Uni;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.GroupsRead;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -16,9 +20,7 @@ import io.whence.remote.ScanLimits;
 import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
-import io.whence.source.PeerViews;
+import io.whence.source.MetadataCheck;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -95,30 +97,32 @@ public final class LagSurvey {
   }
 
   /** Polling never scans unindexed records, so a large lag there has no record count. */
-  private Uni<Function<Lookup, PartitionLag>> readAll(List<Lookup> lookups, BrokerWait wait) {
+  private Uni<Function<Lookup, PartitionLag>> readAll(List<Lookup> keys, BrokerWait wait) {
     // The committed offsets are as old as the start of the poll.
     long nowMs = clock.millis();
-    LogViews views = new LogViews(new PartitionReads(source), ScanLimits.POLL, wait, peers.get());
-    return views
-        .reads()
-        .confirm(() -> lookups.stream().map(Lookup::partition).distinct().toList(), wait)
-        .chain(() -> views.resolveAll(lookups, lookup -> read(views, lookup, nowMs)))
+    LookupOptions options =
+        new LookupOptions(IsolationLevel.READ_UNCOMMITTED, ScanLimits.POLL, peers.get(), wait)
+            .withoutIndexRequests();
+    List<String> topics = keys.stream().map(key -> key.partition().topic()).distinct().toList();
+    return PartitionLookups.open(source, options, MetadataCheck.RECENT, topics)
         .chain(
-            results ->
-                source.cluster().isEmpty()
-                    ? Uni.createFrom().item(results)
-                    : readUnindexed(
-                        new LogViews(views.reads(), ScanLimits.POLL, wait),
-                        lookups,
-                        results,
-                        nowMs));
+            lookups ->
+                read(lookups, keys, nowMs)
+                    .chain(
+                        results ->
+                            source.cluster().isEmpty()
+                                ? Uni.createFrom().item(results)
+                                : readUnindexed(lookups.withoutPeers(), keys, results, nowMs)));
   }
 
   /** Uses the brokers only for the groups whose offsets precede a peer's index. */
   private Uni<Function<Lookup, PartitionLag>> readUnindexed(
-      LogViews brokers, List<Lookup> lookups, Function<Lookup, PartitionLag> results, long nowMs) {
+      PartitionLookups brokers,
+      List<Lookup> keys,
+      Function<Lookup, PartitionLag> results,
+      long nowMs) {
     Set<Lookup> missed = new HashSet<>();
-    for (Lookup lookup : lookups) {
+    for (Lookup lookup : keys) {
       try {
         var unused = results.apply(lookup);
       } catch (RuntimeException e) {
@@ -127,15 +131,26 @@ public final class LagSurvey {
         }
       }
     }
-    return brokers
-        .resolveAll(missed, lookup -> read(brokers, lookup, nowMs))
+    return read(brokers, List.copyOf(missed), nowMs)
         .map(retried -> lookup -> (missed.contains(lookup) ? retried : results).apply(lookup));
   }
 
-  private PartitionLag read(LogViews views, Lookup lookup, long nowMs) {
-    // A long poll can outlive the segment files of an older snapshot.
-    views.reads().discard(lookup.partition());
-    LogView log = views.confirmed(lookup.partition(), IsolationLevel.READ_UNCOMMITTED);
+  private Uni<Function<Lookup, PartitionLag>> read(
+      PartitionLookups lookups, List<Lookup> keys, long nowMs) {
+    return lookups
+        .run(
+            keys,
+            Lookup::partition,
+            FreshnessRule.<Lookup, PartitionLag>always(),
+            (key, partition) -> {
+              // A long poll can outlive the segment files of an older snapshot.
+              lookups.reads().discard(key.partition());
+              return read(key, partition.view(), nowMs);
+            })
+        .map(results -> results::of);
+  }
+
+  private PartitionLag read(Lookup lookup, LogView log, long nowMs) {
     // Read the id after the log, because the topic may have been recreated.
     Optional<TopicId> id = source.topic(lookup.partition().topic()).topicId();
     try {

@@ -1,6 +1,8 @@
 package io.whence.commit.reset;
 
 import io.whence.commit.CommittedOffset;
+import io.whence.lookup.PartitionAccess;
+import io.whence.lookup.PartitionReads;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
 import io.whence.model.RecordStamp;
@@ -10,7 +12,7 @@ import io.whence.remote.RemoteSearch;
 import io.whence.remote.ResponsePending;
 import io.whence.resolve.LogView;
 import io.whence.source.ExcludedTopic;
-import io.whence.source.PartitionReads;
+import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class PartitionPlanner {
   private final ResetRequest request;
   private final PartitionReads reads;
-  private final Function<TopicPartition, LogView> logs;
+  private final Function<TopicPartition, PartitionAccess> logs;
 
   private final TargetFinder targets;
 
@@ -36,7 +38,7 @@ final class PartitionPlanner {
   PartitionPlanner(
       ResetRequest request,
       PartitionReads reads,
-      Function<TopicPartition, LogView> logs,
+      Function<TopicPartition, PartitionAccess> logs,
       TargetFinder targets,
       long nowMs) {
     this.request = request;
@@ -111,7 +113,8 @@ final class PartitionPlanner {
         : "the partition no longer exists";
   }
 
-  private PlannedReset planned(ResetStart start, LogView log) {
+  private PlannedReset planned(ResetStart start, PartitionAccess partition) {
+    LogView log = partition.view();
     LogBounds bounds = log.bounds();
     TargetOffset aim = targets.find(start, log);
     List<String> warnings = new ArrayList<>(aim.warnings());
@@ -121,6 +124,24 @@ final class PartitionPlanner {
           .map(error -> PlannedReset.failed(start, error))
           .orElseGet(() -> PlannedReset.skip(start, bounds, aim.reason(), warnings));
     }
+    compactionWarning(partition.compactionCheckAgeMs()).ifPresent(warnings::add);
+    return withEffect(start, log, aim, warnings);
+  }
+
+  private static Optional<String> compactionWarning(long checkAgeMs) {
+    if (checkAgeMs == PartitionLogs.NO_AGE) {
+      return Optional.empty();
+    }
+    String since =
+        checkAgeMs == PartitionLogs.UNCHECKED
+            ? "at any time"
+            : "in the last " + (checkAgeMs / 1000 + 1) + " s";
+    return Optional.of(
+        "records that compaction removed " + since + " may still be shown and counted");
+  }
+
+  private PlannedReset withEffect(
+      ResetStart start, LogView log, TargetOffset aim, List<String> warnings) {
     RecordStamp record = null;
     ResetEffect effect = null;
     try {
@@ -137,6 +158,7 @@ final class PartitionPlanner {
       warnings.add("the effect of this move is unknown: " + e.getMessage());
     }
     futureWarning(record).ifPresent(warnings::add);
+
     if (request.movesStreamsTopic(start.partition().topic())
         && outcome(aim, start) != PlanOutcome.UNCHANGED) {
       warnings.add("moving a Kafka Streams internal topic can corrupt the application's state");
@@ -144,7 +166,7 @@ final class PartitionPlanner {
     return new PlannedReset(
         start,
         outcome(aim, start),
-        bounds,
+        log.bounds(),
         new PlannedOffset(aim.offset(), record),
         effect,
         aim.reason(),

@@ -1,15 +1,15 @@
 package io.whence.commit.reset;
 
 import io.smallrye.mutiny.Uni;
-import io.whence.model.IsolationLevel;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionAccess;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PeerViews;
 import io.whence.model.TopicPartition;
 import io.whence.remote.ScanLimits;
-import io.whence.resolve.LogView;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
-import io.whence.source.PeerViews;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
@@ -40,7 +40,7 @@ public final class ResetPlanner {
     return plan(request, source, limits, wait, faults, PeerViews.NONE);
   }
 
-  /** Emits one result per partition, in request order. */
+  /** Emits one result per partition, in request order. The topics must have just been checked. */
   public Uni<List<PlannedReset>> plan(
       ResetRequest request,
       LogSource source,
@@ -48,13 +48,9 @@ public final class ResetPlanner {
       BrokerWait wait,
       PartitionFaults faults,
       PeerViews peers) {
+    LookupOptions options = new LookupOptions(request.isolation(), limits, peers, wait);
     Supplier<Uni<List<PlannedReset>>> attempt =
-        () ->
-            attempt(
-                request,
-                new LogViews(new PartitionReads(source), limits, wait, peers),
-                wait,
-                faults);
+        () -> attempt(request, PartitionLookups.onCachedMetadata(source, options), faults);
     Uni<List<PlannedReset>> plans = attempt.get();
     // Continuing on another replica would mix snapshots (I4), so the whole plan starts again.
     for (int i = 0; i < MAX_RESTARTS; i++) {
@@ -66,54 +62,52 @@ public final class ResetPlanner {
   }
 
   private Uni<List<PlannedReset>> attempt(
-      ResetRequest request, LogViews views, BrokerWait wait, PartitionFaults faults) {
-    LogSource source = views.reads().source();
+      ResetRequest request, PartitionLookups lookups, PartitionFaults faults) {
+    LogSource source = lookups.reads().source();
     // A replica that lacks records would place the group before the real log end.
-    return views
-        .reads()
-        .confirm(request::partitions, wait)
-        .chain(
-            () ->
-                views.resolveAll(
-                    request.partitions(), partition -> pin(views, partition, request.isolation())))
+    return lookups
+        .run(
+            request.partitions(),
+            FreshnessRule.<TopicPartition, PartitionAccess>always(),
+            (partition, log) -> pin(lookups, partition, log))
         .chain(
             logs -> {
               if (!(request.target() instanceof ResetTarget.OfSourceGroup other)) {
-                return planAll(request, views, logs, null, faults);
+                return planAll(request, lookups, logs::of, null, faults);
               }
               // These logs were pinned first, so every record mirrored into them is also in the
               // other source's view.
-              LogViews origin = views.and(new PartitionReads(other.source()));
-              return SourceGroupFinder.open(request, source, other, origin, wait)
-                  .chain(finder -> planAll(request, views, logs, finder, faults))
-                  .invoke(origin::requestIndexes);
-            })
-        .invoke(views::requestIndexes);
+              return SourceGroupFinder.open(request, source, other, lookups.and(other.source()))
+                  .chain(finder -> planAll(request, lookups, logs::of, finder, faults));
+            });
   }
 
   /** Fixes the topic ID and then the log bounds. */
-  private static LogView pin(LogViews views, TopicPartition partition, IsolationLevel isolation) {
-    views.reads().info(partition.topic());
-    LogView log = views.confirmed(partition, isolation);
-    log.bounds();
+  private static PartitionAccess pin(
+      PartitionLookups lookups, TopicPartition partition, PartitionAccess log) {
+    lookups.reads().info(partition.topic());
+    log.view().bounds();
     return log;
   }
 
   private Uni<List<PlannedReset>> planAll(
       ResetRequest request,
-      LogViews views,
-      Function<TopicPartition, LogView> logs,
+      PartitionLookups lookups,
+      Function<TopicPartition, PartitionAccess> logs,
       @Nullable SourceGroupFinder sourceGroup,
       PartitionFaults faults) {
     PartitionPlanner planner =
         new PartitionPlanner(
             request,
-            views.reads(),
+            lookups.reads(),
             logs,
             new TargetFinder(request.target(), sourceGroup),
             clock.millis());
-    return views
-        .resolveAll(request.partitions(), partition -> planner.plan(partition, faults))
-        .map(plans -> request.partitions().stream().map(plans).toList());
+    return lookups
+        .run(
+            request.partitions(),
+            FreshnessRule.<TopicPartition, PlannedReset>never(),
+            (partition, log) -> planner.plan(partition, faults))
+        .map(plans -> request.partitions().stream().map(plans::of).toList());
   }
 }

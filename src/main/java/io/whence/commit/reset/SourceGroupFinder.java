@@ -5,6 +5,9 @@ import io.whence.commit.CommittedOffset;
 import io.whence.commit.Group;
 import io.whence.log.LogSnapshot;
 import io.whence.log.file.Damage;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.PartitionAccess;
+import io.whence.lookup.PartitionLookups;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -18,13 +21,12 @@ import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.resolve.LogView;
-import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
-import io.whence.source.LogViews;
 import io.whence.source.SourceKind;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -41,16 +43,19 @@ final class SourceGroupFinder {
   private final Group group;
   private final UnaryOperator<TopicPartition> originals;
   private final IsolationLevel isolation;
-  private final LogViews views;
+  private final Function<TopicPartition, PartitionAccess> logs;
 
   private SourceGroupFinder(
-      ResetRequest request, LogSource here, ResetTarget.OfSourceGroup other, LogViews views) {
+      ResetRequest request,
+      LogSource here,
+      ResetTarget.OfSourceGroup other,
+      Function<TopicPartition, PartitionAccess> logs) {
     this.here = here;
     this.there = other.source();
     this.group = other.group();
     this.originals = other::original;
     this.isolation = request.isolation();
-    this.views = views;
+    this.logs = logs;
   }
 
   /** Makes a finder; waits until the other logs have all that was there when this was called. */
@@ -58,17 +63,15 @@ final class SourceGroupFinder {
       ResetRequest request,
       LogSource here,
       ResetTarget.OfSourceGroup other,
-      LogViews views,
-      BrokerWait wait) {
+      PartitionLookups origin) {
     List<TopicPartition> committed =
         request.partitions().stream()
             .filter(partition -> other.group().offset(partition).isPresent())
             .map(other::original)
             .toList();
-    return views
-        .reads()
-        .confirm(() -> committed, wait)
-        .replaceWith(() -> new SourceGroupFinder(request, here, other, views));
+    return origin
+        .run(committed, FreshnessRule.<TopicPartition, PartitionAccess>always(), (name, log) -> log)
+        .map(logs -> new SourceGroupFinder(request, here, other, logs::of));
   }
 
   /**
@@ -84,10 +87,10 @@ final class SourceGroupFinder {
     if (committed.isEmpty()) {
       return TargetOffset.nowhere(name() + " has no committed offset for this partition");
     }
-    views.requireConfirmed(partition);
+    PartitionAccess original = logs.apply(partition);
     LogView other;
     try {
-      other = views.view(partition, IsolationLevel.READ_UNCOMMITTED);
+      other = original.view(IsolationLevel.READ_UNCOMMITTED);
       requireSamePartitions(mirror.topic(), partition.topic());
     } catch (WhenceException e) {
       if (isNotArchived(e, partition.topic(), committed.get())) {
@@ -104,7 +107,7 @@ final class SourceGroupFinder {
         ? TargetOffset.nowhere(
             name() + " has no committed offset for this topic",
             "offset " + offset + " of " + name() + " predates the recreation of the topic")
-        : place(offset, other, views.view(partition, isolation), log);
+        : place(offset, other, original.view(isolation), log);
   }
 
   /** Distinguishes a partition that was not copied from one that was deleted. */

@@ -16,6 +16,7 @@ import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
 import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
+import io.whence.source.MetadataCheck;
 import io.whence.source.PartitionLogs;
 import io.whence.source.PartitionsByTopic;
 import io.whence.source.ReadRange;
@@ -114,6 +115,24 @@ final class SourceView implements LogSource {
   public TopicInfo topic(String topic) {
     require(topic);
     return source.topic(topic);
+  }
+
+  /** A topic that the caller may not see is skipped, because reading it fails anyway. */
+  @Override
+  public Uni<Map<String, WhenceException>> checkTopics(
+      Collection<String> topics, MetadataCheck check, BrokerWait wait) {
+    return source.checkTopics(topics.stream().filter(this::isVisible).toList(), check, wait);
+  }
+
+  @Override
+  public void checkTopicSoon(String topic) {
+    if (isVisible(topic)) {
+      source.checkTopicSoon(topic);
+    }
+  }
+
+  private boolean isVisible(String topic) {
+    return access.allows(Permission.LOOKUP, resource(topic));
   }
 
   @Override

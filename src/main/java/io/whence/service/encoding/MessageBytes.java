@@ -159,9 +159,9 @@ public final class MessageBytes {
 
   /** Begins a length-delimited field of any size. Grows the buffer. */
   public int beginLong(int field) {
-    ensure(1 + LENGTH_BYTES);
-    lengthDelimited(field, 0);
-    position += LENGTH_BYTES - 1;
+    ensure(2 + LENGTH_BYTES); // Fields from 16 on have a two-byte tag.
+    int tag = (field << TAG_TYPE_BITS) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    position = exactVarint(bytes, position, tag) + LENGTH_BYTES;
     return position;
   }
 

@@ -2,6 +2,9 @@ package io.whence.service.group;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.commit.FetchedGroups;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionLookups;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -9,8 +12,6 @@ import io.whence.remote.ScanLimits;
 import io.whence.service.call.CallScope;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogSource;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
 import io.whence.v1.GroupQuery;
 import java.util.HashSet;
 import java.util.List;
@@ -53,16 +54,15 @@ interface EpochEnds {
         scope.cancellation().check(); // The group's result reports any other error.
       }
     }
-    LogViews views =
-        PeerReplicas.views(
-            scope,
-            new PartitionReads(source, true, PartitionReads.ANY_STALENESS),
-            ScanLimits.DEFAULT);
-    return views
-        .resolveAll(
-            keys,
-            key ->
-                views.view(key.partition(), IsolationLevel.READ_UNCOMMITTED).epochEnd(key.epoch()))
-        .map(ends -> (partition, epoch) -> ends.apply(new Key(partition, epoch)));
+    LookupOptions options =
+        PeerReplicas.options(scope, IsolationLevel.READ_UNCOMMITTED, ScanLimits.DEFAULT)
+            .withLocalOnly(true);
+    return PartitionLookups.onCachedMetadata(source, options)
+        .run(
+            List.copyOf(keys),
+            Key::partition,
+            FreshnessRule.<Key, OptionalLong>never(),
+            (key, log) -> log.view().epochEnd(key.epoch()))
+        .map(ends -> (partition, epoch) -> ends.of(new Key(partition, epoch)));
   }
 }

@@ -8,6 +8,11 @@ import io.whence.commit.lag.LagReader;
 import io.whence.commit.lag.LagStatus;
 import io.whence.commit.lag.LagSum;
 import io.whence.commit.lag.PartitionLag;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionAccess;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PartitionReads;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
@@ -21,8 +26,8 @@ import io.whence.service.request.Protos;
 import io.whence.service.request.ScanProtos;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.ExcludedTopic;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
+import io.whence.source.LogSource;
+import io.whence.source.MetadataCheck;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupLag;
@@ -50,17 +55,24 @@ public final class LagHandler {
     GroupChecks.requireQueries(request.getQueriesList(), request.getSource(), scope);
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
-    LogViews views =
-        PeerReplicas.views(
-            scope,
-            new PartitionReads(scope.source(request.getSource())),
-            ScanProtos.exactLimits(request.getScan()));
-    Call call = new Call(scope, views, isolation, request.getScan().getAllowBounded());
+    LogSource source = scope.source(request.getSource());
+    LookupOptions options =
+        PeerReplicas.options(scope, isolation, ScanProtos.exactLimits(request.getScan()))
+            .withoutIndexRequests();
     List<GroupQuery> queries = request.getQueriesList();
+    boolean allowBounded = request.getScan().getAllowBounded();
     return scope
-        .groupOffsets(call.logs.source())
+        .groupOffsets(source)
         .fetch(queries.stream().map(GroupQuery::getGroup).toList(), scope.brokerWait())
-        .chain(groups -> call.respond(call.select(queries, groups)));
+        .chain(
+            groups ->
+                PartitionLookups.open(
+                        source,
+                        options,
+                        MetadataCheck.CURRENT,
+                        LagPartitions.topics(queries, groups))
+                    .map(lookups -> new Call(scope, lookups, allowBounded))
+                    .chain(call -> call.respond(call.select(queries, groups))));
   }
 
   /** A query's group snapshot and partitions, or the error from reading the group. */
@@ -85,18 +97,18 @@ public final class LagHandler {
   private final class Call {
     private final CallScope scope;
     private final PartitionReads logs;
-    private final LogViews views;
+    private final PartitionLookups lookups;
     private final boolean allowBounded;
-    private final IsolationLevel isolation;
+
     private final PartitionBudget budget;
     private final EnumMap<LagStatus, Long> tally = new EnumMap<>(LagStatus.class);
 
-    Call(CallScope scope, LogViews views, IsolationLevel isolation, boolean allowBounded) {
+    Call(CallScope scope, PartitionLookups lookups, boolean allowBounded) {
       this.scope = scope;
-      this.views = views;
-      this.logs = views.reads();
+      this.lookups = lookups;
+      this.logs = lookups.reads();
       this.allowBounded = allowBounded;
-      this.isolation = isolation;
+
       budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     }
 
@@ -123,17 +135,13 @@ public final class LagHandler {
 
     /** Confirms log ends first, because a replica may not have reached the committed offset. */
     Uni<GetGroupLagResponse> respond(List<Selection> selected) {
-      List<Lookup> lookups = selected.stream().flatMap(query -> query.lookups().stream()).toList();
-      return logs.confirm(
-              () -> lookups.stream().map(Lookup::partition).distinct().toList(), scope.brokerWait())
-          .chain(
-              () ->
-                  views.resolveAll(lookups, lookup -> lag(lookup.partition(), lookup.committed())))
-          .map(lags -> response(selected, lags));
+      List<Lookup> keys = selected.stream().flatMap(query -> query.lookups().stream()).toList();
+      return lookups
+          .run(keys, Lookup::partition, FreshnessRule.always(), this::lag)
+          .map(rows -> response(selected, rows::of));
     }
 
-    private GetGroupLagResponse response(
-        List<Selection> selected, Function<Lookup, PartitionLag> lags) {
+    private GetGroupLagResponse response(List<Selection> selected, Function<Lookup, Row> lags) {
       GetGroupLagResponse.Builder response =
           GetGroupLagResponse.newBuilder()
               .setSource(logs.source().name())
@@ -149,7 +157,7 @@ public final class LagHandler {
       return new Selection(query.getGroup(), group, partitions.of(query, group, field), null);
     }
 
-    GroupLag result(Selection selected, Function<Lookup, PartitionLag> lags) {
+    GroupLag result(Selection selected, Function<Lookup, Row> lags) {
       PartitionError error = selected.error();
       if (error != null) {
         tally.merge(LagStatus.FAILED, 1L, Long::sum);
@@ -171,35 +179,36 @@ public final class LagHandler {
       return result.setSum(LagProtos.sum(sum, allowBounded)).build();
     }
 
-    private Row row(Lookup lookup, Function<Lookup, PartitionLag> lags) {
+    private Row row(Lookup lookup, Function<Lookup, Row> lags) {
       TopicPartition partition = lookup.partition();
       return PartitionGuard.answer(
           scope,
           partition.topic(),
           partition.partition(),
-          () -> {
-            PartitionLag lag = lags.apply(lookup);
-            return new Row(lag, LagProtos.partition(partition, lag).build());
-          },
+          () -> lags.apply(lookup),
           (PartitionError error) -> {
             PartitionLag lag = PartitionLag.none(LagStatus.FAILED, lookup.committed());
             return new Row(lag, LagProtos.partition(partition, lag).setError(error).build());
           });
     }
 
-    private PartitionLag lag(TopicPartition partition, Optional<CommittedOffset> committed) {
-      // Outside the try block: a failed confirmation does not mean that the topic is missing.
-      views.requireConfirmed(partition);
+    private Row lag(Lookup lookup, PartitionAccess access) {
+      TopicPartition partition = lookup.partition();
+      Optional<CommittedOffset> committed = lookup.committed();
       LogView log;
       Optional<TopicId> topicId;
       try {
-        log = views.view(partition, isolation);
+        log = access.view();
         // Read the id after the log, because the topic may have been recreated.
         topicId = logs.source().topic(partition.topic()).topicId();
       } catch (WhenceException e) {
-        return PartitionLag.none(statusWithoutLog(e, partition, committed), committed);
+        PartitionLag none = PartitionLag.none(statusWithoutLog(e, partition, committed), committed);
+        return new Row(none, LagProtos.partition(partition, none).build());
       }
-      return reader.lag(committed, topicId, log, scope.serverTimeMs());
+      PartitionLag lag = reader.lag(committed, topicId, log, scope.serverTimeMs());
+      var answer = LagProtos.partition(partition, lag);
+      Protos.setAge(access.compactionCheckAgeMs(), answer::setCompactionCheckAgeMs);
+      return new Row(lag, answer.build());
     }
 
     private LagStatus statusWithoutLog(

@@ -1,18 +1,21 @@
 package io.whence.service.group;
 
+import io.whence.commit.FetchedGroups;
 import io.whence.commit.Group;
+import io.whence.lookup.PartitionReads;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
-import io.whence.source.PartitionReads;
 import io.whence.v1.GroupQuery;
 import io.whence.v1.TopicPartitions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Expands lag queries to partitions. A whole topic includes every partition with a committed
@@ -27,7 +30,27 @@ final class LagPartitions {
     this.budget = budget;
   }
 
-  /** Returns the partitions of a query, or fails the call when they are too many. */
+  /** Lists the topics that the queries cover. */
+  static Set<String> topics(List<GroupQuery> queries, FetchedGroups groups) {
+    Set<String> topics = new HashSet<>();
+    for (GroupQuery query : queries) {
+      query.getTopicsList().forEach(topic -> topics.add(topic.getTopic()));
+      if (query.getTopicsCount() == 0) {
+        topics.addAll(committedTopics(query.getGroup(), groups));
+      }
+    }
+    return topics;
+  }
+
+  private static List<String> committedTopics(String group, FetchedGroups groups) {
+    try {
+      return groups.group(group).map(Group::topics).orElse(List.of());
+    } catch (RuntimeException e) {
+      return List.of(); // The group's result reports the failure.
+    }
+  }
+
+  /** Returns the partitions of a query, or fails the call if there are too many. */
   List<TopicPartition> of(GroupQuery query, Optional<Group> group, FieldPath field) {
     Map<String, List<Integer>> committed =
         group.map(GroupChecks::partitionsByTopic).orElse(Map.of());
@@ -67,7 +90,9 @@ final class LagPartitions {
 
   private int partitionCount(String topic) {
     try {
-      return logs.info(topic).partitionCount();
+      int count = logs.info(topic).partitionCount();
+      logs.topic(topic).requireList();
+      return count;
     } catch (WhenceException e) {
       if (e.reason() == ErrorReason.UNKNOWN_TOPIC || e.reason() == ErrorReason.ACCESS_DENIED) {
         return 0;

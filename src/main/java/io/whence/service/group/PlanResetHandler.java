@@ -1,6 +1,7 @@
 package io.whence.service.group;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.commit.Group;
 import io.whence.commit.reset.PlanOutcome;
 import io.whence.commit.reset.PlannedReset;
 import io.whence.commit.reset.ResetPlan;
@@ -9,6 +10,7 @@ import io.whence.commit.reset.ResetPlans;
 import io.whence.commit.reset.ResetRequest;
 import io.whence.commit.reset.ResetTarget;
 import io.whence.commit.reset.SharedPlans;
+import io.whence.lookup.PartitionLookups;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -22,6 +24,7 @@ import io.whence.service.request.ScanProtos;
 import io.whence.service.request.TimePoints;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogSource;
+import io.whence.source.MetadataCheck;
 import io.whence.v1.PlanResetRequest;
 import io.whence.v1.PlanResetResponse;
 import java.util.EnumMap;
@@ -55,6 +58,7 @@ public final class PlanResetHandler {
             target -> {
               LogSource source = scope.source(request.getSource());
               return ResetTargets.fetchGroup(source, request.getGroup(), scope)
+                  .call(group -> checkTopics(request, target, group, source, scope))
                   .map(
                       group ->
                           new ResetRequest(
@@ -68,6 +72,27 @@ public final class PlanResetHandler {
                           checkAndPlan(
                               reset, ResetPartitions.wholeTopics(request), source, limits, scope));
             });
+  }
+
+  /** A plan must cover the partitions that exist now, not those in the cache. */
+  private static Uni<Void> checkTopics(
+      PlanResetRequest request,
+      ResetTarget target,
+      Group group,
+      LogSource source,
+      CallScope scope) {
+    List<String> topics = ResetPartitions.topics(request, target, group);
+    Uni<Void> checked =
+        PartitionLookups.checkTopics(source, MetadataCheck.CURRENT, topics, scope.brokerWait());
+    if (!(target instanceof ResetTarget.OfSourceGroup other)) {
+      return checked;
+    }
+    List<String> originals =
+        topics.stream().map(topic -> other.originalTopics().getOrDefault(topic, topic)).toList();
+    return checked.chain(
+        () ->
+            PartitionLookups.checkTopics(
+                other.source(), MetadataCheck.CURRENT, originals, scope.brokerWait()));
   }
 
   private Uni<PlanResetResponse> checkAndPlan(

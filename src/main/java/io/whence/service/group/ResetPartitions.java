@@ -58,6 +58,16 @@ final class ResetPartitions {
         .collect(Collectors.toSet());
   }
 
+  /** Returns the topics that {@link #of} will select from. */
+  static List<String> topics(PlanResetRequest request, ResetTarget target, Group group) {
+    if (target instanceof ResetTarget.Offsets given) {
+      return given.offsets().keySet().stream().map(TopicPartition::topic).distinct().toList();
+    }
+    return request.getTopicsCount() > 0
+        ? request.getTopicsList().stream().map(TopicPartitions::getTopic).toList()
+        : referenceGroup(target, group).topics();
+  }
+
   /** Returns the partitions, each once. */
   static List<TopicPartition> of(
       PlanResetRequest request,

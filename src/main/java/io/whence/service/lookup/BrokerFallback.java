@@ -1,18 +1,21 @@
 package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
-import io.whence.model.IsolationLevel;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupResults;
+import io.whence.lookup.PartitionAccess;
+import io.whence.lookup.PartitionLookups;
+import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.Resolution;
 import io.whence.model.TopicPartition;
 import io.whence.remote.Bounded;
+import io.whence.service.request.Protos;
 import io.whence.service.request.ScanProtos;
 import io.whence.service.request.Target;
-import io.whence.source.LogViews;
 import io.whence.v1.TimestampAnswer;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,18 +25,16 @@ import org.jspecify.annotations.Nullable;
  * thread at a time.
  */
 final class BrokerFallback {
-  private final LogViews views;
-  private final IsolationLevel isolation;
+  private final PartitionLookups lookups;
   private final long serverTimeMs;
   private final Set<TopicPartition> partitions = new HashSet<>();
-  private @Nullable Function<Lookup, TimestampAnswer> results;
+  private @Nullable LookupResults<Lookup, TimestampAnswer> results;
 
   /** One position in one partition. */
   record Lookup(TopicPartition partition, Target target) {}
 
-  BrokerFallback(LogViews views, IsolationLevel isolation, long serverTimeMs) {
-    this.views = views;
-    this.isolation = isolation;
+  BrokerFallback(PartitionLookups lookups, long serverTimeMs) {
+    this.lookups = lookups;
     this.serverTimeMs = serverTimeMs;
   }
 
@@ -46,45 +47,43 @@ final class BrokerFallback {
   }
 
   /** Resolves those of the request's lookups whose partition was added. */
-  Uni<Void> resolveAll(Stream<Lookup> lookups) {
-    return views
-        .resolveAll(
-            lookups.filter(lookup -> partitions.contains(lookup.partition())).toList(),
+  Uni<Void> resolveAll(Stream<Lookup> all) {
+    return lookups
+        .run(
+            all.filter(lookup -> partitions.contains(lookup.partition())).toList(),
+            Lookup::partition,
+            FreshnessRule.when((lookup, log) -> true, this::needsLogEnd),
             this::resolve)
         .invoke(resolved -> results = resolved)
-        .invoke(views::requestIndexes)
         .replaceWithVoid();
   }
 
-  private TimestampAnswer resolve(Lookup lookup) {
-    TopicPartition partition = lookup.partition();
+  private boolean needsLogEnd(Lookup lookup, TimestampAnswer answer) {
+    Position position = lookup.target().position();
+    Outcome outcome = answer.hasOffset() ? Outcome.FOUND : Outcome.AFTER_END;
+    return !(position instanceof Position.Tiered)
+        && lookups.reads().needsConfirmation(position, outcome, answer.getStalenessMs());
+  }
+
+  private TimestampAnswer resolve(Lookup lookup, PartitionAccess log) {
+    int partition = lookup.partition().partition();
     if (lookup.target().position() instanceof Position.Tiered boundary) {
       return new TimestampProtos(serverTimeMs, 0)
-          .answer(
-              partition.partition(),
-              lookup.target(),
-              views.leader(partition, isolation).resolve(boundary));
+          .answer(partition, lookup.target(), log.leader().resolve(boundary));
     }
-    Bounded<Resolution> result =
-        views.view(partition, isolation).resolve(lookup.target().position());
-    long stalenessMs = views.stalenessMs(partition, isolation);
-    views
-        .reads()
-        .requireFresh(partition, lookup.target().position(), result.value().outcome(), stalenessMs);
-    TimestampAnswer answer =
-        new TimestampProtos(serverTimeMs, stalenessMs)
-            .answer(partition.partition(), lookup.target(), result.value());
-    return ScanProtos.bounded(result)
-        .map(bounded -> answer.toBuilder().setBounded(bounded).build())
-        .orElse(answer);
+    Bounded<Resolution> result = log.view().resolve(lookup.target().position());
+    TimestampAnswer.Builder answer =
+        new TimestampProtos(serverTimeMs, log.stalenessMs())
+            .answer(partition, lookup.target(), result.value()).toBuilder();
+    ScanProtos.bounded(result).ifPresent(answer::setBounded);
+    Protos.setAge(log.compactionCheckAgeMs(), answer::setCompactionCheckAgeMs);
+    return answer.build();
   }
 
   /**
    * Returns a resolved lookup's result or throws its failure. Returns null for any other lookup.
    */
   @Nullable TimestampAnswer result(Lookup lookup) {
-    return results != null && partitions.contains(lookup.partition())
-        ? results.apply(lookup)
-        : null;
+    return results != null && partitions.contains(lookup.partition()) ? results.of(lookup) : null;
   }
 }

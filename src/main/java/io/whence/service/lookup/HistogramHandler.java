@@ -1,6 +1,11 @@
 package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionAccess;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
 import io.whence.model.OffsetRange;
 import io.whence.model.TimeBuckets;
@@ -15,9 +20,7 @@ import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.ResultTally;
 import io.whence.service.routing.PeerReplicas;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
-import io.whence.source.TopicReads;
+import io.whence.source.MetadataCheck;
 import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.Outcome;
@@ -29,15 +32,12 @@ import java.util.function.Function;
 /** Handles one GetHistogram call. Thread safety: one thread at a time. */
 public final class HistogramHandler {
   private final CallScope scope;
-  private final LogViews views;
-  private final IsolationLevel isolation;
+  private final PartitionLookups lookups;
   private final TimeBuckets buckets;
 
-  private HistogramHandler(
-      CallScope scope, LogViews views, IsolationLevel isolation, TimeBuckets buckets) {
+  private HistogramHandler(CallScope scope, PartitionLookups lookups, TimeBuckets buckets) {
     this.scope = scope;
-    this.views = views;
-    this.isolation = isolation;
+    this.lookups = lookups;
     this.buckets = buckets;
   }
 
@@ -48,39 +48,51 @@ public final class HistogramHandler {
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     TimeWindow window = HistogramRequests.window(request, scope.serverTimeMs());
-    PartitionReads reads =
-        new PartitionReads(
+    LookupOptions options =
+        PeerReplicas.options(scope, isolation, ScanLimits.DEFAULT)
+            .withLocalOnly(request.getLocalOnly());
+    return PartitionLookups.open(
             scope.source(request.getSource()),
-            request.getLocalOnly(),
-            PartitionReads.ANY_STALENESS);
-    TopicReads topic = reads.topic(request.getTopic());
+            options,
+            MetadataCheck.RECENT,
+            List.of(request.getTopic()))
+        .chain(lookups -> count(request, window, lookups, budget, scope));
+  }
+
+  private static Uni<GetHistogramResponse> count(
+      GetHistogramRequest request,
+      TimeWindow window,
+      PartitionLookups lookups,
+      PartitionBudget budget,
+      CallScope scope) {
+    TopicReads topic = lookups.topic(request.getTopic());
     int partitionCount = topic.check(0, false, 0).orElseThrow();
     if (request.getPartitionsCount() == 0) {
       budget.take(partitionCount, FieldPath.of("partitions"));
     }
     List<TopicPartition> partitions = topic.select(request.getPartitionsList());
     TimeBuckets buckets = HistogramRequests.buckets(request, window, partitions.size());
-    LogViews views = PeerReplicas.views(scope, reads, ScanLimits.DEFAULT);
-    HistogramHandler call = new HistogramHandler(scope, views, isolation, buckets);
+    HistogramHandler call = new HistogramHandler(scope, lookups, buckets);
     // Every partition is confirmed, because the next record appended could fall into any bucket.
-    return reads
-        .confirm(() -> partitions, scope.brokerWait())
-        .chain(() -> views.resolveAll(partitions, call::count))
-        .invoke(views::requestIndexes)
-        .map(results -> call.response(partitions, results))
+    return lookups
+        .run(partitions, FreshnessRule.always(), call::count)
+        .map(results -> call.response(partitions, results::of))
+        .invoke(
+            response -> Protos.setAge(topic.partitionListAgeMs(), response::setPartitionListAgeMs))
         .map(response -> response.setTopic(request.getTopic()).setPartitionCount(partitionCount))
         .map(GetHistogramResponse.Builder::build);
   }
 
-  private PartitionHistogram count(TopicPartition partition) {
-    Histogram histogram = views.confirmed(partition, isolation).histogram(buckets);
+  private PartitionHistogram count(TopicPartition partition, PartitionAccess log) {
+    Histogram histogram = log.view().histogram(buckets);
     PartitionHistogram.Builder result =
         PartitionHistogram.newBuilder()
             .setPartition(partition.partition())
             .setUnindexedBuckets(histogram.unindexedBuckets())
             .setBounds(Protos.bounds(histogram.bounds()))
             .setOrigin(Protos.origin(histogram.origin()))
-            .setStalenessMs(views.stalenessMs(partition, isolation));
+            .setStalenessMs(log.stalenessMs());
+    Protos.setAge(log.compactionCheckAgeMs(), result::setCompactionCheckAgeMs);
     OffsetRange unindexed = histogram.unindexed();
     if (unindexed != null) {
       result.setUnindexed(Protos.range(unindexed));
@@ -95,7 +107,7 @@ public final class HistogramHandler {
       List<TopicPartition> partitions, Function<TopicPartition, PartitionHistogram> results) {
     GetHistogramResponse.Builder response =
         GetHistogramResponse.newBuilder()
-            .setSource(views.reads().source().name())
+            .setSource(lookups.reads().source().name())
             .setServerTimeMs(scope.serverTimeMs())
             .setFromMs(buckets.fromMs())
             .setToMs(buckets.toMs())

@@ -1,7 +1,11 @@
 package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
-import io.whence.log.LogSnapshot;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.LookupResults;
+import io.whence.lookup.PartitionAccess;
+import io.whence.lookup.PartitionLookups;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
 import io.whence.model.OffsetResolution;
@@ -20,8 +24,6 @@ import io.whence.service.request.QueryChecks;
 import io.whence.service.request.ResultTally;
 import io.whence.service.request.ScanProtos;
 import io.whence.service.routing.PeerReplicas;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
 import io.whence.v1.OffsetAnswer;
 import io.whence.v1.OffsetQuery;
 import io.whence.v1.OffsetQueryResult;
@@ -30,10 +32,7 @@ import io.whence.v1.PartitionError;
 import io.whence.v1.PositionKind;
 import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveOffsetResponse;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
 
 /** Handles ResolveOffset. Thread safety: thread-safe. */
 public final class OffsetHandler {
@@ -47,19 +46,12 @@ public final class OffsetHandler {
     check(request, scope.limits());
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
-    PartitionReads reads =
-        new PartitionReads(
-            scope.source(request.getSource()),
-            request.getLocalOnly(),
-            PartitionReads.ANY_STALENESS);
-    Call call =
-        new Call(
-            scope,
-            PeerReplicas.views(scope, reads, ScanProtos.exactLimits(request.getScan())),
-            isolation);
-    return reads
-        .confirm(() -> call.partitionsToConfirm(request.getQueriesList()), scope.brokerWait())
-        .chain(() -> call.respond(request.getQueriesList()));
+    LookupOptions options =
+        PeerReplicas.options(scope, isolation, ScanProtos.exactLimits(request.getScan()))
+            .withLocalOnly(request.getLocalOnly());
+    PartitionLookups lookups =
+        PartitionLookups.onCachedMetadata(scope.source(request.getSource()), options);
+    return new Call(scope, lookups, isolation).respond(request.getQueriesList());
   }
 
   private static void check(ResolveOffsetRequest request, CallLimits limits) {
@@ -85,42 +77,23 @@ public final class OffsetHandler {
   private record Lookup(TopicPartition partition, long offset) {}
 
   private record Results(
-      Function<TopicPartition, LogBounds> bounds, Function<Lookup, OffsetAnswer> answers) {}
+      LookupResults<TopicPartition, LogBounds> bounds,
+      LookupResults<Lookup, OffsetAnswer> answers) {}
 
   private final class Call {
     private final CallScope scope;
-    private final PartitionReads logs;
-    private final LogViews views;
+    private final PartitionLookups lookups;
     private final IsolationLevel isolation;
     private final ResultTally tally = new ResultTally();
 
-    Call(CallScope scope, LogViews views, IsolationLevel isolation) {
+    Call(CallScope scope, PartitionLookups lookups, IsolationLevel isolation) {
       this.scope = scope;
-      this.views = views;
-      this.logs = views.reads();
+      this.lookups = lookups;
       this.isolation = isolation;
     }
 
-    /** The leader may already have offsets at or after the local log end. */
-    Set<TopicPartition> partitionsToConfirm(List<OffsetQuery> queries) {
-      Set<TopicPartition> due = new LinkedHashSet<>();
-      for (OffsetQuery query : queries) {
-        try {
-          LogSnapshot log = logs.snapshot(partition(query));
-          if (query.getOffsetsList().stream().anyMatch(o -> needsEnd(log, o))) {
-            due.add(partition(query));
-          }
-        } catch (RuntimeException e) {
-          scope.cancellation().check();
-          // Another offset may still depend on the log end. The query's result reports any error.
-          due.add(partition(query));
-        }
-      }
-      return due;
-    }
-
     Uni<ResolveOffsetResponse> respond(List<OffsetQuery> queries) {
-      List<Lookup> lookups =
+      List<Lookup> keys =
           queries.stream()
               .flatMap(
                   query ->
@@ -128,23 +101,22 @@ public final class OffsetHandler {
                           .map(offset -> new Lookup(partition(query), offset)))
               .toList();
       // The offsets come first, because a peer returns the bounds with them.
-      return views
-          .resolveAll(lookups, this::resolve)
+      return lookups
+          .run(keys, Lookup::partition, freshness(), this::resolve)
           .chain(
               answers ->
-                  views
-                      .resolveAll(
+                  lookups
+                      .run(
                           queries.stream().map(Call::partition).toList(),
-                          partition -> views.view(partition, isolation).bounds())
-                      .map(bounds -> new Results(bounds, answers)))
-          .invoke(views::requestIndexes)
-          .map(results -> response(queries, results));
+                          FreshnessRule.never(),
+                          (partition, log) -> log.view().bounds())
+                      .map(bounds -> response(queries, new Results(bounds, answers))));
     }
 
     private ResolveOffsetResponse response(List<OffsetQuery> queries, Results results) {
       ResolveOffsetResponse.Builder response =
           ResolveOffsetResponse.newBuilder()
-              .setSource(logs.source().name())
+              .setSource(lookups.reads().source().name())
               .setServerTimeMs(scope.serverTimeMs());
       for (int i = 0; i < queries.size(); i++) {
         response.addResults(result(i, queries.get(i), results));
@@ -153,9 +125,15 @@ public final class OffsetHandler {
       return response.build();
     }
 
-    private boolean needsEnd(LogSnapshot log, long offset) {
-      return logs.needsConfirmation(
-          resolver.resolveOffset(log, offset, isolation, scope.cancellation()));
+    /** The leader may have a record where the replica has none. A peer confirms its own log end. */
+    private FreshnessRule<Lookup, OffsetAnswer> freshness() {
+      return FreshnessRule.when(
+          (key, log) ->
+              resolver
+                      .resolveOffset(log.get(), key.offset(), isolation, scope.cancellation())
+                      .record()
+                  == null,
+          (key, answer) -> !answer.hasRecord() && answer.getOrigin() != Protos.origin(Origin.PEER));
     }
 
     OffsetQueryResult result(int index, OffsetQuery query, Results results) {
@@ -172,7 +150,7 @@ public final class OffsetHandler {
 
     private OffsetQueryResult answers(int index, OffsetQuery query, Results results) {
       OffsetQueryResult.Builder result =
-          start(index, query).setBounds(Protos.bounds(results.bounds().apply(partition(query))));
+          start(index, query).setBounds(Protos.bounds(results.bounds().of(partition(query))));
       for (long offset : query.getOffsetsList()) {
         OffsetAnswer answer = answer(results, query, offset);
         tally.count(
@@ -187,7 +165,7 @@ public final class OffsetHandler {
           scope,
           query.getTopic(),
           query.getPartition(),
-          () -> results.answers().apply(new Lookup(partition(query), offset)),
+          () -> results.answers().of(new Lookup(partition(query), offset)),
           (PartitionError error) ->
               OffsetAnswer.newBuilder()
                   .setOffset(offset)
@@ -196,15 +174,12 @@ public final class OffsetHandler {
                   .build());
     }
 
-    private OffsetAnswer resolve(Lookup lookup) {
-      OffsetResolution resolution =
-          views.view(lookup.partition(), isolation).offset(resolver, lookup.offset());
-      if (resolution.origin() != Origin.PEER) {
-        logs.requireFresh(lookup.partition(), resolution);
-      }
-      return found(lookup.offset(), resolution)
-          .setStalenessMs(views.stalenessMs(lookup.partition(), isolation))
-          .build();
+    private OffsetAnswer resolve(Lookup lookup, PartitionAccess log) {
+      OffsetAnswer.Builder answer =
+          found(lookup.offset(), log.view().offset(resolver, lookup.offset()))
+              .setStalenessMs(log.stalenessMs());
+      Protos.setAge(log.compactionCheckAgeMs(), answer::setCompactionCheckAgeMs);
+      return answer.build();
     }
 
     private static TopicPartition partition(OffsetQuery query) {

@@ -1,9 +1,9 @@
 package io.whence.service.lookup;
 
+import io.whence.lookup.TopicReads;
 import io.whence.model.WhenceException;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Target;
-import io.whence.source.TopicReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampQuery;
 import java.util.OptionalInt;

@@ -1,12 +1,12 @@
 package io.whence.service.lookup;
 
 import io.whence.log.LogSnapshot;
+import io.whence.lookup.PartitionReads;
+import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.SearchBatch;
-import io.whence.source.PartitionReads;
-import io.whence.source.TopicReads;
 import org.jspecify.annotations.Nullable;
 
 /**

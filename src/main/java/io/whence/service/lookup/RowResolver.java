@@ -2,21 +2,17 @@ package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
-import io.whence.model.ErrorReason;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PartitionReads;
+import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
-import io.whence.model.WhenceException;
-import io.whence.remote.ScanLimits;
 import io.whence.resolve.PartitionResolver;
 import io.whence.resolve.PositionResult;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.TimeSlice;
 import io.whence.service.request.PartitionGuard;
-import io.whence.service.routing.PeerReplicas;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
-import io.whence.source.TopicReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampAnswer;
 import java.util.Objects;
@@ -35,7 +31,7 @@ final class RowResolver {
   private final PartitionReads reads;
   private final TimestampResults results;
   private final IsolationLevel isolation;
-  private final ScanLimits scanLimits;
+  private final PartitionLookups lookups;
   private final PositionResult answer = new PositionResult();
   private final RowBatch batch;
   private @Nullable BrokerFallback fallback;
@@ -43,18 +39,17 @@ final class RowResolver {
   RowResolver(
       PartitionResolver resolver,
       CallScope scope,
-      PartitionReads reads,
+      PartitionLookups lookups,
       TimestampResults results,
       IsolationLevel isolation,
-      ScanLimits scanLimits,
       RowBatch batch) {
     this.batch = batch;
     this.resolver = resolver;
     this.scope = scope;
-    this.reads = reads;
+    this.reads = lookups.reads();
     this.results = results;
     this.isolation = isolation;
-    this.scanLimits = scanLimits;
+    this.lookups = lookups;
   }
 
   /**
@@ -122,8 +117,8 @@ final class RowResolver {
     return fallback != null && !fallback.isResolved();
   }
 
-  Uni<Void> resolveOnBrokers(Stream<BrokerFallback.Lookup> lookups) {
-    return Objects.requireNonNull(fallback, "rows that need the brokers").resolveAll(lookups);
+  Uni<Void> resolveOnBrokers(Stream<BrokerFallback.Lookup> all) {
+    return Objects.requireNonNull(fallback, "rows that need the brokers").resolveAll(all);
   }
 
   /** Returns false if the brokers cannot serve the partition. */
@@ -135,15 +130,7 @@ final class RowResolver {
       return query.topic().deferWithoutResult(partition);
     }
     if (fallback == null) {
-      fallback =
-          new BrokerFallback(
-              new LogViews(
-                  reads,
-                  scanLimits,
-                  scope.brokerWait(),
-                  PeerReplicas.indexRequestsOnly(scope.peers())),
-              isolation,
-              scope.serverTimeMs());
+      fallback = new BrokerFallback(lookups, scope.serverTimeMs());
     } else if (fallback.isResolved()) {
       return false;
     }
@@ -162,12 +149,9 @@ final class RowResolver {
 
   /** Fails one partition. Only an expired deadline fails the whole call. */
   private void fail(QueryRows query, int partition, int row, RuntimeException failure) {
-    if (failure instanceof WhenceException known
-        && known.reason() == ErrorReason.DEADLINE_EXCEEDED) {
-      throw failure;
-    }
+
     PartitionError error =
-        PartitionGuard.error(scope, query.query().getTopic(), partition, failure);
+        PartitionGuard.errorUnlessExpired(scope, query.query().getTopic(), partition, failure);
     results.set(row, TimestampProtos.failed(partition, error));
   }
 }

@@ -10,6 +10,7 @@ import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.encoding.MessageBytes;
 import io.whence.service.encoding.PackedFields;
 import io.whence.service.request.Target;
+import io.whence.source.PartitionLogs;
 import io.whence.v1.IndexedBound;
 import io.whence.v1.IndexedError;
 import io.whence.v1.Outcome;
@@ -74,6 +75,14 @@ public final class TimestampEncoder {
     out.number(TimestampQueryResult.PARTITION_COUNT_FIELD_NUMBER, count);
   }
 
+  /** Call it after writing the query's answers. */
+  void partitionListAge(long ageMs) {
+    if (ageMs != PartitionLogs.NO_AGE) {
+      out.ensure(MessageBytes.MAX_NUMBER_BYTES);
+      out.number(TimestampQueryResult.PARTITION_LIST_AGE_MS_FIELD_NUMBER, ageMs);
+    }
+  }
+
   /** Writes one row as a nested message. */
   void answer(TimestampResults rows, int row, Target target) {
     TimestampAnswer message = rows.message(row);
@@ -133,11 +142,15 @@ public final class TimestampEncoder {
       at = number(to, at, TimestampAnswer.BOUNDARY_OFFSET_FIELD_NUMBER, rows.boundaryOffset[row]);
     }
     at = number(to, at, TimestampAnswer.ORIGIN_FIELD_NUMBER, rows.origin[row]);
-    return number(to, at, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs[row]);
+    at = number(to, at, TimestampAnswer.STALENESS_MS_FIELD_NUMBER, rows.stalenessMs[row]);
+    long compactionMs = rows.compactionCheckAgeMs[row];
+    return compactionMs == PartitionLogs.NO_AGE
+        ? at
+        : number(to, at, TimestampAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionMs);
   }
 
   /** Writes the rows {@code [first, end)} as packed arrays. */
-  void columns(TimestampResults rows, int first, int end, Target target) {
+  void columns(TimestampResults rows, int first, int end, Target target, boolean compacted) {
     int begun = out.beginLong(TimestampQueryResult.COLUMNS_FIELD_NUMBER);
     if (first < end) {
       PackedFields packed = new PackedFields(out, first, end);
@@ -159,6 +172,10 @@ public final class TimestampEncoder {
     }
     if (rows.hasMessages()) {
       errorsAndBounds(rows, first, end);
+    }
+    if (compacted) {
+      new PackedFields(out, first, end)
+          .sint64(TimestampColumns.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, rows.compactionCheckAgeMs);
     }
     out.endLong(begun);
   }

@@ -2,6 +2,10 @@ package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PartitionReads;
+import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
 import io.whence.remote.ScanLimits;
 import io.whence.resolve.PartitionResolver;
@@ -15,9 +19,9 @@ import io.whence.service.request.FieldPath;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
 import io.whence.service.request.ScanProtos;
+import io.whence.service.routing.PeerReplicas;
 import io.whence.source.BrokerWait;
-import io.whence.source.PartitionReads;
-import io.whence.source.TopicReads;
+import io.whence.source.MetadataCheck;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.StreamResolveTimestampRequest;
 import java.util.Objects;
@@ -29,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One ResolveTimestamp request. It walks the rows in request order, once per {@link Pass}, and
  * stores each result without allocating. It can pause before any row and resume on another thread.
- * {@link RowResolver} resolves local rows, and {@link TimestampRouter} those on other nodes. Thread
+ * {@link RowResolver} resolves local rows, {@link TimestampRouter} those on other nodes, and {@link
+ * BrokerFallback} passes the rest to {@link PartitionLookups}, which explains the sequence. Thread
  * safety: one thread at a time.
  */
 public final class TimestampLookup implements SlicedTask<EncodedMessage> {
@@ -56,15 +61,14 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   private final ResolveTimestampRequest request;
   private final CallScope scope;
   private final Workspaces workspaces;
-  private final IsolationLevel isolation;
-  private final long maxStalenessMs;
-  private final ScanLimits scanLimits;
+  private final LookupOptions options;
   private @Nullable RowBatch batch;
   private @Nullable RowResolver rows;
   private @Nullable TimestampRouter router;
   private OptionalLong streamTag = OptionalLong.empty();
   private TimestampQueries queries;
-  private @Nullable PartitionReads reads;
+  private @Nullable PartitionLookups lookups;
+  private boolean topicsChecked;
   private @Nullable Workspace workspace;
   private boolean mayUseLargeBuffers;
   private boolean onWorker;
@@ -84,12 +88,20 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     this.scope = scope;
     this.workspaces = workspaces;
     queries = new TimestampQueries(request, scope);
-    maxStalenessMs =
+    long maxStalenessMs =
         request.hasMaxStalenessMs()
             ? QueryChecks.requireStaleness(request.getMaxStalenessMs())
-            : PartitionReads.ANY_STALENESS;
-    scanLimits = ScanProtos.limits(request.getScan());
-    isolation = Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
+            : LookupOptions.ANY_STALENESS;
+    ScanLimits limits = ScanProtos.limits(request.getScan());
+    options =
+        new LookupOptions(
+            Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue()),
+            limits,
+            PeerReplicas.indexRequestsOnly(scope.peers()),
+            scope.brokerWait(),
+            request.getLocalOnly(),
+            maxStalenessMs,
+            true);
   }
 
   /** Creates a lookup whose response is wrapped in a tagged stream message. */
@@ -108,10 +120,10 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
 
   @Override
   public Step advance(TimeSlice slice) {
-    if (workspace == null && !prepare(slice)) {
-      return Step.YIELD;
+    Step step = workspace == null ? prepare(slice) : Step.DONE;
+    if (step != Step.DONE) {
+      return step;
     }
-    Step step;
     do {
       step = runPass(slice);
       if (step == Step.DONE) {
@@ -165,7 +177,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         // Provisional results usually stand, so they are encoded during the wait.
         return !reads().hasProvisionalResults() || write(slice) ? Step.WAITING : Step.YIELD;
       }
-      if (!reads().applyConfirmation()) {
+      if (!lookups().applyConfirmation()) {
         beginPass(Pass.REPEAT);
         return Step.DONE;
       }
@@ -186,7 +198,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   @Override
   public CompletableFuture<?> awaited() {
     BrokerWait wait = scope.brokerWait();
-    return reads().confirmDeferred(onWorker ? wait : wait.resumingOn(scope.currentLoop().get()));
+    return lookups()
+        .startConfirmation(onWorker ? wait : wait.resumingOn(scope.currentLoop().get()));
   }
 
   @Override
@@ -199,6 +212,9 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     if (step == Step.DONE) {
       return Uni.createFrom().voidItem();
     }
+    if (workspace == null) {
+      return checkTopics().chain(this::finish);
+    }
     if (step == Step.WAITING) {
       return scope.brokerWait().after(awaited()).chain(this::finish);
     }
@@ -209,6 +225,18 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         .resolveOnBrokers(queries.lookups(reads()))
         .invoke(() -> beginPass(Pass.REPEAT))
         .chain(this::finish);
+  }
+
+  /** Starts again on partition lists that meet the request's staleness limit. */
+  private Uni<?> checkTopics() {
+    MetadataCheck check = new MetadataCheck(options.maxStalenessMs(), true);
+    return PartitionLookups.open(reads().source(), options, check, queries.wholeTopics())
+        .invoke(
+            opened -> {
+              reset();
+              lookups = opened;
+              topicsChecked = true;
+            });
   }
 
   @Override
@@ -223,7 +251,8 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   @Override
   public void reset() {
     releaseWorkspace();
-    reads = null;
+    lookups = null;
+    topicsChecked = false;
     router = null;
     rows = null;
     batch = null;
@@ -241,13 +270,16 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return workspace == null ? 0 : workspace.capacity() * BYTES_PER_ROW;
   }
 
-  /** Validates the request and takes a workspace. Returns false to yield. */
-  private boolean prepare(TimeSlice slice) {
+  /** Validates the request and takes a workspace, unless it has to yield or check its topics. */
+  private Step prepare(TimeSlice slice) {
     if (mustQueue(request.getQueriesCount())
         || !queries.validate(slice)
         || !queries.countPartitions(reads(), slice)
         || mustQueue(queries.partitionCount())) {
-      return false;
+      return Step.YIELD;
+    }
+    if (queries.needsListCheck() && !topicsChecked) {
+      return Step.NEEDS_IO;
     }
     if (queries.partitionCount() > LARGE) {
       Optional<String> unread = scope.caller().connection().unread().rejection();
@@ -260,11 +292,11 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     reads().useTable(space().snapshots(), queries.partitionCount());
     Cluster cluster = scope.peers().cluster(reads().source()).orElse(null);
     router = cluster == null ? null : new TimestampRouter(cluster, reads());
+    IsolationLevel isolation = options.isolation();
     batch = new RowBatch(resolver, reads(), space(), isolation, queries.areDistinct(reads()));
-    rows =
-        new RowResolver(resolver, scope, reads(), space().results(), isolation, scanLimits, batch);
+    rows = new RowResolver(resolver, scope, lookups(), space().results(), isolation, batch);
     beginPass(reads().usesBrokers() ? Pass.ANTICIPATE : Pass.RESOLVE);
-    return true;
+    return Step.DONE;
   }
 
   private boolean mustQueue(int size) {
@@ -302,7 +334,7 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
         local[count] = query.partition(nextIndex);
         count += router != null && router.forwards(query, local[count]) ? 0 : 1;
       }
-      query.topic().anticipate(local, count, query.target().position(), isolation);
+      query.topic().anticipate(local, count, query.target().position(), options.isolation());
       if (nextIndex < query.count()) {
         slice.checkNext();
         if (scope.shouldYield(slice)) {
@@ -367,13 +399,15 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
     return Objects.requireNonNull(batch, "the lookup has not been prepared");
   }
 
-  private PartitionReads reads() {
-    if (reads == null) {
-      reads =
-          new PartitionReads(
-              scope.source(request.getSource()), request.getLocalOnly(), maxStalenessMs);
+  private PartitionLookups lookups() {
+    if (lookups == null) {
+      lookups = PartitionLookups.onCachedMetadata(scope.source(request.getSource()), options);
     }
-    return reads;
+    return lookups;
+  }
+
+  private PartitionReads reads() {
+    return lookups().reads();
   }
 
   private Workspace space() {

@@ -1,5 +1,7 @@
 package io.whence.service.lookup;
 
+import io.whence.lookup.PartitionReads;
+import io.whence.lookup.TopicReads;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.TimeSlice;
 import io.whence.service.request.BadRequests;
@@ -8,7 +10,6 @@ import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.QueryChecks;
 import io.whence.service.request.Target;
 import io.whence.service.request.TimePoints;
-import io.whence.source.PartitionReads;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.TimestampQuery;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ final class TimestampQueries {
   private int validated;
   private int counted;
   private boolean ascending = true;
+  private boolean needsListCheck;
 
   TimestampQueries(ResolveTimestampRequest request, CallScope scope) {
     this.scope = scope;
@@ -77,11 +79,28 @@ final class TimestampQueries {
         return false;
       }
       TimestampQuery query = queries.get(counted);
-      budget.take(
-          reads.topic(query.getTopic()).cost(query.getPartitionsCount()),
-          FieldPath.of("queries", counted));
+      TopicReads topic = reads.topic(query.getTopic());
+      budget.take(topic.cost(query.getPartitionsCount()), FieldPath.of("queries", counted));
+      needsListCheck |= usesPartitionList(query) && topic.needsListCheck();
     }
     return true;
+  }
+
+  private static boolean usesPartitionList(TimestampQuery query) {
+    return query.getPartitionsCount() == 0 || query.hasExpectPartitionCount();
+  }
+
+  /** Returns whether a partition list is too old. Call it after {@link #countPartitions}. */
+  boolean needsListCheck() {
+    return needsListCheck;
+  }
+
+  /** Lists the topics whose partition count a query depends on. */
+  List<String> wholeTopics() {
+    return queries.stream()
+        .filter(TimestampQueries::usesPartitionList)
+        .map(TimestampQuery::getTopic)
+        .toList();
   }
 
   int partitionCount() {

@@ -40,6 +40,9 @@ final class TimestampResponseWriter {
       writeRows(query.target(), query.firstRow() + nextIndex, query.firstRow() + end);
       nextIndex = end;
       if (end == query.count()) {
+        if (query.partitionCount().isPresent()) {
+          space.encoder().partitionListAge(query.topic().partitionListAgeMs());
+        }
         space.encoder().endResult();
         nextQuery++;
         nextIndex = 0;
@@ -54,13 +57,15 @@ final class TimestampResponseWriter {
     if (query.partitionCount().isPresent()) {
       encoder.partitionCount(query.partitionCount().getAsInt());
     }
+    int end = query.firstRow() + query.count();
+    boolean compacted =
+        space.results().setCompactionCheckAges(query.topic(), query.firstRow(), end);
     PartitionError error = query.error();
     if (error != null) {
       encoder.failedResult(error);
       space.tally().failed(query.target().kind());
     } else if (columnar) {
-      encoder.columns(
-          space.results(), query.firstRow(), query.firstRow() + query.count(), query.target());
+      encoder.columns(space.results(), query.firstRow(), end, query.target(), compacted);
     }
   }
 

@@ -3,6 +3,7 @@ package io.whence.service.lookup;
 import static io.whence.v1.TimestampType.TIMESTAMP_TYPE_CREATE_TIME_VALUE;
 import static io.whence.v1.TimestampType.TIMESTAMP_TYPE_LOG_APPEND_TIME_VALUE;
 
+import io.whence.lookup.TopicReads;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.resolve.PositionResult;
@@ -41,6 +42,7 @@ final class TimestampResults {
   long[] boundaryOffset = {};
   byte[] origin = {};
   long[] stalenessMs = {};
+  long[] compactionCheckAgeMs = {};
 
   private byte[] content = {};
   private final Map<Integer, TimestampAnswer> messages = new HashMap<>();
@@ -62,6 +64,7 @@ final class TimestampResults {
       boundaryOffset = new long[rows];
       origin = new byte[rows];
       stalenessMs = new long[rows];
+      compactionCheckAgeMs = new long[rows];
       content = new byte[rows];
     }
   }
@@ -88,6 +91,7 @@ final class TimestampResults {
     boundaryOffset[row] = answer.boundaryOffset();
     origin[row] = (byte) Protos.origin(answer.origin()).getNumber();
     stalenessMs[row] = ageMs;
+    compactionCheckAgeMs[row] = UNSET;
   }
 
   /**
@@ -144,6 +148,8 @@ final class TimestampResults {
     boundaryOffset[row] = answer.hasBoundaryOffset() ? answer.getBoundaryOffset() : UNSET;
     origin[row] = (byte) answer.getOriginValue();
     stalenessMs[row] = answer.hasStalenessMs() ? answer.getStalenessMs() : UNSET;
+    compactionCheckAgeMs[row] =
+        answer.hasCompactionCheckAgeMs() ? answer.getCompactionCheckAgeMs() : UNSET;
   }
 
   /** Copies a peer's successful result. */
@@ -163,6 +169,20 @@ final class TimestampResults {
     boundaryOffset[row] =
         from.getBoundaryOffsetCount() == 0 ? UNSET : from.getBoundaryOffset(index);
     origin[row] = Origin.ORIGIN_PEER_VALUE;
+    compactionCheckAgeMs[row] =
+        from.getCompactionCheckAgeMsCount() == 0 ? UNSET : from.getCompactionCheckAgeMs(index);
+  }
+
+  /** Completes the local rows in {@code [first, end)}, and returns whether any row is compacted. */
+  boolean setCompactionCheckAges(TopicReads topic, int first, int end) {
+    boolean any = false;
+    for (int row = first; row < end; row++) {
+      if (content[row] != HAS_MESSAGE && origin[row] != Origin.ORIGIN_PEER_VALUE) {
+        compactionCheckAgeMs[row] = topic.compactionCheckAgeMs(partition[row]);
+      }
+      any |= compactionCheckAgeMs[row] != UNSET;
+    }
+    return any;
   }
 
   private static byte toByte(boolean value) {

@@ -8,10 +8,14 @@ import static io.whence.service.encoding.MessageBytes.numberUnlessZero;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
+import io.whence.remote.Bounded;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.encoding.MessageBytes;
 import io.whence.service.request.Protos;
+import io.whence.service.request.ScanProtos;
+import io.whence.source.PartitionLogs;
 import io.whence.v1.OffsetRange;
+import io.whence.v1.Outcome;
 import io.whence.v1.PartitionError;
 import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.WindowAnswer;
@@ -50,13 +54,28 @@ final class WindowEncoder {
     out.fields(header.build());
   }
 
-  void answer(WindowAnswer answer) {
-    out.message(WindowQueryResult.ANSWERS_FIELD_NUMBER, answer);
+  void failedAnswer(int partition, PartitionError error) {
+    out.message(
+        WindowQueryResult.ANSWERS_FIELD_NUMBER,
+        WindowAnswer.newBuilder()
+            .setPartition(partition)
+            .setOutcome(Outcome.OUTCOME_FAILED)
+            .setError(error)
+            .build());
   }
 
-  /** Writes the same bytes as {@link WindowProtos#answer} for an exact result. */
-  void answer(int partition, WindowResolution window, long stalenessMs) {
+  /** Writes the same bytes as the generated classes. */
+  void answer(
+      int partition, Bounded<WindowResolution> result, long stalenessMs, long compactionMs) {
     int begun = out.beginMessage(WindowQueryResult.ANSWERS_FIELD_NUMBER, MAX_ANSWER_BYTES);
+    fields(partition, result.value(), stalenessMs, begun);
+    ScanProtos.bounded(result)
+        .ifPresent(bounded -> out.message(WindowAnswer.BOUNDED_FIELD_NUMBER, bounded));
+    age(WindowAnswer.COMPACTION_CHECK_AGE_MS_FIELD_NUMBER, compactionMs);
+    out.endMessage(begun);
+  }
+
+  private void fields(int partition, WindowResolution window, long stalenessMs, int begun) {
     byte[] to = out.array();
     int at = numberUnlessZero(to, begun, WindowAnswer.PARTITION_FIELD_NUMBER, partition);
     at =
@@ -82,7 +101,18 @@ final class WindowEncoder {
         number(
             to, at, WindowAnswer.ORIGIN_FIELD_NUMBER, Protos.origin(window.origin()).getNumber());
     out.moveTo(number(to, at, WindowAnswer.STALENESS_MS_FIELD_NUMBER, stalenessMs));
-    out.endMessage(begun);
+  }
+
+  /** Call it after writing the query's answers. */
+  void partitionListAge(long ageMs) {
+    age(WindowQueryResult.PARTITION_LIST_AGE_MS_FIELD_NUMBER, ageMs);
+  }
+
+  private void age(int field, long ageMs) {
+    if (ageMs != PartitionLogs.NO_AGE) {
+      out.ensure(MessageBytes.MAX_NUMBER_BYTES);
+      out.number(field, ageMs);
+    }
   }
 
   private static int range(byte[] to, int start, io.whence.model.@Nullable OffsetRange range) {

@@ -1,6 +1,8 @@
 package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionLookups;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TimeWindow;
 import io.whence.resolve.PartitionResolver;
@@ -14,8 +16,7 @@ import io.whence.service.request.Rounding;
 import io.whence.service.request.ScanProtos;
 import io.whence.service.request.TimePoints;
 import io.whence.service.routing.PeerReplicas;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
+import io.whence.source.MetadataCheck;
 import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.WindowQuery;
 import java.time.Instant;
@@ -36,14 +37,25 @@ public final class WindowHandler {
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     List<TimeWindow> windows = windows(request, scope.serverTimeMs());
-    PartitionReads reads =
-        new PartitionReads(
-            scope.source(request.getSource()),
-            request.getLocalOnly(),
-            PartitionReads.ANY_STALENESS);
-    LogViews views = PeerReplicas.views(scope, reads, ScanProtos.limits(request.getScan()));
-    return new WindowLookup(resolver, scope, views, isolation)
-        .run(request.getQueriesList(), windows);
+    LookupOptions options =
+        PeerReplicas.options(scope, isolation, ScanProtos.limits(request.getScan()))
+            .withLocalOnly(request.getLocalOnly());
+    MetadataCheck check = MetadataCheck.RECENT;
+    if (request.hasMaxStalenessMs()) {
+      options =
+          options.withMaxStalenessMs(QueryChecks.requireStaleness(request.getMaxStalenessMs()));
+      check = new MetadataCheck(options.maxStalenessMs(), true);
+    }
+    List<String> wholeTopics =
+        request.getQueriesList().stream()
+            .filter(query -> query.getPartitionsCount() == 0 || query.hasExpectPartitionCount())
+            .map(WindowQuery::getTopic)
+            .toList();
+    return PartitionLookups.open(scope.source(request.getSource()), options, check, wholeTopics)
+        .chain(
+            lookups ->
+                new WindowLookup(resolver, scope, lookups, isolation)
+                    .run(request.getQueriesList(), windows));
   }
 
   private static List<TimeWindow> windows(ResolveWindowRequest request, long serverTimeMs) {

@@ -2,11 +2,18 @@ package io.whence.service.lookup;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupResults;
+import io.whence.lookup.PartitionAccess;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.Search;
+import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TimeWindow;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.model.WindowResolution;
+import io.whence.remote.Bounded;
 import io.whence.resolve.LogResolver;
 import io.whence.resolve.PartitionResolver;
 import io.whence.service.call.CallScope;
@@ -16,172 +23,117 @@ import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.ResultTally;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
-import io.whence.source.SnapshotTable;
-import io.whence.source.TopicReads;
 import io.whence.v1.PartitionError;
 import io.whence.v1.PositionKind;
-import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One ResolveWindow request. It resolves windows that are in memory directly, while the log ends
- * are being confirmed. All others go through {@link LogViews} afterwards. Thread safety: one thread
- * at a time.
- */
-final class WindowLookup {
-
+/** One ResolveWindow request. Thread safety: one thread at a time. */
+final class WindowLookup implements Search<WindowLookup.Key, Bounded<WindowResolution>> {
   private final PartitionResolver resolver;
   private final CallScope scope;
-  private final LogViews views;
-  private final PartitionReads reads;
+  private final PartitionLookups lookups;
   private final IsolationLevel isolation;
   private final ResultTally tally = new ResultTally();
   private final List<Query> queries = new ArrayList<>();
-  private int rows;
+  private final List<Key> keys = new ArrayList<>();
 
-  private record Lookup(TopicPartition partition, TimeWindow window) {}
+  record Key(TopicPartition partition, TimeWindow window) {}
 
-  /** A query and, by index, the results that needed no view. */
-  private static final class Query {
-    private final WindowQuery request;
-    private final TimeWindow window;
-    private final TopicReads topic;
-    private OptionalInt partitionCount = OptionalInt.empty();
-    private @Nullable PartitionError error;
-    private @Nullable WindowResolution[] results = new WindowResolution[0];
-
-    Query(WindowQuery request, TimeWindow window, TopicReads topic) {
-      this.request = request;
-      this.window = window;
-      this.topic = topic;
-      int listed = request.getPartitionsCount();
-      try {
-        partitionCount =
-            topic.check(
-                listed, request.hasExpectPartitionCount(), request.getExpectPartitionCount());
-        results = new WindowResolution[topic.cost(listed)];
-      } catch (WhenceException e) {
-        error = PartitionGuard.queryError(e);
-      }
-    }
-
-    int partition(int index) {
-      return request.getPartitionsCount() == 0 ? index : request.getPartitions(index);
-    }
-
-    Lookup lookup(int index) {
-      return new Lookup(new TopicPartition(request.getTopic(), partition(index)), window);
-    }
-  }
+  /**
+   * A query and the end of its keys.
+   *
+   * @param error set if the whole query failed, in which case it has no keys
+   */
+  private record Query(
+      String topic,
+      TimeWindow window,
+      OptionalInt partitionCount,
+      int endKey,
+      @Nullable PartitionError error) {}
 
   WindowLookup(
-      PartitionResolver resolver, CallScope scope, LogViews views, IsolationLevel isolation) {
+      PartitionResolver resolver,
+      CallScope scope,
+      PartitionLookups lookups,
+      IsolationLevel isolation) {
     this.resolver = resolver;
     this.scope = scope;
-    this.views = views;
-    this.reads = views.reads();
+    this.lookups = lookups;
     this.isolation = isolation;
   }
 
+  /** Confirms every partition, because the next record appended could fall within the window. */
   Uni<EncodedMessage> run(List<WindowQuery> requests, List<TimeWindow> windows) {
     PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
     for (int i = 0; i < requests.size(); i++) {
       WindowQuery request = requests.get(i);
-      int count = reads.topic(request.getTopic()).cost(request.getPartitionsCount());
+      int count = lookups.topic(request.getTopic()).cost(request.getPartitionsCount());
       budget.take(count, FieldPath.of("queries", i));
     }
-    rows = budget.taken();
-    reads.useTable(new SnapshotTable(), rows);
     for (int i = 0; i < requests.size(); i++) {
-      queries.add(
-          new Query(requests.get(i), windows.get(i), reads.topic(requests.get(i).getTopic())));
+      queries.add(addKeys(requests.get(i), windows.get(i)));
     }
-    return confirm()
-        .chain(() -> views.resolveAll(resolveInMemory(), this::resolveInView))
-        .invoke(views::requestIndexes)
-        .map(this::response);
+    return lookups
+        .run(keys, Key::partition, FreshnessRule.always(), this)
+        .map(results -> response(results, budget.taken()));
   }
 
-  /** Confirms every partition, because the next record appended could fall within the window. */
-  private Uni<Void> confirm() {
-    if (!reads.usesBrokers()) {
-      return Uni.createFrom().voidItem();
-    }
-    for (Query query : queries) {
-      for (int i = 0; i < query.results.length; i++) {
-        query.topic.defer(query.partition(i));
-      }
-    }
-    var confirmation = reads.confirmDeferred(scope.brokerWait());
-    for (Query query : queries) {
-      for (int i = 0; i < query.results.length; i++) {
-        query.results[i] = inMemory(query, i);
-      }
-    }
-    return Uni.createFrom()
-        .completionStage(confirmation)
-        .invoke(reads::applyConfirmation)
-        .replaceWithVoid();
-  }
-
-  /** Replaces missing and outdated results, and returns the lookups that need a view. */
-  private List<Lookup> resolveInMemory() {
-    List<Lookup> rest = new ArrayList<>();
-    for (Query query : queries) {
-      for (int i = 0; i < query.results.length; i++) {
-        if (query.results[i] == null || query.topic.isOutdated(query.partition(i))) {
-          query.results[i] = inMemory(query, i);
-        }
-        if (query.results[i] == null) {
-          rest.add(query.lookup(i));
-        }
-      }
-    }
-    return rest;
-  }
-
-  private @Nullable WindowResolution inMemory(Query query, int index) {
-    int partition = query.partition(index);
-    if (partition >= query.topic.count() || !query.topic.isLocal(partition)) {
-      return null;
-    }
+  private Query addKeys(WindowQuery request, TimeWindow window) {
+    String name = request.getTopic();
+    TopicReads topic = lookups.topic(name);
+    int listed = request.getPartitionsCount();
     try {
-      LogSnapshot log = views.localSnapshot(query.topic, partition);
-      return log != null && LogResolver.isInMemory(log, query.window, isolation)
-          ? resolver.resolveWindow(log, query.window, isolation, scope.cancellation())
-          : null;
-    } catch (RuntimeException e) {
-      scope.cancellation().check();
-      return null; // The view falls back to the brokers or reports the failure.
+      OptionalInt partitionCount =
+          topic.check(listed, request.hasExpectPartitionCount(), request.getExpectPartitionCount());
+      for (int i = 0; i < topic.cost(listed); i++) {
+        keys.add(
+            new Key(new TopicPartition(name, listed == 0 ? i : request.getPartitions(i)), window));
+      }
+      return new Query(name, window, partitionCount, keys.size(), null);
+    } catch (WhenceException e) {
+      return new Query(
+          name, window, OptionalInt.empty(), keys.size(), PartitionGuard.queryError(e));
     }
   }
 
-  private WindowAnswer resolveInView(Lookup lookup) {
-    TopicPartition partition = lookup.partition();
-    return WindowProtos.answer(
-        partition.partition(),
-        views.confirmed(partition, isolation).window(resolver, lookup.window()),
-        views.stalenessMs(partition, isolation));
+  @Override
+  public Bounded<WindowResolution> search(Key key, PartitionAccess partition) {
+    return partition.view().window(resolver, key.window());
   }
 
-  private EncodedMessage response(Function<Lookup, WindowAnswer> fromViews) {
-    WindowEncoder encoder = new WindowEncoder(reads.source().name(), scope.serverTimeMs(), rows);
+  @Override
+  public boolean hasShortcut() {
+    return true;
+  }
+
+  @Override
+  public @Nullable Bounded<WindowResolution> searchInMemory(Key key, LogSnapshot log) {
+    return LogResolver.isInMemory(log, key.window(), isolation)
+        ? new Bounded<>(
+            resolver.resolveWindow(log, key.window(), isolation, scope.cancellation()), null)
+        : null;
+  }
+
+  private EncodedMessage response(LookupResults<Key, Bounded<WindowResolution>> results, int rows) {
+    WindowEncoder encoder =
+        new WindowEncoder(lookups.reads().source().name(), scope.serverTimeMs(), rows);
+    int next = 0;
     for (int index = 0; index < queries.size(); index++) {
       Query query = queries.get(index);
-      encoder.beginResult(index, query.request.getTopic(), query.window, query.partitionCount);
-      for (int i = 0; i < query.results.length; i++) {
-        write(encoder, query, i, fromViews);
+      encoder.beginResult(index, query.topic(), query.window(), query.partitionCount());
+      for (; next < query.endKey(); next++) {
+        write(encoder, results, next);
       }
-      if (query.error != null) {
-        encoder.failedResult(query.error);
+      PartitionError error = query.error();
+      if (error != null) {
+        encoder.failedResult(error);
         tally.failed(PositionKind.POSITION_KIND_UNSPECIFIED);
+      } else {
+        encoder.partitionListAge(lookups.topic(query.topic()).partitionListAgeMs());
       }
       encoder.endResult();
     }
@@ -190,23 +142,23 @@ final class WindowLookup {
   }
 
   private void write(
-      WindowEncoder encoder, Query query, int index, Function<Lookup, WindowAnswer> fromViews) {
-    int partition = query.partition(index);
-    WindowResolution result = query.results[index];
+      WindowEncoder encoder, LookupResults<Key, Bounded<WindowResolution>> results, int index) {
+    TopicPartition partition = keys.get(index).partition();
     PositionKind none = PositionKind.POSITION_KIND_UNSPECIFIED;
-    if (result != null) {
-      encoder.answer(partition, result, query.topic.stalenessMs(partition));
-      tally.count(none, Protos.outcome(result.outcome()), Protos.origin(result.origin()));
-      return;
+    try {
+      Bounded<WindowResolution> result = results.at(index);
+      encoder.answer(
+          partition.partition(),
+          result,
+          results.stalenessMs(index),
+          results.compactionCheckAgeMs(index));
+      WindowResolution window = result.value();
+      tally.count(none, Protos.outcome(window.outcome()), Protos.origin(window.origin()));
+    } catch (RuntimeException e) {
+      encoder.failedAnswer(
+          partition.partition(),
+          PartitionGuard.errorUnlessExpired(scope, partition.topic(), partition.partition(), e));
+      tally.failed(none);
     }
-    WindowAnswer answer =
-        PartitionGuard.answer(
-            scope,
-            query.request.getTopic(),
-            partition,
-            () -> fromViews.apply(query.lookup(index)),
-            error -> WindowProtos.failed(partition, error));
-    encoder.answer(answer);
-    tally.count(none, answer.getOutcome(), answer.getOrigin());
   }
 }

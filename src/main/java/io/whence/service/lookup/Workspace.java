@@ -1,8 +1,8 @@
 package io.whence.service.lookup;
 
+import io.whence.lookup.SnapshotTable;
 import io.whence.resolve.SearchBatch;
 import io.whence.service.request.ResultTally;
-import io.whence.source.SnapshotTable;
 
 /** Reusable buffers for timestamp lookups. Thread safety: one thread at a time. */
 public final class Workspace {

@@ -24,14 +24,19 @@ public final class PartitionGuard {
       Function<PartitionError, A> failed) {
     try {
       return work.get();
-    } catch (WhenceException e) {
-      if (e.reason() == ErrorReason.DEADLINE_EXCEEDED) {
-        throw e;
-      }
-      return failed.apply(error(scope, topic, partition, e));
     } catch (RuntimeException e) {
-      return failed.apply(error(scope, topic, partition, e));
+      return failed.apply(errorUnlessExpired(scope, topic, partition, e));
     }
+  }
+
+  /** Like {@link #error}, but rethrows {@code DEADLINE_EXCEEDED}. */
+  public static PartitionError errorUnlessExpired(
+      CallScope scope, String topic, int partition, RuntimeException failure) {
+    if (failure instanceof WhenceException known
+        && known.reason() == ErrorReason.DEADLINE_EXCEEDED) {
+      throw failure;
+    }
+    return error(scope, topic, partition, failure);
   }
 
   /** Converts a query's failure, or rethrows it if it applies to the whole call. */

@@ -5,9 +5,11 @@ import io.whence.model.Origin;
 import io.whence.model.Outcome;
 import io.whence.model.RecordStamp;
 import io.whence.model.TimestampType;
+import io.whence.source.PartitionLogs;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.OffsetRange;
 import io.whence.v1.RecordInfo;
+import java.util.function.LongConsumer;
 
 /** Conversions between model and protobuf values. */
 public final class Protos {
@@ -76,5 +78,12 @@ public final class Protos {
       case LOG_APPEND_TIME -> io.whence.v1.TimestampType.TIMESTAMP_TYPE_LOG_APPEND_TIME;
       case UNKNOWN -> io.whence.v1.TimestampType.TIMESTAMP_TYPE_UNSPECIFIED;
     };
+  }
+
+  /** Sets an optional age field, unless the age is {@link PartitionLogs#NO_AGE}. */
+  public static void setAge(long ageMs, LongConsumer field) {
+    if (ageMs != PartitionLogs.NO_AGE) {
+      field.accept(ageMs);
+    }
   }
 }

@@ -3,6 +3,9 @@ package io.whence.service.routing;
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Member;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.PartitionReads;
+import io.whence.lookup.PeerViews;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.remote.ScanLimits;
@@ -12,9 +15,7 @@ import io.whence.service.peer.HedgedRequests;
 import io.whence.service.peer.Peers;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
-import io.whence.source.LogViews;
-import io.whence.source.PartitionReads;
-import io.whence.source.PeerViews;
+import io.whence.source.PartitionLogs;
 import io.whence.source.TopicInfo;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,7 +49,8 @@ public final class PeerReplicas implements PeerViews {
   }
 
   /**
-   * Serves one {@link LogViews#resolveAll} with one search per lookup, and the bounds afterwards.
+   * Serves one {@link io.whence.lookup.PartitionLookups#run} with one search per lookup, and the
+   * bounds afterwards.
    */
   public static PeerViews oneRound(Peers peers) {
     return new PeerReplicas(peers, Mode.ONE_ROUND);
@@ -76,9 +78,10 @@ public final class PeerReplicas implements PeerViews {
     };
   }
 
-  /** Returns a call's views with {@link #oneRound} routing. */
-  public static LogViews views(CallScope scope, PartitionReads reads, ScanLimits limits) {
-    return new LogViews(reads, limits, scope.brokerWait(), oneRound(scope.peers()));
+  /** Returns a call's lookup options with {@link #oneRound} routing. */
+  public static LookupOptions options(
+      CallScope scope, IsolationLevel isolation, ScanLimits limits) {
+    return new LookupOptions(isolation, limits, oneRound(scope.peers()), scope.brokerWait());
   }
 
   /**
@@ -114,6 +117,14 @@ public final class PeerReplicas implements PeerViews {
         : Optional.of(
             new PeerView(
                 log, isolation, fromMs -> requestIndex(source, partition.topic(), fromMs)));
+  }
+
+  @Override
+  public long compactionCheckAgeMs(PartitionReads reads, TopicPartition partition) {
+    PeerLog log = logs.getOrDefault(reads, Map.of()).get(partition);
+    return log == null || log.isDeclined() || !log.snapshot().hasCompactionCheckAgeMs()
+        ? PartitionLogs.NO_AGE
+        : log.snapshot().getCompactionCheckAgeMs();
   }
 
   @Override

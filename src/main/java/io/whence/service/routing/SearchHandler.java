@@ -2,6 +2,14 @@ package io.whence.service.routing;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.LookupResults;
+import io.whence.lookup.PartitionAccess;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PartitionReads;
+import io.whence.lookup.PeerViews;
+import io.whence.lookup.TopicReads;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
@@ -9,6 +17,7 @@ import io.whence.model.TimeBuckets;
 import io.whence.model.TimeWindow;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.remote.ScanLimits;
 import io.whence.resolve.CombinedView;
 import io.whence.resolve.LogView;
 import io.whence.resolve.PartitionResolver;
@@ -18,7 +27,6 @@ import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
 import io.whence.service.request.Target;
 import io.whence.service.request.TimePoints;
-import io.whence.source.PartitionReads;
 import io.whence.v1.peer.LogSearch;
 import io.whence.v1.peer.LogSearch.Kind;
 import io.whence.v1.peer.PartitionResults;
@@ -30,6 +38,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Runs a peer's searches on this node's replicas, after confirming their log ends. It reads no
@@ -44,15 +54,13 @@ public final class SearchHandler {
   }
 
   public Uni<SearchResponse> handle(SearchRequest request, CallScope scope) {
-    Call call = new Call(request, scope);
-    return call.reads
-        .confirm(call::partitionsToConfirm, scope.brokerWait())
-        .replaceWith(call::response);
+    return new Call(request, scope).run();
   }
 
   private final class Call {
     private final SearchRequest request;
     private final CallScope scope;
+    private final PartitionLookups lookups;
     private final PartitionReads reads;
     private final Map<TopicPartition, LogSnapshot> taken = new HashMap<>();
 
@@ -62,9 +70,16 @@ public final class SearchHandler {
     Call(SearchRequest request, CallScope scope) {
       this.request = request;
       this.scope = scope;
-      reads =
-          new PartitionReads(
-              scope.source(""), request.getLocalOnly(), PartitionReads.ANY_STALENESS);
+      LookupOptions options =
+          new LookupOptions(
+              IsolationLevel.READ_UNCOMMITTED,
+              ScanLimits.DEFAULT,
+              PeerViews.NONE,
+              scope.brokerWait());
+      lookups =
+          PartitionLookups.onCachedMetadata(
+              scope.source(""), options.withLocalOnly(request.getLocalOnly()));
+      reads = lookups.reads();
       checkTopics();
       request.getTopicsList().forEach(topic -> reads.topic(topic.getName()));
     }
@@ -84,41 +99,45 @@ public final class SearchHandler {
           request.getTopics(partition.getTopic()).getName(), partition.getPartition());
     }
 
-    List<TopicPartition> partitionsToConfirm() {
-      return request.getPartitionsList().stream()
-          .filter(partition -> partition.getPinId() == 0 && dependsOnEnd(partition))
-          .map(this::name)
-          .toList();
+    Uni<SearchResponse> run() {
+      List<PartitionSearches> partitions = request.getPartitionsList();
+      return lookups
+          .run(
+              IntStream.range(0, partitions.size()).boxed().toList(),
+              index -> name(partitions.get(index)),
+              FreshnessRule.<Integer, PartitionResults.Builder>when(
+                  (index, log) -> dependsOnEnd(partitions.get(index), log),
+                  (index, result) -> false),
+              (index, access) -> results(partitions.get(index), access))
+          .map(this::response);
     }
 
-    private boolean dependsOnEnd(PartitionSearches partition) {
-      try {
-        return request.getPin()
-            || partition.getSearchesCount() == 0
-            || partition.getSearchesList().stream()
-                .anyMatch(
-                    search ->
-                        search.getKind() != Kind.KIND_OFFSET
-                            || reads.needsConfirmation(
-                                view(reads.snapshot(name(partition)), search)
-                                    .offset(resolver, search.getFrom())));
-      } catch (WhenceException e) {
-        return true; // The partition's result reports the error.
-      }
+    private boolean dependsOnEnd(PartitionSearches partition, Supplier<LogSnapshot> log) {
+      return partition.getPinId() == 0
+          && (request.getPin()
+              || partition.getSearchesCount() == 0
+              || partition.getSearchesList().stream()
+                  .anyMatch(
+                      search ->
+                          search.getKind() != Kind.KIND_OFFSET
+                              || view(log.get(), search).offset(resolver, search.getFrom()).record()
+                                  == null));
     }
 
-    SearchResponse response() {
+    private SearchResponse response(LookupResults<Integer, PartitionResults.Builder> searched) {
       checkTopics();
       List<PartitionResults.Builder> results = new ArrayList<>();
       for (PartitionSearches partition : request.getPartitionsList()) {
-        scope.cancellation().check();
         TopicPartition name = name(partition);
         results.add(
             PartitionGuard.answer(
                 scope,
                 name.topic(),
                 name.partition(),
-                () -> results(name, partition),
+                () -> {
+                  requireSameTopic(partition);
+                  return searched.at(results.size());
+                },
                 error -> PartitionResults.newBuilder().setError(error)));
       }
       long pinId = request.getPin() ? pins.pin(reads.source().name(), taken) : 0;
@@ -127,21 +146,28 @@ public final class SearchHandler {
       return response.build();
     }
 
-    private PartitionResults.Builder results(TopicPartition name, PartitionSearches partition) {
+    private void requireSameTopic(PartitionSearches partition) {
       WhenceException mismatch = mismatches.get(partition.getTopic());
       if (mismatch != null) {
         throw mismatch;
       }
-      long stalenessMs = reads.topic(name.topic()).stalenessMs(name.partition());
+    }
+
+    private PartitionResults.Builder results(PartitionSearches partition, PartitionAccess access) {
+      requireSameTopic(partition);
+      TopicPartition name = name(partition);
+      TopicReads topic = reads.topic(name.topic());
+      long stalenessMs = topic.stalenessMs(name.partition());
       LogSnapshot log =
           partition.getPinId() == 0
-              ? take(name)
+              ? taken.computeIfAbsent(name, key -> access.replica())
               : pins.get(reads.source().name(), partition.getPinId(), name);
       PartitionResults.Builder results =
           PartitionResults.newBuilder()
               .setUncommitted(Protos.bounds(log.bounds(IsolationLevel.READ_UNCOMMITTED)))
               .setCommitted(Protos.bounds(log.bounds(IsolationLevel.READ_COMMITTED)))
               .setStalenessMs(stalenessMs);
+      Protos.setAge(topic.compactionCheckAgeMs(name.partition()), results::setCompactionCheckAgeMs);
       for (LogSearch search : partition.getSearchesList()) {
         SearchResult result =
             PartitionGuard.answer(
@@ -153,12 +179,6 @@ public final class SearchHandler {
         results.addResults(result);
       }
       return results;
-    }
-
-    private LogSnapshot take(TopicPartition name) {
-      reads.requireReplica(name);
-      reads.requireConfirmed(name);
-      return taken.computeIfAbsent(name, reads::snapshot);
     }
 
     private LogView view(LogSnapshot log, LogSearch search) {

@@ -1,10 +1,17 @@
 package io.whence.service.topic;
 
+import io.whence.lookup.FreshnessRule;
+import io.whence.lookup.LookupOptions;
+import io.whence.lookup.LookupResults;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PeerViews;
 import io.whence.model.Cancellation;
+import io.whence.model.IsolationLevel;
 import io.whence.model.KafkaWait;
+import io.whence.model.TopicPartition;
+import io.whence.remote.ScanLimits;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
-import io.whence.source.PartitionReads;
 import java.util.List;
 
 /**
@@ -13,20 +20,34 @@ import java.util.List;
 final class ReadYourWrites {
   private ReadYourWrites() {}
 
-  /**
-   * Blocks until a writable Kafka source has caught up. Call {@code requireConfirmed} on the
-   * result.
-   */
-  static PartitionReads confirm(
+  /** The outcome of {@link #confirm}. */
+  @FunctionalInterface
+  interface Confirmed {
+    /** Throws why a partition has not caught up. */
+    void requireConfirmed(TopicPartition partition);
+  }
+
+  /** Blocks until the replicas of a writable Kafka source have caught up. */
+  static Confirmed confirm(
       LogSource source, String topic, List<Integer> partitions, Cancellation cancellation) {
-    PartitionReads reads =
-        new PartitionReads(source, source.writer().isEmpty(), PartitionReads.ANY_STALENESS);
-    if (reads.usesBrokers()) {
-      try (KafkaWait unused = KafkaWait.begin()) {
-        BrokerWait.block(
-            cancellation, wait -> reads.confirm(() -> reads.topic(topic).select(partitions), wait));
-      }
+    if (!source.isFollower() || source.writer().isEmpty()) {
+      return partition -> {};
     }
-    return reads;
+    try (KafkaWait unused = KafkaWait.begin()) {
+      LookupResults<TopicPartition, Boolean> results =
+          BrokerWait.block(
+              cancellation,
+              wait -> {
+                LookupOptions options =
+                    new LookupOptions(
+                        IsolationLevel.READ_UNCOMMITTED, ScanLimits.DEFAULT, PeerViews.NONE, wait);
+                PartitionLookups lookups = PartitionLookups.onCachedMetadata(source, options);
+                return lookups.run(
+                    lookups.topic(topic).select(partitions),
+                    FreshnessRule.always(),
+                    (partition, log) -> true);
+              });
+      return results::of;
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.whence.log.SegmentInfo;
 import io.whence.log.UnfollowedHead;
 import io.whence.log.file.Damage;
 import io.whence.log.index.TimestampHealth;
+import io.whence.lookup.PartitionLookups;
 import io.whence.model.TopicPartition;
 import io.whence.service.call.CallScope;
 import io.whence.service.peer.PeerMethod;
@@ -17,6 +18,7 @@ import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
 import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
+import io.whence.source.MetadataCheck;
 import io.whence.source.PartitionLogs;
 import io.whence.source.ReplicaProgress;
 import io.whence.source.TopicInfo;
@@ -56,6 +58,14 @@ public final class TopicDescriptions {
       QueryChecks.requirePartition(listed.get(i), FieldPath.of("partitions", i));
     }
     LogSource source = scope.source(request.getSource());
+    return PartitionLookups.checkTopics(
+            source, MetadataCheck.IF_REACHABLE, List.of(request.getTopic()), scope.brokerWait())
+        .chain(() -> describe(request, scope, source));
+  }
+
+  private static Uni<DescribeTopicResponse> describe(
+      DescribeTopicRequest request, CallScope scope, LogSource source) {
+    List<Integer> listed = request.getPartitionsList();
     TopicInfo topic = source.topic(request.getTopic());
     List<Integer> partitions =
         listed.isEmpty() ? IntStream.range(0, topic.partitionCount()).boxed().toList() : listed;

@@ -11,6 +11,8 @@ import io.whence.service.call.CallScope;
 import io.whence.service.call.Connection;
 import io.whence.service.lookup.TimestampProtos;
 import io.whence.service.request.PartitionGuard;
+import io.whence.service.request.Protos;
+import io.whence.source.PartitionLogs;
 import io.whence.v1.PartitionError;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.WatchTimestampRequest;
@@ -259,9 +261,15 @@ final class TimestampWatch implements WatchRouter.Owner {
     TimestampProtos answers =
         new TimestampProtos(
             watches.clock().millis(), current.source().stalenessMs(target.partition()));
-    return resolution.outcome() == Outcome.FOUND
-        ? Optional.of(answers.answer(target.partition().partition(), target.target(), resolution))
-        : Optional.empty();
+    if (resolution.outcome() != Outcome.FOUND) {
+      return Optional.empty();
+    }
+    TimestampAnswer.Builder answer =
+        answers.answer(target.partition().partition(), target.target(), resolution).toBuilder();
+    PartitionLogs logs = current.source().logs(target.partition().topic()).asOfNow();
+    Protos.setAge(
+        logs.compactionCheckAgeMs(target.partition().partition()), answer::setCompactionCheckAgeMs);
+    return Optional.of(answer.build());
   }
 
   /** Retries a rejected run, schedules progress events and detects a stalled client. */

@@ -12,6 +12,7 @@ import io.whence.v1.WatchedPartition;
 import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,9 @@ final class WatchEvents {
 
   @GuardedBy("lock")
   private final BitSet unsent = new BitSet();
+
+  @GuardedBy("lock")
+  private IntSupplier unwatched = () -> 0;
 
   @GuardedBy("lock")
   private boolean isBegun;
@@ -68,6 +72,7 @@ final class WatchEvents {
   void begin(WatchPlan plan) {
     synchronized (lock) {
       isBegun = true;
+      unwatched = plan::unwatchedCount;
       targets = plan.targets();
       answers = new TimestampAnswer[targets.size()];
       started =
@@ -176,7 +181,11 @@ final class WatchEvents {
 
   @GuardedBy("lock")
   private WatchDone done() {
-    return WatchDone.newBuilder().setReachedCount(reached).setFailedCount(failed).build();
+    return WatchDone.newBuilder()
+        .setReachedCount(reached)
+        .setFailedCount(failed)
+        .setUnwatchedCount(unwatched.getAsInt())
+        .build();
   }
 
   /** Fails the call, unless it is closed. */

@@ -2,7 +2,11 @@ package io.whence.service.watch;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
+import io.whence.lookup.PartitionLookups;
+import io.whence.lookup.PartitionReads;
+import io.whence.lookup.TopicReads;
 import io.whence.model.IsolationLevel;
+import io.whence.model.KafkaWait;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -15,10 +19,10 @@ import io.whence.service.request.QueryChecks;
 import io.whence.service.request.Rounding;
 import io.whence.service.request.Target;
 import io.whence.service.request.TimePoints;
+import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
-import io.whence.source.PartitionReads;
+import io.whence.source.MetadataCheck;
 import io.whence.source.TopicInfo;
-import io.whence.source.TopicReads;
 import io.whence.v1.PositionKind;
 import io.whence.v1.WatchQuery;
 import io.whence.v1.WatchTimestampRequest;
@@ -32,6 +36,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param timesMs each query's timestamp, in epoch milliseconds
  * @param targets the partitions, in query order
+ * @param wholeTopics the topics of the queries that name no partitions
  * @param progressNanos the progress interval, or 0 for none
  */
 record WatchPlan(
@@ -39,6 +44,7 @@ record WatchPlan(
     IsolationLevel isolation,
     List<Long> timesMs,
     List<WatchTarget> targets,
+    List<TopicInfo> wholeTopics,
     long progressNanos) {
   private static final long MAX_PROGRESS_SECONDS = TimeUnit.DAYS.toSeconds(365);
 
@@ -54,7 +60,9 @@ record WatchPlan(
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     long progressNanos = progressNanos(request);
     List<Long> timesMs = timesMs(request, scope.serverTimeMs());
-    PartitionReads logs = new PartitionReads(scope.source(request.getSource()));
+    LogSource source = scope.source(request.getSource());
+    checkTopics(request, source, scope);
+    PartitionReads logs = new PartitionReads(source);
     // Pin topic ids before partition counts, so that a recreated topic fails as stale.
     request.getQueriesList().forEach(query -> topic(query.getTopic(), logs));
     requireWithinLimit(request.getQueriesList(), logs, scope);
@@ -62,7 +70,39 @@ record WatchPlan(
     for (int i = 0; i < timesMs.size(); i++) {
       addTargets(request.getQueries(i), i, timesMs.get(i), logs, targets);
     }
-    return new WatchPlan(logs.source(), isolation, timesMs, targets, progressNanos);
+    List<TopicInfo> wholeTopics =
+        request.getQueriesList().stream()
+            .filter(query -> query.getPartitionsCount() == 0)
+            .flatMap(query -> topic(query.getTopic(), logs).stream())
+            .distinct()
+            .toList();
+    return new WatchPlan(source, isolation, timesMs, targets, wholeTopics, progressNanos);
+  }
+
+  /** Blocks the worker only for a topic that has not been queried lately. */
+  private static void checkTopics(
+      WatchTimestampRequest request, LogSource source, CallScope scope) {
+    if (source.isFollower()) {
+      List<String> topics = request.getQueriesList().stream().map(WatchQuery::getTopic).toList();
+      try (KafkaWait unused = KafkaWait.begin()) {
+        BrokerWait.block(
+            scope.cancellation(),
+            wait -> PartitionLookups.checkTopics(source, MetadataCheck.RECENT, topics, wait));
+      }
+    }
+  }
+
+  /** Counts the partitions that were added to the topics watched as a whole. */
+  int unwatchedCount() {
+    int added = 0;
+    for (TopicInfo then : wholeTopics) {
+      try {
+        added += Math.max(0, source.topic(then.name()).partitionCount() - then.partitionCount());
+      } catch (WhenceException e) {
+        // The topic is gone, which its partitions report.
+      }
+    }
+    return added;
   }
 
   private static long progressNanos(WatchTimestampRequest request) {

@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import com.google.common.collect.Maps;
 import io.whence.kafka.ClientTimeouts;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.kafka.TopicIds;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -66,12 +68,38 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   }
 
   /**
-   * A topic of the cluster.
+   * A topic as Kafka described it.
    *
-   * @param id its id
-   * @param partitionCount how many partitions it has
+   * @param asOfNanos the {@link System#nanoTime} at which the request was sent
    */
-  record Topic(TopicId id, int partitionCount) {}
+  record Topic(TopicId id, int partitionCount, long asOfNanos) {
+    Topic(TopicId id, int partitionCount) {
+      this(id, partitionCount, System.nanoTime());
+    }
+
+    static Topic of(TopicDescription topic, long asOfNanos) {
+      return new Topic(TopicIds.of(topic), topic.partitions().size(), asOfNanos);
+    }
+  }
+
+  /** Describes topics by name. One that does not exist or is internal gets an empty result. */
+  Map<String, CompletableFuture<Optional<Topic>>> topics(Collection<String> names) {
+    long sentNanos = System.nanoTime();
+    return Map.copyOf(
+        Maps.transformValues(
+            describe(
+                names,
+                topic ->
+                    topic.isInternal()
+                        ? Optional.<Topic>empty()
+                        : Optional.of(Topic.of(topic, sentNanos))),
+            response ->
+                response.exceptionallyCompose(
+                    failure ->
+                        failure.getCause() instanceof UnknownTopicOrPartitionException
+                            ? CompletableFuture.completedFuture(Optional.empty())
+                            : CompletableFuture.failedFuture(failure))));
+  }
 
   /** Returns the topics that are followed, by name; those that it may not describe are left out. */
   Map<String, Topic> topics(TopicFilter filter)
@@ -82,6 +110,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     if (names.isEmpty()) {
       return topics;
     }
+    long sentNanos = System.nanoTime();
     Map<String, KafkaFuture<TopicDescription>> descriptions =
         admin
             .client()
@@ -89,8 +118,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
             .topicNameValues();
     for (Map.Entry<String, KafkaFuture<TopicDescription>> description : descriptions.entrySet()) {
       try {
-        TopicDescription topic = get(description.getValue());
-        topics.put(description.getKey(), new Topic(TopicIds.of(topic), topic.partitions().size()));
+        topics.put(description.getKey(), Topic.of(get(description.getValue()), sentNanos));
       } catch (ExecutionException e) {
         if (!isGone(e.getCause())) {
           throw e;

@@ -29,6 +29,7 @@ import io.whence.remote.Brokers;
 import io.whence.source.BrokerWait;
 import io.whence.source.IndexProgress;
 import io.whence.source.LogSource;
+import io.whence.source.MetadataCheck;
 import io.whence.source.PartitionLogs;
 import io.whence.source.PartitionsByTopic;
 import io.whence.source.ReadRange;
@@ -105,6 +106,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final TopicFilter filter;
   private final TopicIdSupport topicIds;
   private final TopicRefresh refresh;
+  private final MetadataChecks checks;
 
   private final Compactions compactions;
 
@@ -157,7 +159,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.refresh = newRefresh();
     this.compactions = new Compactions(name, topics::partitions, admin, options, bandwidth);
     this.indexer = newIndexer();
-    this.served = new ServedTopics(topics, filter, refresh, starts);
+    this.checks = newChecks();
+    this.served = new ServedTopics(topics, filter, refresh, starts, checks);
     this.writer = options.writable() ? newWriter() : null;
     Rebalancer.Parts parts = new Rebalancer.Parts(topics, refresh, indexer, demand);
     this.rebalancer = membership.map(joined -> new Rebalancer(name, options, joined, parts));
@@ -177,6 +180,16 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     ForgottenTopics forgotten =
         new ForgottenTopics(options.directory(), admin::ids, options.timing().request());
     return new TopicRefresh(name, options, () -> admin.topics(filter), topics, starts, forgotten);
+  }
+
+  private MetadataChecks newChecks() {
+    return new MetadataChecks(
+        topics,
+        admin::topics,
+        topic -> refresh.isListed() && filter.accepts(topic),
+        starts::ask,
+        options.timing().request(),
+        options.resources().threads());
   }
 
   private KafkaWriter newWriter() {
@@ -263,6 +276,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       KafkaSource source = new KafkaSource(name, options, membership, null);
       source.rebalancer.ifPresent(Rebalancer::start);
       source.refresh.start();
+      source.checks.start();
       return source;
     }
     Files.createDirectories(options.directory());
@@ -285,6 +299,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     DamageRepair repair = new DamageRepair(name, topics::partitions, lanes, events);
     rebalancer.ifPresent(Rebalancer::start);
     refresh.start();
+    checks.start();
     tasks.every(TELL_INTERVAL, TELL_INTERVAL, progress::tell);
     tasks.every(START_INTERVAL, START_INTERVAL, starts::ask);
     tasks.every(PROVE_INTERVAL, PROVE_INTERVAL, proofs::look);
@@ -399,6 +414,18 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     return existing(topic).info();
   }
 
+  /** Half of the time is left for the rest of the request. */
+  @Override
+  public Uni<Map<String, WhenceException>> checkTopics(
+      Collection<String> names, MetadataCheck check, BrokerWait wait) {
+    return checks.check(names, check, limit(wait.cancellation()).dividedBy(2), wait);
+  }
+
+  @Override
+  public void checkTopicSoon(String topic) {
+    checks.checkSoon(topic);
+  }
+
   @Override
   public PartitionLogs logs(String topic) {
     return existing(topic);
@@ -493,6 +520,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     var ids =
         BrokerWait.block(
             cancellation, wait -> wait.await(timeout, () -> admin.ids(names), Map::values));
+    ids.forEach(
+        (topic, response) ->
+            Optional.ofNullable(response.exceptionally(failure -> null).getNow(null))
+                .ifPresent(id -> checks.observed(topic, id, 0)));
     partitions.forEach(partition -> LeaderResponses.requireSameTopic(partition, ids));
   }
 
@@ -568,6 +599,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public void close() throws IOException {
     refresh.stop(); // It ends while compactions are waited for, and tells of nothing any more.
+    checks.stop();
     indexer.stop();
     rebalancer.ifPresent(Rebalancer::stop);
     admin.close(); // What asks the cluster just now fails, and ends.
@@ -580,12 +612,14 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       logEnds.close();
       compactions.close();
       refresh.close();
+      checks.close();
       boolean indexerStopped = indexer.awaitStop();
       boolean rebalancerStopped = rebalancer.map(Rebalancer::awaitStop).orElse(true);
       starts.close();
       lanes.close();
       isClosed = topics.close(options.resources().threads()) && indexerStopped && rebalancerStopped;
-      isClosed &= refresh.hasEnded(); // Else it may be opening a log, which nobody knows yet.
+      // A running thread may be opening a log that is not in the cache yet.
+      isClosed &= refresh.hasEnded() && checks.hasEnded();
       deleter.deletePending();
     } finally {
       if (isClosed && processLock != null) {

@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import com.google.common.cache.CacheBuilder;
 import io.whence.cluster.Role;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.FollowedLog;
@@ -14,6 +15,7 @@ import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
 import io.whence.source.kafka.replica.Follower;
 import io.whence.source.kafka.replica.ReplicaDirectories;
+import io.whence.source.kafka.replica.TopicStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +51,10 @@ final class KafkaTopicCache implements Indexer.Topics {
   private static final String OPEN = "open the local replica";
   private static final String DELETE = "delete the local replica";
   private static final int CLOSING_THREADS = 8;
-  private static final int MAX_DELETED_IDS = 1000;
+
+  /** Longer than a response can be outdated. It expires in case the ID was retired by mistake. */
+  private static final Duration RETIREMENT = Duration.ofMinutes(2);
+
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
   private final String source;
@@ -61,8 +65,10 @@ final class KafkaTopicCache implements Indexer.Topics {
   private final Map<String, Integer> absences = new TreeMap<>();
   private final Predicate<TopicId> indexed;
 
-  /** The most recent deletions, which an outdated topic listing must not undo. */
-  private final Set<TopicId> deletedIds = new LinkedHashSet<>();
+  /** Recently deleted or replaced topics, which an outdated response must not bring back. */
+  private final Set<TopicId> retiredIds =
+      Collections.newSetFromMap(
+          CacheBuilder.newBuilder().expireAfterWrite(RETIREMENT).<TopicId, Boolean>build().asMap());
 
   private final ReleasedReplicas released;
   private volatile Roles roles = (topic, partition) -> Role.OWNER;
@@ -198,8 +204,18 @@ final class KafkaTopicCache implements Indexer.Topics {
     failures = Collections.unmodifiableMap(now);
   }
 
-  /** Follows a topic ahead of the next {@link #update}. */
-  synchronized void created(String name, KafkaMetadataClient.Topic topic, BooleanSupplier closed) {
+  boolean isRetired(TopicId id) {
+    return retiredIds.contains(id);
+  }
+
+  private void retire(TopicId id) {
+    if (!id.isPlaceholder()) {
+      retiredIds.add(id);
+    }
+  }
+
+  /** Follows a new, recreated or repartitioned topic ahead of the next listing. */
+  synchronized void update(String name, KafkaMetadataClient.Topic topic, BooleanSupplier closed) {
     Map<String, WhenceException> failed = new TreeMap<>(failures);
     failed.remove(name);
     update(failed, name, topic, closed);
@@ -211,11 +227,10 @@ final class KafkaTopicCache implements Indexer.Topics {
    * files.
    */
   synchronized void deleted(String name, TopicId id) {
-    if (!id.isPlaceholder() && deletedIds.add(id) && deletedIds.size() > MAX_DELETED_IDS) {
-      deletedIds.remove(deletedIds.iterator().next());
-    }
+    retire(id);
     FollowedTopic topic = topics.get(name);
     if (topic != null && topic.id().equals(id)) {
+      topic.status().invalidate(topic.deleted(), System.nanoTime());
       publish(name, null);
       Map<String, WhenceException> failed = new TreeMap<>(failures);
       keep(failed, name, id, DELETE, () -> delete(topic));
@@ -229,12 +244,18 @@ final class KafkaTopicCache implements Indexer.Topics {
       String name,
       KafkaMetadataClient.Topic seen,
       BooleanSupplier closed) {
-    if (deletedIds.contains(seen.id())) {
+    if (isRetired(seen.id())) {
       return;
     }
     absences.remove(name);
     FollowedTopic known = topics.get(name);
     FollowedTopic old = known == null || known.id().equals(seen.id()) ? null : known;
+    if (old != null) {
+      old.status().invalidate(old.recreatedAs(seen.id()), System.nanoTime());
+      retire(old.id());
+    } else if (known != null && known.count() >= seen.partitionCount()) {
+      known.status().confirm(seen.asOfNanos());
+    }
     keep(failed, name, seen.id(), OPEN, () -> reconcile(name, seen, closed));
     if (old != null) {
       if (failed.containsKey(name)) {
@@ -312,7 +333,11 @@ final class KafkaTopicCache implements Indexer.Topics {
     hosted.forEach(released::remove);
     dropped.forEach(released::add);
     boolean unchanged = count == known.count() && hosted.equals(known.partitions());
-    publish(name, unchanged ? known : new FollowedTopic(source, name, seen.id(), count, hosted));
+    TopicStatus status =
+        count == known.count() ? known.status() : new TopicStatus(seen.asOfNanos());
+    publish(
+        name,
+        unchanged ? known : new FollowedTopic(source, name, seen.id(), count, hosted, status));
     dropped.forEach(replica -> replica.log().tellWatchers());
   }
 

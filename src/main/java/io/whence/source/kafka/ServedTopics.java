@@ -13,7 +13,12 @@ import org.apache.kafka.common.Uuid;
  * Combines the followed topics with the reasons why others are not served. Thread safety:
  * thread-safe.
  */
-record ServedTopics(KafkaTopicCache topics, TopicFilter filter, TopicRefresh refresh, Starts starts)
+record ServedTopics(
+    KafkaTopicCache topics,
+    TopicFilter filter,
+    TopicRefresh refresh,
+    Starts starts,
+    MetadataChecks checks)
     implements TopicCatalog {
   @Override
   public Optional<FollowedTopic> find(String name) {
@@ -22,11 +27,18 @@ record ServedTopics(KafkaTopicCache topics, TopicFilter filter, TopicRefresh ref
 
   @Override
   public FollowedTopic require(String name) {
-    return topics.find(name).orElseThrow(() -> unknown(name));
+    FollowedTopic topic = topics.find(name).orElseThrow(() -> unknown(name));
+    checks.queried(topic);
+    WhenceException invalidation = topic.invalidation();
+    if (invalidation != null) {
+      throw invalidation;
+    }
+    return topic;
   }
 
   private WhenceException unknown(String name) {
     refresh.requireListed();
+    checks.checkSoon(name);
     return filter.exclusion(name).orElseGet(() -> refresh.unknown(name));
   }
 
@@ -39,7 +51,7 @@ record ServedTopics(KafkaTopicCache topics, TopicFilter filter, TopicRefresh ref
   @Override
   public void created(String name, TopicId id, int partitionCount) {
     if (refresh.isListed() && exclusionCause(name).isEmpty()) {
-      topics.created(name, new KafkaMetadataClient.Topic(id, partitionCount), refresh::hasEnded);
+      topics.update(name, new KafkaMetadataClient.Topic(id, partitionCount), refresh::hasEnded);
       starts.ask();
     }
   }

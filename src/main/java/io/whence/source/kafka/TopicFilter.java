@@ -1,6 +1,7 @@
 package io.whence.source.kafka;
 
 import io.whence.cluster.Cluster;
+import io.whence.model.TopicName;
 import io.whence.model.WhenceException;
 import io.whence.source.ExcludedTopic;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.common.Uuid;
 
 /** Selects the topics to follow and remembers why the others are excluded. Thread-safe. */
 final class TopicFilter {
@@ -36,6 +38,17 @@ final class TopicFilter {
     }
     exclusions = excluded;
     return selected;
+  }
+
+  /** Returns whether a topic of this name would be followed, unless Kafka marks it as internal. */
+  boolean accepts(String name) {
+    try {
+      TopicName.requireValid(name);
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+    return !exclusions.containsKey(name)
+        && exclusionCause(new TopicListing(name, Uuid.ZERO_UUID, false)).isEmpty();
   }
 
   Optional<String> exclusionCause(TopicListing topic) {

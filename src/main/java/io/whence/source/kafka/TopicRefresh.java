@@ -1,7 +1,6 @@
 package io.whence.source.kafka;
 
 import io.whence.kafka.KafkaText;
-import io.whence.model.Durations;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
@@ -252,8 +251,7 @@ final class TopicRefresh implements AutoCloseable {
             + "'; check that it exists, that this server has the DESCRIBE ACL, and"
             + " whence.kafka."
             + source
-            + ".topics and .exclude; new topics are discovered within "
-            + Durations.format(options.timing().refresh()),
+            + ".topics and .exclude; if it was just created, retry",
         "source",
         source,
         "topic",

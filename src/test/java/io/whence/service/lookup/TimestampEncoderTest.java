@@ -134,13 +134,18 @@ class TimestampEncoderTest {
     encoder.begin("", 0);
     encoder.beginResult(0, "", target);
     rows.set(0, -1, answer, -1);
+    rows.compactionCheckAgeMs[0] = Long.MAX_VALUE;
     encoder.answer(rows, 0, target);
     encoder.endResult();
     ResolveTimestampResponse response =
         ResolveTimestampResponse.parseFrom(bytes(encoder.response()));
     assertThat(response.getResults(0).getAnswers(0).getSerializedSize()).isLessThan(128);
     assertThat(response.getResults(0).getAnswers(0))
-        .isEqualTo(new TimestampProtos(0, -1).answer(-1, target, resolution));
+        .isEqualTo(
+            new TimestampProtos(0, -1)
+                .answer(-1, target, resolution).toBuilder()
+                    .setCompactionCheckAgeMs(Long.MAX_VALUE)
+                    .build());
   }
 
   @Test
@@ -157,9 +162,15 @@ class TimestampEncoderTest {
       for (int i = 0; i < count; i++) {
         addToColumns(storeAny(random, first + i, target), target, expected);
       }
+      boolean compacted = count > 0 && random.nextBoolean();
+      for (int i = 0; compacted && i < count; i++) {
+        long ageMs = random.nextInt(9) == 0 ? Long.MAX_VALUE : number(random);
+        rows.compactionCheckAgeMs[first + i] = ageMs;
+        expected.addCompactionCheckAgeMs(ageMs);
+      }
       encoder.begin("s", 3);
       encoder.beginResult(0, "t", target);
-      encoder.columns(rows, first, first + count, target);
+      encoder.columns(rows, first, first + count, target, compacted);
       encoder.endResult();
       assertThat(
               ResolveTimestampResponse.parseFrom(bytes(encoder.response()))

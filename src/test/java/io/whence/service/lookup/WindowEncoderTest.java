@@ -12,8 +12,10 @@ import io.whence.model.TimeWindow;
 import io.whence.model.TimestampType;
 import io.whence.model.WindowResolution;
 import io.whence.remote.Bounded;
+import io.whence.source.PartitionLogs;
 import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.WindowQueryResult;
+import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -51,8 +53,23 @@ class WindowEncoderTest {
     for (int partition = 0; partition < count; partition++) {
       WindowResolution window = window();
       long stalenessMs = number();
-      encoder.answer(partition, window, stalenessMs);
-      result.addAnswers(WindowProtos.answer(partition, new Bounded<>(window, null), stalenessMs));
+      long compactionMs = random.nextBoolean() ? PartitionLogs.NO_AGE : number();
+      Bounded<WindowResolution> found =
+          new Bounded<>(
+              window,
+              random.nextBoolean()
+                  ? null
+                  : new Bounded.Gap(
+                      new OffsetRange(1, 5),
+                      true,
+                      number(),
+                      ByteBuffer.allocate(random.nextInt(300))));
+      encoder.answer(partition, found, stalenessMs, compactionMs);
+      var expected = WindowProtos.answer(partition, found, stalenessMs).toBuilder();
+      if (compactionMs >= 0) {
+        expected.setCompactionCheckAgeMs(compactionMs);
+      }
+      result.addAnswers(expected);
     }
     encoder.endResult();
     return result.build();

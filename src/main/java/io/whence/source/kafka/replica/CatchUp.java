@@ -212,10 +212,13 @@ public final class CatchUp {
 
   private void complete(FollowedPartition partition, LeaderOffset end) {
     ReplicaState state = partition.state();
+    KafkaFault fault = state.fault;
     if (state.hasReached(end.offset(), end.leaderEpoch())) {
       if (state.wasTooStale(state.confirm(startNanos), System.nanoTime())) {
         partition.log().tellWatchers();
       }
+    } else if (fault != null) {
+      fail(partition, fault.reason(), NOT_NOW + fault.message());
     } else {
       fail(
           partition,

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.log.LogSnapshot;
 import io.whence.log.follower.BackfillLog;
 import io.whence.log.follower.FollowedLog;
+import io.whence.source.PartitionLogs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +18,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class CompactionStatus {
   /** The age of a replica that compaction does not affect. */
-  public static final long NOT_COMPACTED = -1;
+  public static final long NOT_COMPACTED = PartitionLogs.NO_AGE;
 
   /** The age of a replica with records from an earlier run that have not been checked since. */
-  public static final long UNCHECKED = Long.MAX_VALUE;
+  public static final long UNCHECKED = PartitionLogs.UNCHECKED;
 
   /** Stands in for the {@link System#nanoTime} of something that happened in an earlier run. */
   public static final long BEFORE_STARTUP = Long.MIN_VALUE;
@@ -29,8 +30,13 @@ public final class CompactionStatus {
   private static final String MARKER = "compacted";
 
   private final FollowedLog log;
-  private volatile boolean affected;
+  private final ReplicaState state;
   private volatile long checkedNanos;
+
+  /** When the last check ended. The one before it applies to snapshots that may be older. */
+  private volatile long completedNanos = System.nanoTime();
+
+  private volatile long previousNanos;
 
   @GuardedBy("this")
   private boolean wasCompacted;
@@ -39,22 +45,27 @@ public final class CompactionStatus {
   private boolean hasMarker;
 
   /** Call before the first fetch. */
-  public CompactionStatus(FollowedLog log) {
+  CompactionStatus(FollowedLog log, ReplicaState state) {
+    this.state = state;
     this.log = log;
     LogSnapshot stored = log.snapshot();
     checkedNanos =
         stored.firstOffset() >= stored.highWatermark() ? System.nanoTime() : BEFORE_STARTUP;
+    previousNanos = checkedNanos;
   }
 
   /**
-   * Returns the milliseconds since the check time, {@link #NOT_COMPACTED} or {@link #UNCHECKED}.
-   * Read it before the snapshot that it describes, because a check may complete in between.
+   * Returns the milliseconds since the check time, {@link #NOT_COMPACTED} or {@link #UNCHECKED}. It
+   * holds for every snapshot taken at or after {@code nowNanos}.
    */
   public long ageMs(long nowNanos) {
-    if (!affected) {
+    if (!state.mayBeCompacted) {
       return NOT_COMPACTED;
     }
     long nanos = checkedNanos;
+    if (nowNanos - completedNanos < 0) {
+      nanos = previousNanos;
+    }
     return nanos == BEFORE_STARTUP
         ? UNCHECKED
         : Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - nanos));
@@ -64,18 +75,18 @@ public final class CompactionStatus {
   public synchronized void restore() {
     hasMarker = Files.exists(marker());
     wasCompacted = hasMarker;
-    affected = hasMarker;
+    state.mayBeCompacted = hasMarker;
   }
 
   /** Returns whether the topic is compacted, or was and the final check is outstanding. */
   public synchronized boolean needsChecks() {
-    return affected && wasCompacted;
+    return state.mayBeCompacted && wasCompacted;
   }
 
   /** Records that the topic's {@code cleanup.policy} includes {@code compact}. */
   public synchronized void policyCompacts() throws IOException {
     wasCompacted = true;
-    affected = true;
+    state.mayBeCompacted = true;
     if (!hasMarker) {
       Files.write(marker(), new byte[0]);
       hasMarker = true;
@@ -86,13 +97,13 @@ public final class CompactionStatus {
   public synchronized void policyRetains(long nanos) {
     if (!needsChecks()) {
       checkedNanos = nanos;
-      affected = false;
+      state.mayBeCompacted = false;
     }
   }
 
   /** Records that the policy has never been readable, so the topic may be compacted. */
   public synchronized void policyUnknown() {
-    affected = true;
+    state.mayBeCompacted = true;
   }
 
   /**
@@ -106,6 +117,8 @@ public final class CompactionStatus {
     if (log.firstOffset() < firstOffset) {
       return false;
     }
+    previousNanos = checkedNanos;
+    completedNanos = System.nanoTime();
     checkedNanos = nanos;
     return true;
   }
@@ -115,7 +128,7 @@ public final class CompactionStatus {
     if (checked(nanos, firstOffset)) {
       Files.deleteIfExists(marker());
       hasMarker = false;
-      affected = false;
+      state.mayBeCompacted = false;
     }
   }
 

@@ -95,7 +95,7 @@ public final class FollowedPartition implements PartitionFeed {
     this.log = log;
     this.start = start;
     this.state = new ReplicaState(log.snapshot(), maxStaleness);
-    this.compaction = new CompactionStatus(log);
+    this.compaction = new CompactionStatus(log, state);
     log.publishTo(state::publish);
   }
 
@@ -413,6 +413,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   private WhenceException failed(WhenceException failure) {
     failed(new KafkaFault(failure.reason(), String.valueOf(failure.getMessage())));
+    awaitedEnds.keySet().forEach(waiting -> waiting.complete(null)); // The log cannot reach them.
     return failure;
   }
 

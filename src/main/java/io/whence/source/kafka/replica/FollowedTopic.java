@@ -21,6 +21,7 @@ public final class FollowedTopic implements PartitionLogs {
   private final String name;
   private final TopicId id;
   private final int count;
+  private final TopicStatus status;
   private final List<FollowedPartition> partitions;
 
   /** Has null elements for the partitions that are not hosted. */
@@ -32,6 +33,18 @@ public final class FollowedTopic implements PartitionLogs {
   /** Creates a topic with {@code count} partitions, of which any subset has replicas. */
   public FollowedTopic(
       String source, String name, TopicId id, int count, List<FollowedPartition> replicas) {
+    this(source, name, id, count, replicas, new TopicStatus(System.nanoTime()));
+  }
+
+  /** Instances with the same ID and partition count share one {@code status}. */
+  public FollowedTopic(
+      String source,
+      String name,
+      TopicId id,
+      int count,
+      List<FollowedPartition> replicas,
+      TopicStatus status) {
+    this.status = status;
     this.source = source;
     this.name = name;
     this.id = id;
@@ -60,6 +73,39 @@ public final class FollowedTopic implements PartitionLogs {
   @Override
   public int count() {
     return count;
+  }
+
+  public TopicStatus status() {
+    return status;
+  }
+
+  @Override
+  public @Nullable WhenceException invalidation() {
+    return status.invalidation();
+  }
+
+  /** Returns the error for requests once Kafka has reported another ID for this name. */
+  public WhenceException recreatedAs(TopicId newId) {
+    return WhenceException.of(
+        ErrorReason.STALE_TOPIC,
+        "topic '" + name + "' was deleted and recreated; retry to use the new topic",
+        "source",
+        source,
+        "topic",
+        name,
+        "topic_id",
+        newId);
+  }
+
+  /** Returns the error for requests once Kafka no longer has this name. */
+  public WhenceException deleted() {
+    return WhenceException.of(
+        ErrorReason.UNKNOWN_TOPIC,
+        "topic '" + name + "' was deleted",
+        "source",
+        source,
+        "topic",
+        name);
   }
 
   /** Returns the local replicas, in partition order. */
@@ -115,6 +161,23 @@ public final class FollowedTopic implements PartitionLogs {
     @Override
     public int count() {
       return topic.count;
+    }
+
+    @Override
+    public long partitionListAgeMs() {
+      return topic.status.ageMs(nanos);
+    }
+
+    @Override
+    public long compactionCheckAgeMs(int partition) {
+      return topic.hosts(partition) && topic.states[partition].mayBeCompacted
+          ? topic.byNumber[partition].compaction().ageMs(nanos)
+          : NO_AGE;
+    }
+
+    @Override
+    public @Nullable WhenceException invalidation() {
+      return topic.invalidation();
     }
 
     @Override

@@ -33,6 +33,9 @@ final class ReplicaState {
   /** Why the last fetch failed. */
   volatile @Nullable KafkaFault fault;
 
+  /** Set by {@link CompactionStatus}, which lookups of other topics then need not read. */
+  volatile boolean mayBeCompacted;
+
   /** The leader's bounds in the last Fetch response. */
   private volatile @Nullable FetchedBounds bounds;
 

@@ -1,4 +1,4 @@
-package io.whence.source;
+package io.whence.lookup;
 
 import io.whence.log.LogSnapshot;
 import java.util.Arrays;

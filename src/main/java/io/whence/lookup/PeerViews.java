@@ -1,9 +1,12 @@
-package io.whence.source;
+package io.whence.lookup;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 import io.whence.resolve.LogView;
+import io.whence.source.BrokerWait;
+import io.whence.source.LogSource;
+import io.whence.source.PartitionLogs;
 import java.util.Optional;
 
 /**
@@ -20,6 +23,11 @@ public interface PeerViews {
   default Optional<LogView> view(
       PartitionReads reads, TopicPartition partition, IsolationLevel isolation) {
     return Optional.empty();
+  }
+
+  /** Returns the age that a partition's peer reported. See {@link PartitionLogs}. */
+  default long compactionCheckAgeMs(PartitionReads reads, TopicPartition partition) {
+    return PartitionLogs.NO_AGE;
   }
 
   /** Returns the round trip that suspended lookups need, if any. */

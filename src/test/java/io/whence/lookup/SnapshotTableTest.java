@@ -1,4 +1,4 @@
-package io.whence.source;
+package io.whence.lookup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -6,11 +6,9 @@ import io.whence.model.WindowResolution;
 import io.whence.remote.Bounded;
 import io.whence.service.request.Protos;
 import io.whence.service.request.ScanProtos;
-import io.whence.v1.Outcome;
-import io.whence.v1.PartitionError;
 import io.whence.v1.WindowAnswer;
 
-/** Converts window resolutions to protobuf. */
+/** Builds window results with the generated classes, as a reference for the encoder. */
 final class WindowProtos {
   private WindowProtos() {}
 
@@ -40,13 +38,5 @@ final class WindowProtos {
     }
     ScanProtos.bounded(result).ifPresent(answer::setBounded);
     return answer.build();
-  }
-
-  static WindowAnswer failed(int partition, PartitionError error) {
-    return WindowAnswer.newBuilder()
-        .setPartition(partition)
-        .setOutcome(Outcome.OUTCOME_FAILED)
-        .setError(error)
-        .build();
   }
 }

@@ -1,4 +1,4 @@
-package io.whence.source;
+package io.whence.lookup;
 
 import java.util.BitSet;
 

@@ -1,10 +1,10 @@
-package io.whence.source;
+package io.whence.lookup;
 
 import io.whence.model.ErrorReason;
-import io.whence.model.OffsetResolution;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.WhenceException;
+import io.whence.source.LogSource;
 
 /**
  * Decides which of a request's results need a confirmation of the log end. A record found by
@@ -32,14 +32,21 @@ record Freshness(
         && (stalenessMs > maxStalenessMs || maxStalenessMs == 0 || dependsOnEnd(position, outcome));
   }
 
-  /** Returns whether the leader could have a record where the replica found none. */
-  static boolean needsConfirmation(OffsetResolution result) {
-    return result.record() == null;
-  }
-
   private static boolean dependsOnEnd(Position position, Outcome outcome) {
     return !(position instanceof Position.Earliest)
         && !(position instanceof Position.AtOrAfter && outcome == Outcome.FOUND);
+  }
+
+  /** Throws if a partition list exceeds the request's staleness limit. */
+  void requireListWithinLimit(String topic, long ageMs) {
+    if (ageMs > maxStalenessMs) {
+      throw WhenceException.of(
+          ErrorReason.LEADER_UNAVAILABLE,
+          "the partition list of topic '%s' was last checked %s ms ago, which exceeds max_staleness_ms %s; retry, name the partitions or omit local_only"
+              .formatted(topic, ageMs, maxStalenessMs),
+          "topic",
+          topic);
+    }
   }
 
   /** Throws if a result that will not be confirmed exceeds the request's staleness limit. */

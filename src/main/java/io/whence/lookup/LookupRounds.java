@@ -1,4 +1,4 @@
-package io.whence.source;
+package io.whence.lookup;
 
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -11,6 +11,7 @@ import io.whence.remote.RemoteReads;
 import io.whence.remote.ResponsePending;
 import io.whence.remote.Round;
 import io.whence.remote.ScanLimits;
+import io.whence.source.BrokerWait;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.whence.source.kafka;
+package io.whence.source.kafka.replica;
 
 import static io.whence.source.kafka.replica.CompactionStatus.BEFORE_STARTUP;
 import static io.whence.source.kafka.replica.CompactionStatus.NOT_COMPACTED;
@@ -12,11 +12,11 @@ import io.whence.log.follower.FollowedLog;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.replica.CompactionStatus;
 import io.whence.testkit.BatchBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -127,7 +127,7 @@ class CompactionStatusTest {
             environment,
             "prod",
             1);
-    status = new CompactionStatus(log);
+    status = new CompactionStatus(log, new ReplicaState(log.snapshot(), Duration.ofSeconds(30)));
     status.restore();
   }
 }

@@ -1,4 +1,4 @@
-package io.whence.source;
+package io.whence.lookup;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
@@ -16,19 +16,21 @@ import io.whence.remote.RemoteSearch;
 import io.whence.remote.ScanLimits;
 import io.whence.resolve.CombinedView;
 import io.whence.resolve.LogView;
+import io.whence.source.BrokerWait;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends a request's {@link PartitionReads} to partitions on other nodes and to offsets that are
- * not indexed. Read the views inside {@link #resolveAll}, after {@link PartitionReads#confirm}.
- * Thread safety: one thread at a time.
+ * Chooses where a request reads each partition: the local replica, a peer, the brokers, or a
+ * partial replica combined with the brokers. Thread safety: one thread at a time.
  */
-public final class LogViews {
+final class LogViews {
   private final PartitionReads reads;
   private final LookupRounds rounds;
   private final Cancellation cancellation;
@@ -41,13 +43,15 @@ public final class LogViews {
   private final Map<TopicPartition, Boolean> prefersPeers = new HashMap<>();
   private final boolean clustered;
 
+  /** The views of other sources that this request reads. */
+  private final List<LogViews> others = new ArrayList<>();
+
+  /** The earliest time that each topic has been asked to index. */
+  private final Map<String, Long> requestedFromMs = new HashMap<>();
+
   private record Key(TopicPartition partition, IsolationLevel isolation) {}
 
-  public LogViews(PartitionReads reads, ScanLimits limits, BrokerWait wait) {
-    this(reads, limits, wait, PeerViews.NONE);
-  }
-
-  public LogViews(PartitionReads reads, ScanLimits limits, BrokerWait wait, PeerViews peers) {
+  LogViews(PartitionReads reads, ScanLimits limits, BrokerWait wait, PeerViews peers) {
     this(reads, new LookupRounds(limits, wait, peers), wait.cancellation());
   }
 
@@ -59,11 +63,13 @@ public final class LogViews {
   }
 
   /** Returns views of a second source that share this request's budget and rounds. */
-  public LogViews and(PartitionReads other) {
-    return new LogViews(other, rounds, cancellation);
+  LogViews and(PartitionReads other) {
+    LogViews views = new LogViews(other, rounds, cancellation);
+    others.add(views);
+    return views;
   }
 
-  public PartitionReads reads() {
+  PartitionReads reads() {
     return reads;
   }
 
@@ -73,29 +79,31 @@ public final class LogViews {
    *
    * @return a function that returns a key's result or throws its failure
    */
-  public <K, T> Uni<Function<K, T>> resolveAll(Collection<K> keys, Function<K, T> lookup) {
+  <K, T> Uni<Function<K, T>> resolveAll(Collection<K> keys, Function<K, T> lookup) {
     return rounds.run(keys, lookup);
   }
 
-  /** Returns a view whose log end is current, or throws why it could not be confirmed. */
-  public LogView confirmed(TopicPartition partition, IsolationLevel isolation) {
-    requireConfirmed(partition);
-    return view(partition, isolation);
-  }
-
   /**
-   * Returns the local snapshot that a partition's view would try first. Returns null if it prefers
-   * a peer or the confirmation has failed, and throws if there is no usable replica.
+   * Returns the local snapshot if a partition's view would use it and it is fresh enough, and
+   * otherwise null. Throws if the replica is unusable.
    */
-  public @Nullable LogSnapshot localSnapshot(TopicReads topic, int partition) {
-    TopicPartition name = new TopicPartition(topic.name(), partition);
-    return reads.hasFailed(name) || preferredPeer(name, IsolationLevel.READ_UNCOMMITTED).isPresent()
-        ? null
-        : topic.snapshot(partition);
+  @Nullable LogSnapshot localSnapshot(TopicPartition partition) {
+    TopicReads topic = reads.topic(partition.topic());
+    int number = partition.partition();
+    if (number >= topic.count()
+        || !topic.isLocal(number)
+        || reads.hasFailed(partition)
+        || preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isPresent()) {
+      return null;
+    }
+    if (reads.hasUnconfirmedLimit()) {
+      reads.requireWithinLimit(partition, topic.stalenessMs(number));
+    }
+    return topic.snapshot(number);
   }
 
   /** Throws why the local log end could not be confirmed, unless the view does not use it. */
-  public void requireConfirmed(TopicPartition partition) {
+  void requireConfirmed(TopicPartition partition) {
     if (preferredPeer(partition, IsolationLevel.READ_UNCOMMITTED).isEmpty()) {
       reads.requireConfirmed(partition);
     }
@@ -115,7 +123,7 @@ public final class LogViews {
   }
 
   /** Returns a view that may lack the leader's newest records. */
-  public LogView view(TopicPartition partition, IsolationLevel isolation) {
+  LogView view(TopicPartition partition, IsolationLevel isolation) {
     Key key = new Key(partition, isolation);
     LogView view = preferredPeer(partition, isolation).orElse(remoteViews.get(key));
     if (view != null) {
@@ -130,7 +138,7 @@ public final class LogViews {
       reads.requireReplica(partition);
       log = reads.snapshot(partition);
     } catch (WhenceException e) {
-      if (!PartitionReads.isUnindexed(e)) {
+      if (!reads.lacksReplica(e)) {
         throw e;
       }
       missing.put(partition, e);
@@ -160,7 +168,7 @@ public final class LogViews {
   }
 
   /** Returns a search of the leader's whole log, for positions that no replica has. */
-  public RemoteSearch leader(TopicPartition partition, IsolationLevel isolation) {
+  RemoteSearch leader(TopicPartition partition, IsolationLevel isolation) {
     return leaders.computeIfAbsent(
         new Key(partition, isolation),
         key -> new RemoteSearch(open(key, null), ErrorReason.NOT_FOLLOWED, Long.MAX_VALUE));
@@ -180,21 +188,23 @@ public final class LogViews {
     return view;
   }
 
-  /** Returns the staleness of a view, which is 0 if it was read entirely from the leader. */
-  public long stalenessMs(TopicPartition partition, IsolationLevel isolation) {
-    LogView view = view(partition, isolation);
-    return view.snapshot().isEmpty()
-        ? view.remoteStalenessMs()
-        : reads.topic(partition.topic()).stalenessMs(partition.partition());
+  long peerCompactionCheckAgeMs(TopicPartition partition) {
+    return rounds.peers().compactionCheckAgeMs(reads, partition);
   }
 
   /** Asks an on-demand source to index the topics and times that lookups read from the brokers. */
-  public void requestIndexes() {
+  void requestIndexes() {
     Map<String, Long> topics = new HashMap<>();
     remoteViews.forEach(
         (key, view) ->
             view.missedFromMs()
                 .ifPresent(ms -> topics.merge(key.partition().topic(), ms, Math::min)));
-    topics.forEach((topic, fromMs) -> rounds.peers().requestIndex(reads.source(), topic, fromMs));
+    topics.forEach(
+        (topic, fromMs) -> {
+          if (!fromMs.equals(requestedFromMs.put(topic, fromMs))) {
+            rounds.peers().requestIndex(reads.source(), topic, fromMs);
+          }
+        });
+    others.forEach(LogViews::requestIndexes);
   }
 }

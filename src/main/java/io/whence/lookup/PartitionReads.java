@@ -1,38 +1,44 @@
-package io.whence.source;
+package io.whence.lookup;
 
-import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
 import io.whence.log.LogSnapshot;
-import io.whence.model.ErrorReason;
-import io.whence.model.OffsetResolution;
 import io.whence.model.Outcome;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
+import io.whence.source.LogSource;
+import io.whence.source.PartitionsByTopic;
+import io.whence.source.TopicInfo;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One request's view of a source. All results for a partition come from the same snapshot (I4).
  *
  * <p>Results that depend on the log end, such as "not found", windows, lag and reset targets, are
- * valid only after {@link #confirm} has brought the replica up to its leader's high watermark. See
+ * valid only after a confirmation has brought the replica up to its leader's high watermark. See
  * {@link Freshness}. Thread safety: one thread at a time.
  */
 public final class PartitionReads {
-  /** A staleness limit that accepts any replica. */
-  public static final long ANY_STALENESS = Long.MAX_VALUE;
 
   private final LogSource source;
   private final Freshness freshness;
   private final Map<String, TopicReads> topics = new HashMap<>();
   private final Map<String, TopicInfo> infos = new HashMap<>();
+
+  /** The topics whose metadata was required to be at most {@link #checkedAgeMs} old. */
+  private Set<String> checkedTopics = Set.of();
+
+  private long checkedAgeMs;
+  private Map<String, WhenceException> checkFailures = Map.of();
+
   private @Nullable TopicReads lastTopic;
   private int deferredCount;
   private boolean hasOutdated;
@@ -43,14 +49,14 @@ public final class PartitionReads {
   private @Nullable Boolean warming;
   private @Nullable SnapshotTable snapshots;
 
-  /** The partitions whose log end could not be confirmed; null before {@link #confirm}. */
+  /** The partitions whose log end could not be confirmed; null before the confirmation. */
   private @Nullable Map<TopicPartition, WhenceException> unconfirmed;
 
   public PartitionReads(LogSource source) {
-    this(source, false, ANY_STALENESS);
+    this(source, false, LookupOptions.ANY_STALENESS);
   }
 
-  public PartitionReads(LogSource source, boolean localOnly, long maxStalenessMs) {
+  PartitionReads(LogSource source, boolean localOnly, long maxStalenessMs) {
     this.source = source;
     this.freshness = Freshness.of(source, localOnly, maxStalenessMs);
   }
@@ -70,17 +76,48 @@ public final class PartitionReads {
     snapshots = table;
   }
 
-  SnapshotTable table() {
+  /** Sizes the snapshot table, unless one is in use. */
+  void expectSnapshots(int count) {
     if (snapshots == null) {
-      snapshots = new SnapshotTable();
-      snapshots.reset(1);
+      useTable(new SnapshotTable(), count);
     }
-    return snapshots;
+  }
+
+  SnapshotTable table() {
+    expectSnapshots(1);
+    return Objects.requireNonNull(snapshots);
+  }
+
+  /** Records the outcome of a required {@link io.whence.source.MetadataCheck}. */
+  void setChecked(
+      Collection<String> checked, long maxAgeMs, Map<String, WhenceException> failures) {
+    checkedTopics = Set.copyOf(checked);
+    checkedAgeMs = maxAgeMs;
+    checkFailures = failures;
+  }
+
+  @Nullable WhenceException checkFailure(String topic) {
+    return checkFailures.get(topic);
+  }
+
+  /** Returns an upper bound for the age of a topic's metadata when the request arrived. */
+  long checkedAgeMs(String topic) {
+    return checkedTopics.contains(topic) && !checkFailures.containsKey(topic)
+        ? checkedAgeMs
+        : Long.MAX_VALUE;
   }
 
   /** Returns a topic's metadata as first seen by this request, or throws {@code UNKNOWN_TOPIC}. */
   public TopicInfo info(String topic) {
-    return infos.computeIfAbsent(topic, source::topic);
+    TopicInfo info = infos.get(topic);
+    if (info == null) {
+      info = source.topic(topic);
+      if (topics.containsKey(topic)) {
+        topic(topic).requireValid(); // The metadata must not belong to the logs' successor.
+      }
+      infos.put(topic, info);
+    }
+    return info;
   }
 
   /** Returns a topic's logs. A missing topic fails only when it is read. */
@@ -109,18 +146,23 @@ public final class PartitionReads {
     return usesBrokers() && source.brokers().isPresent();
   }
 
-  /** Returns whether {@link LogViews} can serve a read that failed on the replica. */
+  /** Returns whether the brokers can serve a read that failed on the replica. */
   public boolean canFallBack(RuntimeException localFailure) {
-    return isUnindexed(localFailure) && canFallBack();
+    return lacksReplica(localFailure) && canFallBack();
   }
 
-  static boolean isUnindexed(RuntimeException localFailure) {
+  /** Returns whether a failure concerns only this node's replica, so that others can serve. */
+  boolean lacksReplica(RuntimeException localFailure) {
     return localFailure instanceof WhenceException known
-        && (known.reason() == ErrorReason.NOT_FOLLOWED || known.reason() == ErrorReason.NOT_READY);
+        && switch (known.reason()) {
+          case NOT_FOLLOWED, NOT_READY -> true;
+          case STORAGE_FULL, STORAGE_ERROR -> source.cluster().isPresent();
+          default -> false;
+        };
   }
 
-  /** Throws if {@link #confirm} found no usable replica, even if one has caught up since. */
-  public void requireReplica(TopicPartition partition) {
+  /** Throws if the confirmation found no usable replica, even if one has caught up since. */
+  void requireReplica(TopicPartition partition) {
     WhenceException failure = unconfirmed == null ? null : unconfirmed.get(partition);
     if (failure != null && canFallBack(failure)) {
       throw failure;
@@ -136,23 +178,12 @@ public final class PartitionReads {
     return unconfirmed != null && !unconfirmed.isEmpty() && unconfirmed.containsKey(partition);
   }
 
-  /**
-   * Waits until the replicas contain everything their leaders have now, and discards their earlier
-   * snapshots. Call it at most once. The partitions are listed only if brokers are involved.
-   */
-  public Uni<Void> confirm(
-      Supplier<? extends Collection<TopicPartition>> partitions, BrokerWait wait) {
-    if (!usesBrokers()) {
-      return Uni.createFrom().voidItem();
+  /** Throws if a partition's confirmation has failed for any reason. */
+  void requireNoFailure(TopicPartition partition) {
+    WhenceException failure = unconfirmed == null ? null : unconfirmed.get(partition);
+    if (failure != null) {
+      throw failure;
     }
-    Collection<TopicPartition> wanted = partitions.get();
-    if (snapshots != null && !snapshots.isEmpty()) {
-      wanted.forEach(this::discard);
-    }
-    return source
-        .catchUp(wanted, wait)
-        .invoke(failures -> unconfirmed = failures)
-        .replaceWithVoid();
   }
 
   /** Makes the next read of a partition take a new snapshot. */
@@ -163,17 +194,29 @@ public final class PartitionReads {
     }
   }
 
-  /**
-   * Throws why {@link #confirm} failed for a partition, unless its view will not use the replica.
-   */
-  public void requireConfirmed(TopicPartition partition) {
-    if (usesBrokers()) {
-      WhenceException failure =
-          Objects.requireNonNull(unconfirmed, "confirm() has not completed").get(partition);
-      if (failure != null && !canFallBack(failure)) {
-        throw failure;
-      }
+  /** Throws why a partition's confirmation failed, unless its view will not use the replica. */
+  void requireConfirmed(TopicPartition partition) {
+    if (!usesBrokers()) {
+      return;
     }
+    TopicReads topic = topic(partition.topic());
+    int number = partition.partition();
+    if (unconfirmed == null || (number < topic.count() && !topic.isDeferred(number))) {
+      throw new IllegalStateException("the log end of " + partition + " was not confirmed");
+    }
+    WhenceException failure = unconfirmed.get(partition);
+    if (failure != null && !canFallBack(failure)) {
+      throw failure;
+    }
+  }
+
+  /** Returns whether the request limits staleness but does not allow a confirmation. */
+  boolean hasUnconfirmedLimit() {
+    return !usesBrokers() && freshness.maxStalenessMs() != LookupOptions.ANY_STALENESS;
+  }
+
+  void requireWithinLimit(TopicPartition partition, long stalenessMs) {
+    freshness.requireWithinLimit(partition.topic(), partition.partition(), stalenessMs);
   }
 
   /** Returns the staleness up to which a FOUND result may be served unconfirmed, or else -1. */
@@ -215,7 +258,7 @@ public final class PartitionReads {
     return !hasOutdated;
   }
 
-  /** Returns whether {@link #confirmDeferred} has been called for all deferred partitions. */
+  /** Returns whether the confirmation has started for all deferred partitions. */
   public boolean hasStartedConfirmation() {
     return confirmation != null;
   }
@@ -224,11 +267,8 @@ public final class PartitionReads {
     return confirmation != null && !confirmation.isDone();
   }
 
-  /**
-   * Starts confirming the deferred partitions, unless that is under way. It does not block, so the
-   * caller can compute provisional results meanwhile. Call {@link #applyConfirmation} afterwards.
-   */
-  public CompletableFuture<?> confirmDeferred(BrokerWait wait) {
+  /** See {@link PartitionLookups#startConfirmation}. */
+  CompletableFuture<?> confirmDeferred(BrokerWait wait) {
     if (confirmation == null) {
       PartitionsByTopic partitions = new PartitionsByTopic();
       topics.values().forEach(topic -> topic.listDeferred(partitions));
@@ -237,13 +277,8 @@ public final class PartitionReads {
     return confirmation;
   }
 
-  /**
-   * Ends a completed {@link #confirmDeferred}. A deferred partition keeps its snapshot and its
-   * provisional results if it was confirmed and has not changed since.
-   *
-   * @return whether all provisional results stand, with a staleness of 0
-   */
-  public boolean applyConfirmation() {
+  /** See {@link PartitionLookups#applyConfirmation}. */
+  boolean applyConfirmation() {
     try {
       unconfirmed = Objects.requireNonNull(confirmation, "a confirmation").join();
     } catch (CompletionException e) {
@@ -259,27 +294,13 @@ public final class PartitionReads {
     return unchanged;
   }
 
-  public boolean needsConfirmation(OffsetResolution result) {
-    return Freshness.needsConfirmation(result);
-  }
-
-  /** Throws if the result depends on a log end that could not be confirmed. */
-  public void requireFresh(TopicPartition partition, OffsetResolution result) {
-    if (needsConfirmation(result)) {
-      requireConfirmed(partition);
-    }
-  }
-
-  /** Throws if a timestamp lookup needed a confirmation that failed. */
-  public void requireFresh(
-      TopicPartition partition, Position position, Outcome outcome, long stalenessMs) {
-    if (freshness.needsConfirmation(position, outcome, stalenessMs)) {
-      requireConfirmed(partition);
-    }
+  /** Returns whether a timestamp lookup's result is valid only after a confirmation. */
+  public boolean needsConfirmation(Position position, Outcome outcome, long stalenessMs) {
+    return freshness.needsConfirmation(position, outcome, stalenessMs);
   }
 
   /**
-   * Returns whether a timestamp lookup's result may be served. If not, call {@link #confirm} and
+   * Returns whether a timestamp lookup's result may be served. If not, defer the partition and
    * repeat the lookup.
    *
    * @throws WhenceException if the result is not fresh and confirmation failed or is not allowed
@@ -291,9 +312,7 @@ public final class PartitionReads {
       return true;
     }
     if (unconfirmed != null && !unconfirmed.isEmpty()) {
-      TopicPartition name = new TopicPartition(topic.name(), partition);
-      requireReplica(name);
-      requireConfirmed(name);
+      requireNoFailure(new TopicPartition(topic.name(), partition));
     }
     return unconfirmed != null;
   }

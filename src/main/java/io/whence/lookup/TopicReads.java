@@ -1,4 +1,4 @@
-package io.whence.source;
+package io.whence.lookup;
 
 import io.whence.log.LogSnapshot;
 import io.whence.model.ErrorReason;
@@ -6,6 +6,8 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.source.PartitionLogs;
+import io.whence.source.PartitionsByTopic;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -26,6 +28,7 @@ public final class TopicReads {
   private @Nullable PartitionLogs logs;
   private @Nullable WhenceException failure;
   private int count;
+
   private @Nullable DeferredPartitions deferred;
 
   TopicReads(PartitionReads request, Freshness freshness, String name, int number) {
@@ -40,6 +43,54 @@ public final class TopicReads {
     } catch (WhenceException e) {
       failure = e;
     }
+  }
+
+  /** Throws if the topic has been deleted or recreated since its logs were pinned. */
+  void requireValid() {
+    WhenceException invalidation = logs == null ? null : logs.invalidation();
+    if (invalidation != null) {
+      throw invalidation;
+    }
+  }
+
+  /** See {@link PartitionLogs#partitionListAgeMs}. */
+  public long partitionListAgeMs() {
+    return logs == null
+        ? PartitionLogs.NO_AGE
+        : Math.min(logs.partitionListAgeMs(), request.checkedAgeMs(name));
+  }
+
+  /**
+   * Returns whether the partition list must be checked with Kafka to meet the request's staleness
+   * limit. Halfway there it starts a background check, so that a steady caller never waits.
+   */
+  public boolean needsListCheck() {
+    long limitMs = freshness.maxStalenessMs();
+    long ageMs = partitionListAgeMs();
+    if (ageMs == PartitionLogs.NO_AGE) {
+      return false;
+    }
+    if (freshness.usesBrokers() && (ageMs > limitMs || limitMs == 0)) {
+      return true;
+    }
+    if (ageMs > limitMs / 2) {
+      request.source().checkTopicSoon(name);
+    }
+    return false;
+  }
+
+  /** Throws unless the partition list is recent enough for a query of the whole topic. */
+  public void requireList() {
+    WhenceException unchecked = request.checkFailure(name);
+    if (unchecked != null) {
+      throw unchecked;
+    }
+    freshness.requireListWithinLimit(name, partitionListAgeMs());
+  }
+
+  /** See {@link PartitionLogs#compactionCheckAgeMs}. */
+  public long compactionCheckAgeMs(int partition) {
+    return logs == null ? PartitionLogs.NO_AGE : logs.compactionCheckAgeMs(partition);
   }
 
   /** Returns a query's cost against the partition limit. An unknown topic costs one error. */
@@ -70,6 +121,9 @@ public final class TopicReads {
       }
       return OptionalInt.empty();
     }
+    if (listedPartitions == 0 || expectsCount) {
+      requireList();
+    }
     if (expectsCount && count != expected) {
       throw WhenceException.of(
           ErrorReason.PARTITION_COUNT_CHANGED,
@@ -84,10 +138,7 @@ public final class TopicReads {
     return OptionalInt.of(count);
   }
 
-  /**
-   * Marks a partition for {@link PartitionReads#confirmDeferred}. Returns false if it is not known
-   * to exist.
-   */
+  /** Marks a partition for the confirmation. Returns false if it is not known to exist. */
   public boolean defer(int partition) {
     if (partition >= count) {
       return false;
@@ -124,7 +175,7 @@ public final class TopicReads {
       if (log == null
           || (position instanceof Position.AtOrAfter after
               && log.mayMiss(after.targetTimestampMs(), isolation))
-          || (maxFreshMs != PartitionReads.ANY_STALENESS
+          || (maxFreshMs != LookupOptions.ANY_STALENESS
               && known.stalenessMs(partitions[i], sourceStalenessMs) > maxFreshMs)) {
         defer(partitions[i]);
       }
@@ -172,6 +223,9 @@ public final class TopicReads {
     DeferredPartitions partitions = deferred;
     if (partitions == null) {
       return true;
+    }
+    if (logs != null && failure == null) {
+      failure = logs.invalidation(); // The confirmation may have been for the topic's successor.
     }
     SnapshotTable table = request.table();
     boolean unchanged = true;

@@ -1,0 +1,57 @@
+package io.whence.lookup;
+
+import io.whence.log.LogSnapshot;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+
+/** Decides which results are valid only if the replica has reached its leader's log end. */
+public final class FreshnessRule<K, T> {
+  private final boolean always;
+  private final BiPredicate<K, Supplier<LogSnapshot>> anticipated;
+  private final BiPredicate<K, T> needed;
+
+  private FreshnessRule(
+      boolean always, BiPredicate<K, Supplier<LogSnapshot>> anticipated, BiPredicate<K, T> needed) {
+    this.always = always;
+    this.anticipated = anticipated;
+    this.needed = needed;
+  }
+
+  /** For results that the next appended record could change, such as windows and lag. */
+  public static <K, T> FreshnessRule<K, T> always() {
+    return new FreshnessRule<>(true, (key, log) -> true, (key, result) -> false);
+  }
+
+  /** For results that do not depend on the log end, or that use views from an earlier run. */
+  public static <K, T> FreshnessRule<K, T> never() {
+    return when((key, log) -> false, (key, result) -> false);
+  }
+
+  /**
+   * Confirms only some partitions.
+   *
+   * @param anticipated predicts from the local snapshot whether a key's result depends on the log
+   *     end; throwing counts as true
+   * @param needed decides it from the result, which fails if the confirmation did
+   */
+  public static <K, T> FreshnessRule<K, T> when(
+      BiPredicate<K, Supplier<LogSnapshot>> anticipated, BiPredicate<K, T> needed) {
+    return new FreshnessRule<>(false, anticipated, needed);
+  }
+
+  boolean isAlways() {
+    return always;
+  }
+
+  boolean anticipates(K key, Supplier<LogSnapshot> log) {
+    try {
+      return anticipated.test(key, log);
+    } catch (RuntimeException e) {
+      return true; // The search reports the failure, or falls back to a peer or broker.
+    }
+  }
+
+  boolean needsLogEnd(K key, T result) {
+    return needed.test(key, result);
+  }
+}

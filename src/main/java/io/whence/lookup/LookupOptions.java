@@ -1,0 +1,44 @@
+package io.whence.lookup;
+
+import io.whence.model.IsolationLevel;
+import io.whence.remote.ScanLimits;
+import io.whence.source.BrokerWait;
+
+/**
+ * What one request allows its lookups to do.
+ *
+ * @param localOnly never contacts the brokers
+ * @param maxStalenessMs the maximum age of a replica or partition list
+ * @param requestsIndexes whether a search outside the index makes an on-demand source extend it
+ */
+public record LookupOptions(
+    IsolationLevel isolation,
+    ScanLimits limits,
+    PeerViews peers,
+    BrokerWait brokerWait,
+    boolean localOnly,
+    long maxStalenessMs,
+    boolean requestsIndexes) {
+  /** A staleness limit that accepts any replica. */
+  public static final long ANY_STALENESS = Long.MAX_VALUE;
+
+  /** Creates the options of a request that sets neither local_only nor max_staleness_ms. */
+  public LookupOptions(
+      IsolationLevel isolation, ScanLimits limits, PeerViews peers, BrokerWait brokerWait) {
+    this(isolation, limits, peers, brokerWait, false, ANY_STALENESS, true);
+  }
+
+  public LookupOptions withLocalOnly(boolean local) {
+    return new LookupOptions(
+        isolation, limits, peers, brokerWait, local, maxStalenessMs, requestsIndexes);
+  }
+
+  public LookupOptions withMaxStalenessMs(long ms) {
+    return new LookupOptions(isolation, limits, peers, brokerWait, localOnly, ms, requestsIndexes);
+  }
+
+  public LookupOptions withoutIndexRequests() {
+    return new LookupOptions(
+        isolation, limits, peers, brokerWait, localOnly, maxStalenessMs, false);
+  }
+}

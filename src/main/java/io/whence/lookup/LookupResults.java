@@ -1,0 +1,58 @@
+package io.whence.lookup;
+
+import io.whence.model.TopicPartition;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The results of one {@link PartitionLookups#run}, in key order. Used by one thread at a time. */
+public final class LookupResults<K, T> {
+  private final List<K> keys;
+  private final Function<K, TopicPartition> partitionOf;
+  private final PartitionLookups lookups;
+
+  /** Null where the shortcut gave no result. */
+  private final List<@Nullable T> inMemory;
+
+  private final Function<K, T> searched;
+
+  LookupResults(
+      List<K> keys,
+      Function<K, TopicPartition> partitionOf,
+      PartitionLookups lookups,
+      List<@Nullable T> inMemory,
+      Function<K, T> searched) {
+    this.keys = keys;
+    this.partitionOf = partitionOf;
+    this.lookups = lookups;
+    this.inMemory = inMemory;
+    this.searched = searched;
+  }
+
+  /** Returns the result of the key at an index, or throws its failure. */
+  public T at(int index) {
+    T result = inMemory.get(index);
+    return result == null ? searched.apply(keys.get(index)) : result;
+  }
+
+  /** Returns a key's result, or throws its failure. The search must have no shortcut. */
+  public T of(K key) {
+    return searched.apply(key);
+  }
+
+  /** Returns the staleness of a successful result. */
+  public long stalenessMs(int index) {
+    TopicPartition partition = partitionOf.apply(keys.get(index));
+    return inMemory.get(index) == null
+        ? lookups.access(partition, false).stalenessMs()
+        : lookups.topic(partition.topic()).stalenessMs(partition.partition());
+  }
+
+  /** Returns {@link PartitionAccess#compactionCheckAgeMs} of a successful result. */
+  public long compactionCheckAgeMs(int index) {
+    TopicPartition partition = partitionOf.apply(keys.get(index));
+    return inMemory.get(index) == null
+        ? lookups.access(partition, false).compactionCheckAgeMs()
+        : lookups.topic(partition.topic()).compactionCheckAgeMs(partition.partition());
+  }
+}

@@ -1,0 +1,68 @@
+package io.whence.lookup;
+
+import io.whence.log.LogSnapshot;
+import io.whence.model.IsolationLevel;
+import io.whence.model.TopicPartition;
+import io.whence.remote.RemoteSearch;
+import io.whence.resolve.LogView;
+
+/**
+ * A search's access to its partition. Only {@link PartitionLookups} creates one, so no search can
+ * skip the confirmation. Thread safety: one thread at a time.
+ */
+public final class PartitionAccess {
+  private final LogViews views;
+  private final TopicPartition partition;
+  private final IsolationLevel isolation;
+  private final boolean needsLogEnd;
+
+  PartitionAccess(
+      LogViews views, TopicPartition partition, IsolationLevel isolation, boolean needsLogEnd) {
+    this.views = views;
+    this.partition = partition;
+    this.isolation = isolation;
+    this.needsLogEnd = needsLogEnd;
+  }
+
+  /** Returns the log at the request's isolation level, wherever it is. */
+  public LogView view() {
+    return view(isolation);
+  }
+
+  public LogView view(IsolationLevel level) {
+    if (needsLogEnd) {
+      views.requireConfirmed(partition);
+    }
+    return views.view(partition, level);
+  }
+
+  /** Returns this node's snapshot, for a search that must use neither peers nor brokers. */
+  public LogSnapshot replica() {
+    views.reads().requireNoFailure(partition);
+    return views.reads().snapshot(partition);
+  }
+
+  /** Returns a search of the leader's whole log, for positions that no replica has. */
+  public RemoteSearch leader() {
+    return views.leader(partition, isolation);
+  }
+
+  /** Returns the staleness of the view, which is 0 if it is read entirely from the leader. */
+  public long stalenessMs() {
+    LogView view = view();
+    return view.snapshot().isEmpty()
+        ? view.remoteStalenessMs()
+        : topic().stalenessMs(partition.partition());
+  }
+
+  /** See {@link io.whence.source.PartitionLogs#compactionCheckAgeMs}. */
+  public long compactionCheckAgeMs() {
+    return view().snapshot().isEmpty()
+        ? views.peerCompactionCheckAgeMs(partition)
+        : topic().compactionCheckAgeMs(partition.partition());
+  }
+
+  private TopicReads topic() {
+    return views.reads().topic(partition.topic());
+  }
+}

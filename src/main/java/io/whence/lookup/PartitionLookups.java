@@ -1,0 +1,272 @@
+package io.whence.lookup;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.log.LogSnapshot;
+import io.whence.model.TopicPartition;
+import io.whence.source.BrokerWait;
+import io.whence.source.LogSource;
+import io.whence.source.MetadataCheck;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one request's lookups. A handler supplies keys, a {@link FreshnessRule} and a {@link
+ * Search}, and this class finds each key's partition and takes the same steps for every RPC:
+ *
+ * <ol>
+ *   <li><b>Check metadata.</b> {@link #open} compares the topics with Kafka if their cached ID and
+ *       partition count are too old. From then on, the request sees one version of each topic.
+ *   <li><b>Confirm.</b> If a result depends on the log end, the leader reports its high watermark
+ *       and the request waits for the local replica to reach it. All partitions share one round
+ *       trip.
+ *   <li><b>Search locally.</b> A search reads one snapshot of the replica (I4). If it has a
+ *       shortcut, that runs during the confirmation, and its result stands unless the snapshot has
+ *       changed by the end.
+ *   <li><b>Try peers.</b> In a Whence cluster, a partition without a healthy local replica is
+ *       searched on another node, which confirms its own log end.
+ *   <li><b>Try brokers.</b> Offsets that no replica covers are read from the leader, within the
+ *       request's scan budget.
+ *   <li><b>Request indexes.</b> An on-demand source is asked to index what step 5 had to read.
+ * </ol>
+ *
+ * <p>Steps 3 to 5 are invisible to a search, which gets a {@link io.whence.resolve.LogView} from
+ * {@link LogViews}. When the view needs a response from a peer or broker, it queues the request and
+ * throws {@link io.whence.remote.ResponsePending}. {@link LookupRounds} sends the queued requests
+ * of all keys together and runs the suspended searches again from the start. No thread waits.
+ *
+ * <p>ResolveTimestamp must not allocate per partition, so it does step 3 itself on {@link #reads},
+ * between {@link #startConfirmation} and {@link #applyConfirmation}, and uses the columnar peer
+ * protocol for step 4. It passes the remaining rows to {@link #run}.
+ *
+ * <p>Thread safety: one thread at a time.
+ */
+public final class PartitionLookups {
+  private final PartitionReads reads;
+  private final LookupOptions options;
+  private @Nullable LogViews views;
+
+  private PartitionLookups(PartitionReads reads, LookupOptions options) {
+    this.reads = reads;
+    this.options = options;
+  }
+
+  /**
+   * Checks the metadata of some topics and then begins a request. If a required check fails, a
+   * query for all partitions of that topic fails with its error.
+   */
+  public static Uni<PartitionLookups> open(
+      LogSource source, LookupOptions options, MetadataCheck check, Collection<String> topics) {
+    if (options.localOnly() || !source.isFollower() || topics.isEmpty()) {
+      return Uni.createFrom().item(onCachedMetadata(source, options));
+    }
+    return source
+        .checkTopics(topics, check, options.brokerWait())
+        .map(
+            failures -> {
+              PartitionLookups lookups = onCachedMetadata(source, options);
+              if (check.required()) {
+                lookups.reads.setChecked(topics, check.maxAgeMs(), failures);
+              }
+              return lookups;
+            });
+  }
+
+  /** Begins a request that names its partitions, or whose topics have just been checked. */
+  public static PartitionLookups onCachedMetadata(LogSource source, LookupOptions options) {
+    return new PartitionLookups(
+        new PartitionReads(source, options.localOnly(), options.maxStalenessMs()), options);
+  }
+
+  /** Only checks metadata, for a request that reads it from the source. Fails if required to. */
+  public static Uni<Void> checkTopics(
+      LogSource source, MetadataCheck check, Collection<String> topics, BrokerWait wait) {
+    return source
+        .checkTopics(topics, check, wait)
+        .invoke(
+            failures -> {
+              if (check.required() && !failures.isEmpty()) {
+                throw failures.values().iterator().next();
+              }
+            })
+        .replaceWithVoid();
+  }
+
+  /** Returns lookups on a second source that share this request's budget and rounds. */
+  public PartitionLookups and(LogSource other) {
+    PartitionLookups second = onCachedMetadata(other, options);
+    second.views = views().and(second.reads);
+    return second;
+  }
+
+  /** Returns lookups on the same confirmed snapshots that skip the peers. */
+  public PartitionLookups withoutPeers() {
+    PartitionLookups direct = new PartitionLookups(reads, options);
+    direct.views = new LogViews(reads, options.limits(), options.brokerWait(), PeerViews.NONE);
+    return direct;
+  }
+
+  /** Returns the request's topics and local snapshots. */
+  public PartitionReads reads() {
+    return reads;
+  }
+
+  public TopicReads topic(String name) {
+    return reads.topic(name);
+  }
+
+  /** Runs a search whose keys are partitions. */
+  public <T> Uni<LookupResults<TopicPartition, T>> run(
+      List<TopicPartition> partitions,
+      FreshnessRule<TopicPartition, T> rule,
+      Search<TopicPartition, T> search) {
+    return run(partitions, Function.identity(), rule, search);
+  }
+
+  /**
+   * Runs a search for each key. Keys fail independently. Only a request's first run confirms log
+   * ends, so it must cover every partition that needs it.
+   */
+  public <K, T> Uni<LookupResults<K, T>> run(
+      List<K> keys,
+      Function<K, TopicPartition> partitionOf,
+      FreshnessRule<K, T> rule,
+      Search<K, T> search) {
+    Run<K, T> run = new Run<>(keys, partitionOf, rule, search);
+    return run.confirm()
+        .chain(() -> views().resolveAll(run.searchInMemory(), run::searchInView))
+        .invoke(this::requestIndexes)
+        .map(searched -> new LookupResults<>(keys, partitionOf, this, run.inMemory, searched));
+  }
+
+  /**
+   * Starts confirming the {@linkplain TopicReads#defer deferred} partitions, unless that is under
+   * way. It does not block. Call {@link #applyConfirmation} once it has completed.
+   */
+  public CompletableFuture<?> startConfirmation(BrokerWait wait) {
+    return reads.confirmDeferred(wait);
+  }
+
+  /**
+   * Ends a confirmation. A deferred partition keeps its snapshot and its provisional results if it
+   * was confirmed and has not changed since.
+   *
+   * @return whether all provisional results stand, with a staleness of 0
+   */
+  public boolean applyConfirmation() {
+    return reads.applyConfirmation();
+  }
+
+  PartitionAccess access(TopicPartition partition, boolean needsLogEnd) {
+    return new PartitionAccess(views(), partition, options.isolation(), needsLogEnd);
+  }
+
+  private void requestIndexes() {
+    if (options.requestsIndexes()) {
+      views().requestIndexes();
+    }
+  }
+
+  private LogViews views() {
+    if (views == null) {
+      views = new LogViews(reads, options.limits(), options.brokerWait(), options.peers());
+    }
+    return views;
+  }
+
+  /** Steps 2 to 5 for one list of keys. */
+  private final class Run<K, T> {
+    private final List<K> keys;
+    private final Function<K, TopicPartition> partitionOf;
+    private final FreshnessRule<K, T> rule;
+    private final Search<K, T> search;
+    private final List<@Nullable T> inMemory;
+
+    Run(
+        List<K> keys,
+        Function<K, TopicPartition> partitionOf,
+        FreshnessRule<K, T> rule,
+        Search<K, T> search) {
+      this.keys = keys;
+      this.partitionOf = partitionOf;
+      this.rule = rule;
+      this.search = search;
+      this.inMemory = new ArrayList<>(Collections.<@Nullable T>nCopies(keys.size(), null));
+    }
+
+    Uni<Void> confirm() {
+      reads.expectSnapshots(keys.size());
+      if (!reads.usesBrokers() || reads.hasConfirmed()) {
+        return Uni.createFrom().voidItem();
+      }
+      for (K key : keys) {
+        TopicPartition partition = partitionOf.apply(key);
+        if (rule.isAlways() || anticipates(key, partition)) {
+          topic(partition.topic()).defer(partition.partition());
+        }
+      }
+      CompletableFuture<?> confirmation = startConfirmation(options.brokerWait());
+      for (int i = 0; search.hasShortcut() && i < keys.size(); i++) {
+        inMemory.set(i, shortcut(keys.get(i)));
+      }
+      return Uni.createFrom()
+          .completionStage(confirmation)
+          .invoke(PartitionLookups.this::applyConfirmation)
+          .replaceWithVoid();
+    }
+
+    private boolean anticipates(K key, TopicPartition partition) {
+      options.brokerWait().cancellation().check();
+      return rule.anticipates(key, () -> reads.snapshot(partition));
+    }
+
+    /** Replaces missing and outdated shortcut results, and returns the keys that need a view. */
+    List<K> searchInMemory() {
+      if (!search.hasShortcut()) {
+        return keys;
+      }
+      List<K> rest = new ArrayList<>();
+      for (int i = 0; i < keys.size(); i++) {
+        TopicPartition partition = partitionOf.apply(keys.get(i));
+        if (inMemory.get(i) == null || topic(partition.topic()).isOutdated(partition.partition())) {
+          inMemory.set(i, shortcut(keys.get(i)));
+        }
+        if (inMemory.get(i) == null) {
+          rest.add(keys.get(i));
+        }
+      }
+      return rest;
+    }
+
+    private @Nullable T shortcut(K key) {
+      TopicPartition partition = partitionOf.apply(key);
+      try {
+        LogSnapshot log = views().localSnapshot(partition);
+        return log == null ? null : search.searchInMemory(key, log);
+      } catch (RuntimeException e) {
+        options.brokerWait().cancellation().check();
+        return null; // The view falls back to a peer or broker, or reports the failure.
+      }
+    }
+
+    T searchInView(K key) {
+      TopicPartition partition = partitionOf.apply(key);
+      PartitionAccess access = access(partition, rule.isAlways());
+      if (rule.isAlways()) {
+        views().requireConfirmed(partition);
+      }
+      T result = search.search(key, access);
+      if (rule.needsLogEnd(key, result)) {
+        reads.requireConfirmed(partition);
+      }
+      if (reads.hasUnconfirmedLimit()) {
+        reads.requireWithinLimit(partition, access.stalenessMs());
+      }
+      return result;
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.whence.source.kafka.replica;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.whence.model.WhenceException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is known about one ID and partition count of a topic: when Kafka last reported them, and
+ * whether it has since reported the topic as deleted or recreated. Times are {@link
+ * System#nanoTime} values. Thread safety: thread-safe; reads take no lock.
+ */
+public final class TopicStatus {
+  /**
+   * Brokers learn of a change at different times. An invalid topic therefore becomes valid again
+   * only if Kafka still reports its ID this long after the last contradicting response.
+   */
+  private static final long PROPAGATION_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final long discoveredNanos;
+  private volatile long reportedNanos;
+  private volatile @Nullable WhenceException invalidation;
+
+  @GuardedBy("this")
+  private long invalidatedNanos;
+
+  public TopicStatus(long reportedNanos) {
+    this.discoveredNanos = reportedNanos;
+    this.reportedNanos = reportedNanos;
+  }
+
+  public long ageMs(long nowNanos) {
+    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - reportedNanos));
+  }
+
+  /** Returns whether some brokers may not know the topic yet. */
+  public boolean isNew(long nowNanos) {
+    return nowNanos - discoveredNanos < PROPAGATION_NANOS;
+  }
+
+  /** Returns the error for requests, or null if the topic may be served. */
+  public @Nullable WhenceException invalidation() {
+    return invalidation;
+  }
+
+  /** Records that a request sent at this time returned the same ID and partition count. */
+  public synchronized void confirm(long sentNanos) {
+    if (sentNanos - reportedNanos > 0) {
+      reportedNanos = sentNanos;
+    }
+    if (invalidation != null && sentNanos - invalidatedNanos >= PROPAGATION_NANOS) {
+      invalidation = null;
+    }
+  }
+
+  public synchronized void invalidate(WhenceException error, long nowNanos) {
+    invalidatedNanos = nowNanos;
+    invalidation = error;
+  }
+}
