@@ -4,6 +4,7 @@ import io.whence.kafka.KafkaFault;
 import io.whence.source.SourceHealth;
 import io.whence.source.SourceHealth.Partitions;
 import io.whence.source.SourceHealth.State;
+import io.whence.source.kafka.replica.CompactionStatus;
 import io.whence.source.kafka.replica.FollowedPartition;
 import java.time.Duration;
 import java.util.List;
@@ -135,7 +136,10 @@ final class FollowingHealth {
         passingMs = Math.min(passingMs, TimeUnit.NANOSECONDS.toMillis(forNanos));
       }
       oldestMs = Math.max(oldestMs, stalenessMs);
-      removalsUnseenMs = Math.max(removalsUnseenMs, partition.removalsUnseenMs().orElse(-1));
+      long checkAgeMs = partition.compaction().ageMs(System.nanoTime());
+      if (checkAgeMs != CompactionStatus.UNCHECKED) {
+        removalsUnseenMs = Math.max(removalsUnseenMs, checkAgeMs);
+      }
       if (reason.isEmpty() && (fault.isPresent() || !answered)) {
         reason =
             partition.partition()

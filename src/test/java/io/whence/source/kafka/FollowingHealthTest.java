@@ -245,13 +245,15 @@ class FollowingHealthTest {
   }
 
   @Test
-  void removals_areUnseenForAsLongAsOfTheOldest_ifAnyWasLookedAt() {
+  void compactionCheckAge_isThatOfTheOldestCheck() throws IOException {
     assertThat(look().partitions().removalsUnseenMs()).isNegative();
 
-    partitions.get(0).removalsSeen(System.nanoTime() - TimeUnit.SECONDS.toNanos(50));
+    partitions.get(0).compaction().policyCompacts();
+    partitions.get(0).compaction().checked(System.nanoTime() - TimeUnit.SECONDS.toNanos(50), 0);
     assertThat(look().partitions().removalsUnseenMs()).isBetween(50_000L, 60_000L);
 
-    partitions.get(1).removalsSeen(System.nanoTime() - TimeUnit.SECONDS.toNanos(90));
+    partitions.get(1).compaction().policyCompacts();
+    partitions.get(1).compaction().checked(System.nanoTime() - TimeUnit.SECONDS.toNanos(90), 0);
     assertThat(look().partitions().removalsUnseenMs()).isBetween(90_000L, 100_000L);
   }
 }

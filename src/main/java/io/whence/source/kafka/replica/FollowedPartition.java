@@ -20,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -56,9 +55,6 @@ public final class FollowedPartition implements PartitionFeed {
   private volatile long backlogEnd = Long.MAX_VALUE;
 
   private volatile Fetched fetchedSoFar = new Fetched(0, 0);
-
-  /** When the cluster had removed no record that the log has; null if that was never looked at. */
-  private volatile @Nullable Long removalsSeenNanos;
 
   /**
    * Makes a partition that is not followed yet.
@@ -150,24 +146,6 @@ public final class FollowedPartition implements PartitionFeed {
 
   public Fetched fetchedSoFar() {
     return fetchedSoFar;
-  }
-
-  /** Says that the log has no record that the cluster had removed at a time. */
-  public void removalsSeen(long nanos) {
-    removalsSeenNanos = nanos;
-  }
-
-  /**
-   * Returns for how long the log cleaner of the cluster may have removed records that are still
-   * found.
-   *
-   * @return milliseconds; empty if that was never looked at, as for topics that are not compacted
-   */
-  public OptionalLong removalsUnseenMs() {
-    Long seen = removalsSeenNanos;
-    return seen == null
-        ? OptionalLong.empty()
-        : OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - seen));
   }
 
   /** Returns for how long the cluster may have gone on without this being seen. */
