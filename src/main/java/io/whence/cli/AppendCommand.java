@@ -10,6 +10,7 @@ import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TopicWords;
@@ -37,7 +38,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "append",
     description = "Append one record, or one record per line of standard input.",
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = "  whence append orders:0 --key k1 --value paid --timestamp '5m ago'")
 final class AppendCommand implements Callable<Integer> {
   enum Codec {
     none,
@@ -158,19 +161,16 @@ final class AppendCommand implements Callable<Integer> {
   }
 
   private void printAppended(AppendResponse.Builder results) {
-    if (output.json()) {
-      return;
-    }
     Tally failures = new Tally();
     long appended = 0;
     for (AppendResult result : results.getResultsList()) {
       if (result.hasError()) {
-        failures.failed("", result.getPartition(), result.getError());
+        failures.failed(target.topic(), result.getPartition(), result.getError());
       } else {
         appended += result.getRange().getEndOffset() - result.getRange().getStartOffset();
       }
     }
-    output.line("appended " + TopicWords.count(appended, "record") + offsets(results));
+    output.echo("appended " + TopicWords.count(appended, "record") + offsets(results));
     failures.printFailures(output);
   }
 

@@ -4,6 +4,7 @@ import io.whence.cli.options.Client;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TopicNameOption;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TopicWords;
 import io.whence.v1.CreateTopicRequest;
@@ -18,7 +19,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "create",
     description = "Create a topic in the embedded source or a writable Kafka source.",
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = "  whence create orders --partitions 6 --config retention.ms=86400000")
 final class CreateCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();

@@ -5,6 +5,7 @@ import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TopicNameOption;
 import io.whence.cli.output.Consent;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TopicWords;
 import io.whence.v1.DeleteTopicRequest;
@@ -18,7 +19,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "delete",
     description = "Delete a topic and all its records.",
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = "  whence delete orders --yes")
 final class DeleteCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();

@@ -5,6 +5,7 @@ import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.SingleTopicOptions;
 import io.whence.cli.options.ZoneOption;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.DescribeTopicRequest;
@@ -18,7 +19,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "describe",
     description = "Show a topic's configuration, offsets, timestamp range and corruption.",
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = "  whence describe orders:0-3 --timestamps")
 final class DescribeCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();

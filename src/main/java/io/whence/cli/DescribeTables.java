@@ -34,7 +34,8 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
     Tally failures = new Tally();
     for (PartitionDescription partition : response.getPartitionsList()) {
       if (partition.hasError()) {
-        failures.failed("", partition.getPartition(), partition.getError());
+        failures.failed(
+            response.getTopic().getTopic(), partition.getPartition(), partition.getError());
       }
       partition.getDamagesList().forEach(damage -> printDamage(partition, damage));
       if (partition.getSegmentsCount() > 0) {

@@ -7,6 +7,7 @@ import io.whence.cli.output.Cells;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TextTable;
@@ -23,7 +24,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "nodes",
     description = "List cluster nodes with their replicas, lag and warm-up.",
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = "  whence nodes --server whence-0:9000")
 @Formats(Format.csv)
 final class NodesCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();

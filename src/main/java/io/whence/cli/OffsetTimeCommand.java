@@ -11,6 +11,7 @@ import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
@@ -32,7 +33,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "offset-time",
     description = "Look up the record timestamps at given offsets.",
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = "  whence offset-time orders:0 --offset 4207,4300")
 @Formats(Format.csv)
 final class OffsetTimeCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
@@ -98,12 +101,18 @@ final class OffsetTimeCommand implements Callable<Integer> {
             TextTable.left("record time (" + times.zoneName() + ")"),
             TextTable.left("notes"));
     if (result.hasError()) {
-      tally.failed("", result.getPartition(), result.getError());
+      tally.failed(result.getTopic(), result.getPartition(), result.getError());
     }
     for (OffsetAnswer answer : result.getAnswersList()) {
       tally.add(answer.getOutcome());
       if (answer.hasError()) {
-        tally.failed("offset " + answer.getOffset(), answer.getError());
+        tally.failed(
+            result.getTopic()
+                + " partition "
+                + result.getPartition()
+                + " offset "
+                + answer.getOffset(),
+            answer.getError());
       }
       boolean moved = answer.hasRecord() && !answer.getExact();
       table.add(

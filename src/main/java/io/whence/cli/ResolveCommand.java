@@ -9,6 +9,7 @@ import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TimeOptions;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.SeekOffsets;
@@ -31,8 +32,11 @@ import picocli.CommandLine.Mixin;
     name = "resolve",
     description = "Resolve a timestamp to an offset in each partition.",
     mixinStandardHelpOptions = true,
-    footerHeading = "%n",
-    footer = TimeOptions.HELP)
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = {
+      "  whence resolve orders --at-or-after '2024-03-09 14:00' --zone Europe/Berlin",
+      TimeOptions.HELP
+    })
 @Formats({Format.csv, Format.kafka, Format.spark})
 final class ResolveCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
@@ -53,6 +57,9 @@ final class ResolveCommand implements Callable<Integer> {
       ResolveTimestampResponse response = client.resolver(r -> r.resolveTimestamp(request));
       if (exactness.exact()) {
         response = new ExactScan(client, output).complete(request, response);
+      }
+      if (!output.isTable() && !position.note().isEmpty()) {
+        output.warn(position.note());
       }
       return print(response, display);
     }

@@ -25,7 +25,9 @@ record TimestampTable(OutputOptions output, TimeDisplay times) {
     for (PartitionDescription partition : response.getPartitionsList()) {
       if (partition.getTimestampReport().hasError()) {
         failures.failed(
-            "timestamps of", partition.getPartition(), partition.getTimestampReport().getError());
+            "timestamps of " + response.getTopic().getTopic(),
+            partition.getPartition(),
+            partition.getTimestampReport().getError());
       } else if (partition.hasTimestampReport()) {
         reported.add(partition);
       }

@@ -7,6 +7,7 @@ import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TextTable;
@@ -21,7 +22,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists sources and topics. Single-writer. */
-@Command(name = "topics", description = "List sources and topics.", mixinStandardHelpOptions = true)
+@Command(
+    name = "topics",
+    description = "List sources and topics.",
+    mixinStandardHelpOptions = true,
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = "  whence topics --bootstrap-server kafka:9092")
 @Formats(Format.csv)
 final class TopicsCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();

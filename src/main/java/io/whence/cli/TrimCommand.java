@@ -5,6 +5,7 @@ import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.SingleTopicOptions;
 import io.whence.cli.output.Consent;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
 import io.whence.v1.TrimEntry;
@@ -20,7 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "trim",
     description = "Permanently delete the records before an offset.",
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = "  whence trim orders:0 --before-offset 4207")
 final class TrimCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
@@ -72,7 +75,7 @@ final class TrimCommand implements Callable<Integer> {
     }
     Tally failures = new Tally();
     if (result.hasError()) {
-      failures.failed("", result.getPartition(), result.getError());
+      failures.failed(target.topic(), result.getPartition(), result.getError());
       failures.printFailures(output);
     } else {
       output.line(

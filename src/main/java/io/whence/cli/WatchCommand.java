@@ -74,8 +74,11 @@ final class WatchCommand implements Callable<Integer> {
     Duration longest = limit == null ? LONGEST : span("--for", limit, Duration.ofMillis(1));
     TimeDisplay display = times.display();
     long endNanos = System.nanoTime() + longest.toNanos();
-    if (!time.note().isEmpty() && !output.json()) {
-      output.line(time.note());
+    if (!time.note().isEmpty()) {
+      output.echo(time.note());
+    }
+    if (output.commandSpec().commandLine().getParseResult().hasMatchedOption("--timeout")) {
+      output.warn("--timeout does not limit the wait; use --for DURATION");
     }
     try (Client client = server.connect()) {
       WatchSession session =

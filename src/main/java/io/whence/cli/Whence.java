@@ -7,20 +7,25 @@ import io.whence.cli.group.LagCommand;
 import io.whence.cli.group.OffsetsCommand;
 import io.whence.cli.group.ResetCommand;
 import io.whence.cli.histogram.HistogramCommand;
+import io.whence.cli.options.ConditionalOptions;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.FailureHandler;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.policy.PolicyCommand;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
 import picocli.CommandLine.Spec;
 
 /** The command line as a whole: its commands, and what the exit codes mean. Immutable. */
@@ -31,25 +36,25 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     version = "whence 0.1.0-SNAPSHOT",
     subcommands = {
-      NodesCommand.class,
-      TopicsCommand.class,
-      DescribeCommand.class,
       ResolveCommand.class,
       WindowCommand.class,
       HistogramCommand.class,
       ExportCommand.class,
       OffsetTimeCommand.class,
       WatchCommand.class,
+      TopicsCommand.class,
+      DescribeCommand.class,
       CreateCommand.class,
       AppendCommand.class,
       ReadCommand.class,
       TrimCommand.class,
       DeleteCommand.class,
-      CommitCommand.class,
-      OffsetsCommand.class,
       GroupsCommand.class,
       LagCommand.class,
+      OffsetsCommand.class,
       ResetCommand.class,
+      CommitCommand.class,
+      NodesCommand.class,
       PolicyCommand.class,
       CompletionCommand.class,
       WarmUpCommand.class
@@ -62,10 +67,13 @@ import picocli.CommandLine.Spec;
       "3:Cannot connect to the server or to Kafka",
       "4:No match in any partition",
       "5:Server error, overload or timeout; a retry may succeed",
-      "6:Cannot start: Java 17 or newer is missing, or the source build failed"
+      "6:Cannot start: Java 17 or newer is missing, or the source build failed",
+      "141:The process reading an export closed the pipe"
     },
+    footerHeading = HelpLayout.EXAMPLE,
     footer = {
-      "",
+      "  whence window orders --from '2h ago' --for 1h --bootstrap-server kafka:9092",
+      "Run 'whence COMMAND --help' for the options of a command.",
       "With --format json, standard output contains exactly one document: the response, or",
       "{\"error\": ...} if the whole request failed. 'watch' prints one document per event."
     })
@@ -119,7 +127,8 @@ public final class Whence implements Runnable {
     GRPC_LOG.setLevel(Level.OFF);
     FailureHandler failures = new FailureHandler();
     int exitCode =
-        parser(command, args)
+        HelpLayout.apply(parser(command, args))
+            .setExecutionStrategy(Whence::execute)
             .setOut(out)
             .setErr(err)
             .setExpandAtFiles(false)
@@ -132,6 +141,16 @@ public final class Whence implements Runnable {
     err.flush();
     // An export that is cut off must not look like one that is whole.
     return out.checkError() && exitCode == ExitCode.ANSWERED ? ExitCode.SOME_FAILED : exitCode;
+  }
+
+  private static int execute(ParseResult parsed) {
+    int exitCode = new RunLast().execute(parsed);
+    List<CommandLine> commands = parsed.asCommandLineList();
+    CommandLine last = commands.get(commands.size() - 1);
+    if (!last.isUsageHelpRequested() && !last.isVersionHelpRequested()) {
+      ConditionalOptions.warn(last.getCommandSpec());
+    }
+    return exitCode;
   }
 
   /** Registers only the requested subcommand, because inspecting all of them slows startup. */

@@ -10,6 +10,7 @@ import io.whence.cli.options.Window;
 import io.whence.cli.options.WindowOptions;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.SeekOffsets;
@@ -30,8 +31,8 @@ import picocli.CommandLine.Mixin;
     name = "window",
     description = "Find the offset range and record count of a time window.",
     mixinStandardHelpOptions = true,
-    footerHeading = "%n",
-    footer = TimeOptions.HELP)
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = {"  whence window orders --from 2024-03-09T02:00Z --for 1h", TimeOptions.HELP})
 @Formats({Format.csv, Format.kafka, Format.spark})
 final class WindowCommand implements Callable<Integer> {
   @Mixin private ServerOptions server = new ServerOptions();
@@ -52,7 +53,7 @@ final class WindowCommand implements Callable<Integer> {
       if (exactness.exact()) {
         response = new ExactScan(client, output).complete(request, response);
       }
-      window.notes().forEach(output.isTable() ? output::line : output::warn);
+      window.notes().forEach(output::echo);
       return print(response, display);
     }
   }

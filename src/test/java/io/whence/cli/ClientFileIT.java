@@ -202,7 +202,7 @@ class ClientFileIT {
     assertThat(run("histogram ledger --from -6h", "OPEN", "")).isEqualTo(2);
 
     assertThat(out.toString()).isEmpty();
-    assertThat(err.toString()).contains("whence window");
+    assertThat(err.toString()).hasLineCount(1).contains("whence window");
   }
 
   @Test

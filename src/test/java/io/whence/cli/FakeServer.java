@@ -4,6 +4,8 @@ import com.google.protobuf.Any;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
@@ -15,6 +17,7 @@ import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
+import io.whence.v1.ClusterServiceGrpc.ClusterServiceImplBase;
 import io.whence.v1.CommitOffsetRequest;
 import io.whence.v1.CommitOffsetResponse;
 import io.whence.v1.CreateTopicRequest;
@@ -31,9 +34,14 @@ import io.whence.v1.FetchOffsetRequest;
 import io.whence.v1.FetchOffsetResponse;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
+import io.whence.v1.GetHistogramRequest;
+import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.GroupOffsetsServiceGrpc.GroupOffsetsServiceImplBase;
+import io.whence.v1.HistogramServiceGrpc.HistogramServiceImplBase;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
+import io.whence.v1.ListNodesRequest;
+import io.whence.v1.ListNodesResponse;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ListTopicsResponse;
 import io.whence.v1.LogServiceGrpc.LogServiceImplBase;
@@ -62,12 +70,15 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** A server on a free loopback port that gives the answers it was told, and keeps the requests. */
 public final class FakeServer implements AutoCloseable {
   private final Deque<Supplier<Object>> answers = new ArrayDeque<>();
   private final List<Object> requests = new CopyOnWriteArrayList<>();
+  private final List<Long> deadlineHours = new CopyOnWriteArrayList<>();
   private final Server server;
+  private UnaryOperator<Object> fallback;
 
   private FakeServer(ServerCredentials credentials) throws IOException {
     server =
@@ -76,6 +87,8 @@ public final class FakeServer implements AutoCloseable {
             .addService(new Logs())
             .addService(new Resolver())
             .addService(new Groups())
+            .addService(new Histograms())
+            .addService(new Cluster())
             .build()
             .start();
   }
@@ -114,6 +127,17 @@ public final class FakeServer implements AutoCloseable {
     return this;
   }
 
+  /** Computes the response to every call that has no queued one. */
+  synchronized FakeServer answerAll(UnaryOperator<Object> responses) {
+    fallback = responses;
+    return this;
+  }
+
+  /** Returns the deadline of each call, in whole hours. */
+  List<Long> deadlineHours() {
+    return List.copyOf(deadlineHours);
+  }
+
   /** Fails the next call that no earlier answer is kept for. */
   public synchronized FakeServer fail(RuntimeException failure) {
     answers.add(
@@ -148,7 +172,7 @@ public final class FakeServer implements AutoCloseable {
 
   @SuppressWarnings("unchecked")
   private synchronized <T> void reply(Object request, StreamObserver<T> observer) {
-    requests.add(request);
+    record(request);
     Supplier<Object> answer = answers.poll();
     if (answer == null) {
       throw new AssertionError("no answer for " + request);
@@ -164,7 +188,7 @@ public final class FakeServer implements AutoCloseable {
   /** Gives all answers up to a failure, which ends the call. */
   @SuppressWarnings("unchecked")
   private synchronized <T> void stream(Object request, StreamObserver<T> observer) {
-    requests.add(request);
+    record(request);
     try {
       for (Supplier<Object> answer = answers.poll(); answer != null; answer = answers.poll()) {
         observer.onNext((T) answer.get());
@@ -172,6 +196,30 @@ public final class FakeServer implements AutoCloseable {
       observer.onCompleted();
     } catch (RuntimeException e) {
       observer.onError(e);
+    }
+  }
+
+  private synchronized void record(Object request) {
+    requests.add(request);
+    Deadline deadline = Context.current().getDeadline();
+    deadlineHours.add(deadline == null ? -1 : deadline.timeRemaining(TimeUnit.HOURS));
+    if (answers.isEmpty() && fallback != null) {
+      answer(fallback.apply(request));
+    }
+  }
+
+  private final class Histograms extends HistogramServiceImplBase {
+    @Override
+    public void getHistogram(
+        GetHistogramRequest request, StreamObserver<GetHistogramResponse> observer) {
+      reply(request, observer);
+    }
+  }
+
+  private final class Cluster extends ClusterServiceImplBase {
+    @Override
+    public void listNodes(ListNodesRequest request, StreamObserver<ListNodesResponse> observer) {
+      reply(request, observer);
     }
   }
 

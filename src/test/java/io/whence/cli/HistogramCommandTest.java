@@ -116,6 +116,36 @@ class HistogramCommandTest {
   }
 
   @Test
+  void openEnds_coverEveryTimestamp() throws IOException {
+    assertThat(run("t --from earliest --to latest --format json")).as("%s", out).isZero();
+
+    GetHistogramResponse.Builder response = GetHistogramResponse.newBuilder();
+    JsonFormat.parser().merge(out.toString(), response);
+    assertThat(response.getFromMs()).isEqualTo(999);
+    assertThat(response.getToMs()).isEqualTo(4501);
+    assertThat(response.getTotalsList().stream().mapToLong(Long::longValue).sum()).isEqualTo(8);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--bucket 10m, 0:00.000",
+    "--zone Asia/Kolkata, :00:00.000",
+    "--bucket 1d --zone Asia/Tokyo, 00:00:00.000"
+  })
+  void relativeStart_chart_hasRoundBucketTimes(String options, String suffix) throws IOException {
+    run("t --from now-13h " + options);
+
+    assertThat(out.toString().lines().filter(line -> line.contains("│")))
+        .isNotEmpty()
+        .allMatch(line -> line.matches(" *\\S*" + suffix + "(Z|\\+\\S+)? .*"));
+  }
+
+  @Test
+  void relativeStart_atTheBucketLimit_stillSucceeds() throws IOException {
+    assertThat(run("t --from now-10000s --bucket 1s")).as("%s", err).isEqualTo(4);
+  }
+
+  @Test
   void periodWithoutRecords_exitsWithNoMatch() throws IOException {
     assertThat(run("t --from now-1h")).isEqualTo(4);
   }

@@ -61,6 +61,8 @@ public final class DemoCommand implements Callable<Integer> {
 
   /** Runs the demo and exits with its code. */
   public static void main(String[] args) {
+    // The demo is for reading even when it is piped, so its tables always have a width.
+    System.getProperties().putIfAbsent("whence.columns", "100");
     Whence.runAndExit(new DemoCommand(), args);
   }
 

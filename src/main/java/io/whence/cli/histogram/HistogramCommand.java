@@ -7,11 +7,15 @@ import io.whence.cli.options.IsolationOption;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.SingleTopicOptions;
 import io.whence.cli.options.TimeOptions;
-import io.whence.cli.options.TimeText;
+import io.whence.cli.options.Window;
+import io.whence.cli.options.WindowOptions;
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Failure;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
+import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.Tally;
@@ -20,6 +24,7 @@ import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.GetHistogramResponse;
 import io.whence.v1.PartitionHistogram;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -34,8 +39,8 @@ import picocli.CommandLine.Option;
     name = "histogram",
     description = "Chart a topic's record counts over time.",
     mixinStandardHelpOptions = true,
-    footerHeading = "%n",
-    footer = TimeOptions.HELP)
+    footerHeading = HelpLayout.EXAMPLE,
+    footer = {"  whence histogram orders --from '6h ago' --bucket 15m", TimeOptions.HELP})
 @Formats(Format.csv)
 public final class HistogramCommand implements Callable<Integer> {
   private static final int DEFAULT_BUCKETS = 24;
@@ -47,18 +52,7 @@ public final class HistogramCommand implements Callable<Integer> {
   @Mixin private IsolationOption isolation = new IsolationOption();
   @Mixin private TimeOptions times = new TimeOptions();
 
-  @Option(
-      names = "--from",
-      required = true,
-      paramLabel = "TIME",
-      description = "Start of the first bucket, inclusive.")
-  private String from = "";
-
-  @Option(
-      names = "--to",
-      paramLabel = "TIME",
-      description = "End of the last bucket, exclusive. Default: now.")
-  private String to = "now";
+  @Mixin private WindowOptions period = new WindowOptions();
 
   @Option(names = "--bucket", paramLabel = "SPAN", description = "Bucket width, such as 5m.")
   private @Nullable String width;
@@ -72,19 +66,31 @@ public final class HistogramCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    TimeText start = TimeText.parse("--from", from, times);
-    TimeText end = TimeText.parse("--to", to, times);
+    if (output
+        .commandSpec()
+        .commandLine()
+        .getParseResult()
+        .hasMatchedOption("--bootstrap-server")) {
+      throw new BadInputException(
+          "",
+          "histogram needs an index: use --server or --dir, or count one period with 'whence window'");
+    }
+    Window window = period.parse(times, "now");
     TimeDisplay display = times.display();
-    GetHistogramRequest request = request().setFrom(start.point()).setTo(end.point()).build();
+    GetHistogramRequest.Builder selection = request();
     try (Client client = server.connect()) {
+      GetHistogramRequest request = new HistogramPeriod(client, selection).apply(window);
       GetHistogramResponse response = fetch(client, request);
+      if (output.isTable()
+          && maxBuckets == null
+          && (request.getFrom().hasAgo() || window.startsAtEarliest())) {
+        response = aligned(client, request, response, display);
+      }
+      window.notes().forEach(output::echo);
       switch (output.format()) {
         case json -> output.document(response);
         case csv -> new LookupCsv(output, display).print(response);
-        default -> {
-          Stream.of(start.note(), end.note()).filter(note -> !note.isEmpty()).forEach(output::line);
-          new HistogramChart(output, display).print(response, isolation.words());
-        }
+        default -> new HistogramChart(output, display).print(response, isolation.words());
       }
       printCaveats(response);
       if (response.getIncompleteBuckets() > 0) {
@@ -108,6 +114,37 @@ public final class HistogramCommand implements Callable<Integer> {
         : client.histogram(request.toBuilder().clearMaxBuckets().setBucketMs(roundMs).build());
   }
 
+  /** Moves the start back to a round time in the display zone, such as 13:20 for 10m buckets. */
+  private static GetHistogramResponse aligned(
+      Client client,
+      GetHistogramRequest request,
+      GetHistogramResponse response,
+      TimeDisplay display) {
+    long fromMs = response.getFromMs();
+    long offsetMs =
+        1000L * display.zone().getRules().getOffset(Instant.ofEpochMilli(fromMs)).getTotalSeconds();
+    long excessMs =
+        Math.floorMod(
+            fromMs + offsetMs, Math.min(response.getBucketMs(), Duration.ofDays(1).toMillis()));
+    if (excessMs == 0 || excessMs > fromMs) {
+      return response;
+    }
+    try {
+      return client.histogram(
+          request.toBuilder()
+              .setAllowUnusualTime(true)
+              .setFrom(HistogramPeriod.point(fromMs - excessMs))
+              .setTo(HistogramPeriod.point(response.getToMs()))
+              .setBucketMs(response.getBucketMs())
+              .build());
+    } catch (CallFailedException e) {
+      if (Failure.of(e).reason().equals("LIMIT_EXCEEDED")) {
+        return response; // There is no capacity for the extra bucket.
+      }
+      throw e;
+    }
+  }
+
   private static long roundUp(long widthMs) {
     long dayMs = Duration.ofDays(1).toMillis();
     return Stream.of(
@@ -127,8 +164,7 @@ public final class HistogramCommand implements Callable<Integer> {
             .setSource(server.source())
             .setTopic(topic.topic())
             .addAllPartitions(topic.partitions().stream().distinct().toList())
-            .setIsolationLevel(isolation.level())
-            .setAllowUnusualTime(times.allowUnusualTime());
+            .setIsolationLevel(isolation.level());
     if (width == null) {
       return request.setMaxBuckets(maxBuckets == null ? DEFAULT_BUCKETS : maxBuckets);
     }

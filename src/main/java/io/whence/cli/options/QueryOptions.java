@@ -1,6 +1,7 @@
 package io.whence.cli.options;
 
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.Format;
 import io.whence.v1.IsolationLevel;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.ListTopicsResponse;
@@ -12,12 +13,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Selects the partitions and the isolation level of a lookup. Filled once by the parser. */
-public final class QueryOptions {
+public final class QueryOptions implements ConditionalOptions {
   private static final Set<String> INTERNAL =
       Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
 
@@ -48,6 +50,8 @@ public final class QueryOptions {
       description = "Do not match Kafka's internal topics with patterns.")
   private boolean excludeInternal;
 
+  private boolean hasPatterns;
+
   /**
    * Returns the named topics in order, followed by the other matches of the patterns. An entry
    * without partitions selects all of them. Only patterns need a request.
@@ -70,7 +74,8 @@ public final class QueryOptions {
           "--partitions", "--partitions cannot be combined with --topic-partitions");
     }
     kafkaSpecs.forEach(spec -> patterns.add(TopicPattern.ofKafka(spec)));
-    if (!patterns.isEmpty()) {
+    hasPatterns = !patterns.isEmpty();
+    if (hasPatterns) {
       ListTopicsRequest request = ListTopicsRequest.newBuilder().setSource(source).build();
       addMatches(patterns, client.log(log -> log.listTopics(request)), scopes);
     }
@@ -79,6 +84,17 @@ public final class QueryOptions {
           "--topic", "missing TOPIC; name one as an argument or with --topic, or use --all-topics");
     }
     return scopes;
+  }
+
+  @Override
+  public Stream<String> ineffective(Format format) {
+    return Stream.concat(
+        ConditionalOptions.when(
+            excludeInternal && !hasPatterns,
+            "--exclude-internal-topics has no effect without a pattern or --all-topics"),
+        ConditionalOptions.when(
+            !allTopics && topics.overridesPartitions(arguments),
+            "--partitions has no effect, because every topic has its own list"));
   }
 
   private void addMatches(

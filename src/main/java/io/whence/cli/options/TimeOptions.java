@@ -1,19 +1,24 @@
 package io.whence.cli.options;
 
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.Format;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.time.EpochUnit;
+import io.whence.time.ParsedTime;
 import io.whence.time.TimeParser;
 import io.whence.time.ZoneParser;
 import io.whence.v1.LocalTimeChoice;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say how times are read and shown. Single-writer: filled once by the parser. */
-public final class TimeOptions {
+public final class TimeOptions implements ConditionalOptions {
   /** The help footer of commands that take a time. */
   public static final String HELP =
       "TIME is a date and time as logs and dashboards print it (add --zone if it has no zone),%n"
@@ -53,6 +58,10 @@ public final class TimeOptions {
       description = "Accept epoch milliseconds that look like another unit or a date.")
   private boolean allowUnusualTime;
 
+  private final Set<Class<?>> forms = new HashSet<>();
+  private boolean zoneMayApply;
+  private boolean displayed;
+
   /** Returns options with a zone only. */
   static TimeOptions inZone(String zone) {
     TimeOptions options = new TimeOptions();
@@ -60,8 +69,17 @@ public final class TimeOptions {
     return options;
   }
 
-  TimeParser parser() {
-    return new TimeParser(zone(), Optional.ofNullable(unit), allowUnusualTime, Instant.now());
+  /** Parses a time, and records which options applied to it. */
+  ParsedTime parse(String text) {
+    ParsedTime time =
+        new TimeParser(zone(), Optional.ofNullable(unit), allowUnusualTime, Instant.now())
+            .parse(text);
+    forms.add(time.getClass());
+    // The zone also resolves an abbreviation such as CST, and the date of "yesterday".
+    zoneMayApply |=
+        time instanceof ParsedTime.Local
+            || (time instanceof ParsedTime.Absolute && text.matches("(?s).*[A-Za-z]{2}.*"));
+    return time;
   }
 
   /** Returns what to do with local times that a clock change makes ambiguous or non-existent. */
@@ -85,7 +103,28 @@ public final class TimeOptions {
    * @throws BadInputException if there is no such zone
    */
   public TimeDisplay display() {
+    displayed = true;
     return zone().map(TimeDisplay::new).orElse(TimeDisplay.UTC);
+  }
+
+  @Override
+  public Stream<String> ineffective(Format format) {
+    return Stream.of(
+            ConditionalOptions.when(
+                unit != null
+                    && !forms.contains(ParsedTime.Epoch.class)
+                    && !forms.contains(ParsedTime.EpochMillis.class),
+                "--unit has no effect, because no time is an epoch time"),
+            ConditionalOptions.when(
+                clockChange != null && !forms.contains(ParsedTime.Local.class),
+                "--on-clock-change has no effect, because no time is a local time"),
+            ConditionalOptions.when(
+                allowUnusualTime && !forms.contains(ParsedTime.EpochMillis.class),
+                "--allow-unusual-time has no effect, because no time is in epoch milliseconds"),
+            ConditionalOptions.when(
+                !zone.isBlank() && !zoneMayApply && !(displayed && format.showsTimes()),
+                "--zone has no effect, because no local time is read or printed"))
+        .flatMap(warnings -> warnings);
   }
 
   private Optional<ZoneId> zone() {

@@ -20,7 +20,7 @@ import java.util.function.Function;
 public record TimeText(TimePoint point, String note) {
   /** Parses the value of the option {@code field}. */
   public static TimeText parse(String field, String text, TimeOptions options) {
-    ParsedTime time = checked(field, text, options.parser()::parse);
+    ParsedTime time = checked(field, text, options::parse);
     TimePoint.Builder point = TimePoint.newBuilder();
     String note = "";
     if (time instanceof ParsedTime.EpochMillis millis) {

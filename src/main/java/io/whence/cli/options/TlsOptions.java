@@ -4,16 +4,21 @@ import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.okhttp.OkHttpChannelBuilder;
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.Format;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options of an encrypted connection. Single-writer: filled by the parser. */
-final class TlsOptions {
+final class TlsOptions implements ConditionalOptions {
   private static final String CA = "--tls-ca";
   private static final String CERTIFICATE = "--tls-cert";
   private static final String KEY = "--tls-key";
@@ -61,9 +66,12 @@ final class TlsOptions {
               + " WHENCE_TLS_SERVER_NAME, or the host of --server.")
   private String serverName = "";
 
-  /** Reads the files; returns how to connect. */
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
+
+  /** Reads the certificate and key files. */
   Transport transport() {
-    if (!tls && ca.isEmpty() && certificate.isEmpty() && key.isEmpty() && serverName.isEmpty()) {
+    if (!tls && !isImplied()) {
       return Transport.PLAINTEXT;
     }
     TlsChannelCredentials.Builder credentials = TlsChannelCredentials.newBuilder();
@@ -86,6 +94,20 @@ final class TlsOptions {
       requireUsableKey(built);
     }
     return new Transport(built, serverName);
+  }
+
+  @Override
+  public Stream<String> ineffective(Format format) {
+    return ConditionalOptions.when(
+        !tls
+            && command != null
+            && command.commandLine().getParseResult().hasMatchedOption("--tls")
+            && isImplied(),
+        "--tls=false has no effect, because another TLS option or variable implies TLS");
+  }
+
+  private boolean isImplied() {
+    return !ca.isEmpty() || !certificate.isEmpty() || !key.isEmpty() || !serverName.isEmpty();
   }
 
   private static void requireCertificates(String option, String path) {

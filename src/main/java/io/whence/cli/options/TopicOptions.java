@@ -50,6 +50,15 @@ public final class TopicOptions {
         .toList();
   }
 
+  /** Returns whether --partitions is given although every topic has a list of its own. */
+  public boolean overridesPartitions(List<String> arguments) {
+    return !partitions().isEmpty()
+        && Stream.concat(
+                TopicScope.parseAll("TOPIC", arguments).stream(),
+                TopicScope.parseAll("--topic", topics).stream())
+            .allMatch(scope -> scope.getPartitionsCount() > 0);
+  }
+
   List<Integer> partitions() {
     return PartitionList.parse(String.join(",", partitions));
   }

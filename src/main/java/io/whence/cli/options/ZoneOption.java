@@ -1,10 +1,12 @@
 package io.whence.cli.options;
 
+import io.whence.cli.output.Format;
 import io.whence.cli.output.TimeDisplay;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The option of commands that only show times. Single-writer: filled once by the parser. */
-public final class ZoneOption {
+public final class ZoneOption implements ConditionalOptions {
   @Option(
       names = "--zone",
       paramLabel = "ZONE",
@@ -18,5 +20,11 @@ public final class ZoneOption {
    */
   public TimeDisplay display() {
     return TimeOptions.inZone(zone).display();
+  }
+
+  @Override
+  public Stream<String> ineffective(Format format) {
+    return ConditionalOptions.when(
+        !zone.isBlank() && !format.showsTimes(), "--zone has no effect with --format " + format);
   }
 }

@@ -6,5 +6,10 @@ public enum Format {
   json,
   csv,
   kafka,
-  spark
+  spark;
+
+  /** Returns whether the format prints times as text, which {@code --zone} applies to. */
+  public boolean showsTimes() {
+    return this == table || this == csv;
+  }
 }

@@ -123,6 +123,15 @@ public final class OutputOptions {
     err().flush();
   }
 
+  /** Prints how an argument was interpreted: above a table, or else to standard error. */
+  public void echo(String text) {
+    if (isTable()) {
+      line(DisplayText.printable(text));
+    } else {
+      warn(text);
+    }
+  }
+
   /** Prints a caveat below a table, or to standard error for other formats. */
   public void note(String message) {
     if (isTable()) {

@@ -31,6 +31,10 @@ record TableColumn(String upper, String lower, boolean right, List<Cell> cells, 
     return new TableColumn(upper, lower, right, cells, width);
   }
 
+  TableColumn withCells(List<Cell> replacements) {
+    return of(upper, lower, right, replacements);
+  }
+
   String header() {
     return (upper + " " + lower).strip();
   }

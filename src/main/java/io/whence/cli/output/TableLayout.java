@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableLayout {
   private static final String INDENT = "  ";
+  private static final Cell EMPTY = Cell.of("");
   private static final Set<String> PROSE = Set.of("notes", "reason", "effect");
 
   private final List<TableColumn> inline;
   private final List<TableColumn> below = new ArrayList<>();
   private final List<String> lines = new ArrayList<>();
+  private final List<String> footnotes = new ArrayList<>();
   private final int width;
   private final boolean colour;
   private @Nullable TableColumn headings;
@@ -45,6 +48,7 @@ final class TableLayout {
       lines.add(rule);
       addRow(rowCount);
     }
+    footnotes.forEach(note -> addWrapped(INDENT + note, Ink.PLAIN));
     return lines;
   }
 
@@ -55,14 +59,46 @@ final class TableLayout {
     if (used() > width) {
       inline.replaceAll(TableColumn::withShortTimes);
     }
+    if (used() > width && PROSE.contains(inline.get(inline.size() - 1).header())) {
+      TableColumn prose = inline.remove(inline.size() - 1);
+      SimilarNotes notes = SimilarNotes.of(prose.cells());
+      inline.add(prose.withCells(notes.cells()));
+      footnotes.addAll(notes.footnotes());
+    }
     gutter = 1;
-    if (used() > width && suitsHeadings(inline.get(0))) {
+    if (used() > width && !liftLongNames() && suitsHeadings(inline.get(0))) {
       headings = inline.remove(0);
     }
     while (used() > width) {
       below.add(0, inline.remove(inline.size() - 1));
     }
     gutter = used() + inline.size() - 1 <= width ? 2 : 1;
+  }
+
+  /** If a minority of names is too long for the table, gives only those a line of their own. */
+  private boolean liftLongNames() {
+    TableColumn first = inline.get(0);
+    TableColumn last = inline.get(inline.size() - 1);
+    // Notes are rare enough to go below their rows.
+    int notes = inline.size() > 1 && PROSE.contains(last.header()) ? last.width() + gutter : 0;
+    int capacity = width - (used() - first.width() - notes);
+    Predicate<Cell> fits = cell -> DisplayText.width(cell.text()) <= capacity;
+    long fitting = first.cells().stream().filter(fits).count();
+    TableColumn narrow =
+        first.withCells(
+            first.cells().stream().map(cell -> fits.test(cell) ? cell : EMPTY).toList());
+    if (first.right()
+        || fitting == first.cells().size()
+        || 2 * fitting < first.cells().size()
+        || narrow.width() > capacity
+        || first.cells().stream().distinct().count() < first.cells().size()) {
+      return false;
+    }
+    headings =
+        first.withCells(
+            first.cells().stream().map(cell -> fits.test(cell) ? EMPTY : cell).toList());
+    inline.set(0, narrow);
+    return true;
   }
 
   private boolean suitsHeadings(TableColumn first) {
@@ -79,6 +115,7 @@ final class TableLayout {
 
   private void addRow(int row) {
     if (headings != null
+        && !headings.cells().get(row).equals(EMPTY)
         && (row == 0 || !headings.cells().get(row).equals(headings.cells().get(row - 1)))) {
       addWrapped(INDENT + headings.cells().get(row).text(), Ink.BOLD);
     }

@@ -44,7 +44,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
 
   private final LocalThreads threads = new LocalThreads();
   private final Caller caller = new Caller(null, new Connection());
-  private final LocalSource source;
+
   private final SourceOpener sources;
   private final Operations operations;
   private final Dispatcher dispatcher;
@@ -52,7 +52,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   private @Nullable LocalCall<?, ?> lastCall;
 
   private LocalChannel(LocalSource source, Duration timeout) {
-    this.source = source;
+
     this.timeout = timeout;
     Clock clock = Clock.systemUTC();
     LogResolver resolver = new LogResolver();
@@ -120,11 +120,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
           "--server",
           "watch needs a server; start one with 'whence serve' and select it with --server");
     }
-    if (operation == operations.getHistogram && source instanceof LocalKafka) {
-      throw new BadInputException(
-          "--bootstrap-server",
-          "histogram needs an index: use --server or --dir, or count one period with 'whence window'");
-    }
+
     sources.openFor(request);
     // The timeout starts here, because scanning a large directory can take minutes.
     RequestContext context =

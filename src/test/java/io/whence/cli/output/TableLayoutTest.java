@@ -68,6 +68,38 @@ class TableLayoutTest {
   }
 
   @Test
+  void fewLongNames_leaveTheOtherRowsOnOneLine() {
+    TextTable table = new TextTable(TextTable.left("group"), TextTable.right("lag"));
+    table.add("billing", 1);
+    table.add("x".repeat(37), 20);
+    table.add("audit", 300);
+
+    assertThat(table.lines(false, 40))
+        .containsExactly(
+            "  group    lag",
+            "  ────────────",
+            "  billing    1",
+            "  " + "x".repeat(37),
+            "            20",
+            "  audit    300");
+  }
+
+  @Test
+  void reasonsThatDifferInValues_shareAFootnote() {
+    TextTable table = new TextTable(TextTable.right("partition"), TextTable.left("reason"));
+    String reason =
+        "the first record at or after %s, the oldest of the %s records that group 'g-1' has not read";
+    table.add(0, reason.formatted("2024-03-09T02:00:00Z", 7));
+    table.add(1, reason.formatted("2024-03-09T02:00:01.500Z", 1200));
+
+    assertThat(table.lines(false, 100))
+        .endsWith(
+            "          0  [1] 2024-03-09T02:00:00Z, 7",
+            "          1  [1] 2024-03-09T02:00:01.500Z, 1200",
+            "  [1] " + reason.formatted("…", "…"));
+  }
+
+  @Test
   void repeatedNote_isPrintedOnce() {
     TextTable table = new TextTable(TextTable.right("partition"), TextTable.left("notes"));
     IntStream.range(0, 4)

@@ -1,0 +1,95 @@
+package io.whence.cli.histogram;
+
+import com.google.protobuf.util.Timestamps;
+import io.grpc.Status;
+import io.whence.cli.options.Client;
+import io.whence.cli.options.Window;
+import io.whence.cli.output.CallFailedException;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.GetHistogramRequest;
+import io.whence.v1.MaxTimestampPosition;
+import io.whence.v1.PartitionDescription;
+import io.whence.v1.Position;
+import io.whence.v1.RecordInfo;
+import io.whence.v1.ResolveTimestampRequest;
+import io.whence.v1.TimePoint;
+import io.whence.v1.TimestampAnswer;
+import io.whence.v1.TimestampHealth;
+import java.util.stream.LongStream;
+
+/** Replaces earliest and latest with the topic's timestamps, because buckets need a finite span. */
+record HistogramPeriod(Client client, GetHistogramRequest.Builder request) {
+  /** Sets the request's period. A topic without timestamps gets the last millisecond. */
+  GetHistogramRequest apply(Window window) {
+    request
+        .setFrom(window.from())
+        .setTo(window.to())
+        .setAllowUnusualTime(window.allowUnusualTime());
+    long nowMs = System.currentTimeMillis();
+    if (window.startsAtEarliest()) {
+      request.setFrom(point(oldest().min().orElse(nowMs - 1)));
+    }
+    if (window.endsAtLatest()) {
+      Position newest =
+          Position.newBuilder().setMaxTimestamp(MaxTimestampPosition.getDefaultInstance()).build();
+      request.setTo(
+          point(Math.min(Long.MAX_VALUE - 1, timestamps(newest).max().orElse(nowMs)) + 1));
+    }
+    return request.build();
+  }
+
+  /**
+   * The index knows its smallest timestamp. For the rest, whose buckets are marked, use the first.
+   */
+  private LongStream oldest() {
+    DescribeTopicRequest describe =
+        DescribeTopicRequest.newBuilder()
+            .setSource(request.getSource())
+            .setTopic(request.getTopic())
+            .addAllPartitions(request.getPartitionsList())
+            .build();
+    LongStream indexed =
+        client.log(log -> log.describeTopic(describe)).getPartitionsList().stream()
+            .map(PartitionDescription::getTimestamps)
+            .filter(TimestampHealth::hasMinTimestampMs)
+            .mapToLong(TimestampHealth::getMinTimestampMs);
+    TimePoint epoch = TimePoint.newBuilder().setTimestamp(Timestamps.EPOCH).build();
+    return LongStream.concat(
+        indexed, timestamps(Position.newBuilder().setAtOrAfter(epoch).build()));
+  }
+
+  private LongStream timestamps(Position position) {
+    ResolveTimestampRequest.Builder lookup =
+        ResolveTimestampRequest.newBuilder()
+            .setSource(request.getSource())
+            .setIsolationLevel(request.getIsolationLevel());
+    lookup
+        .addQueriesBuilder()
+        .setTopic(request.getTopic())
+        .addAllPartitions(request.getPartitionsList())
+        .setPosition(position);
+    return client.resolver(stub -> stub.resolveTimestamp(lookup.build())).getResultsList().stream()
+        .flatMap(result -> result.getAnswersList().stream())
+        .map(this::record)
+        .filter(RecordInfo::hasTimestampMs)
+        .mapToLong(RecordInfo::getTimestampMs);
+  }
+
+  /** A period taken from only some partitions could leave out records without a mark. */
+  private RecordInfo record(TimestampAnswer answer) {
+    if (answer.hasError()) {
+      String problem =
+          "cannot find the time range of %s partition %s: %s; or give times for --from and --to"
+              .formatted(request.getTopic(), answer.getPartition(), answer.getError().getMessage());
+      Status status =
+          answer.getError().getRetriable() ? Status.UNKNOWN : Status.FAILED_PRECONDITION;
+      throw new CallFailedException(
+          client.server(), status.withDescription(problem).asRuntimeException());
+    }
+    return answer.getRecord();
+  }
+
+  static TimePoint point(long epochMs) {
+    return TimePoint.newBuilder().setEpochMs(epochMs).build();
+  }
+}
