@@ -1,9 +1,7 @@
 package io.whence.kafka;
 
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -29,13 +27,7 @@ public final class AdminFutures {
     try {
       return response.get(timeoutMs, TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
-      Throwable cause = e;
-      while (cause.getCause() != null
-          && (cause instanceof ExecutionException
-              || cause instanceof CompletionException
-              || cause.getClass() == KafkaException.class)) {
-        cause = cause.getCause();
-      }
+      Throwable cause = KafkaErrors.cause(e);
       if (cause instanceof RuntimeException unchecked) {
         throw unchecked;
       }

@@ -1,11 +1,16 @@
 package io.whence.kafka;
 
 import io.whence.model.ErrorReason;
+import io.whence.model.Failures;
 
-/**
- * Why nothing of a partition is fetched. The lane tries again by itself, less and less often.
- *
- * @param reason the reason, such as {@code LEADER_UNAVAILABLE} or {@code STALE_TOPIC}
- * @param message what happened, for people
- */
-public record KafkaFault(ErrorReason reason, String message) {}
+/** Why a Kafka request failed, as reported to clients and operators. */
+public record KafkaFault(ErrorReason reason, String message) {
+  /** Describes the failure of a request that reads a partition or its offsets. */
+  public static KafkaFault of(Throwable failure) {
+    return new KafkaFault(KafkaErrors.READ.reason(failure), KafkaText.of(Failures.unwrap(failure)));
+  }
+
+  public static KafkaFault unavailable(String message) {
+    return new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, message);
+  }
+}

@@ -1,8 +1,7 @@
 package io.whence.kafka;
 
 import io.whence.model.FailureText;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
+import io.whence.model.Failures;
 import java.util.regex.Pattern;
 
 /** Says what a failure of Kafka's client is, the same each time for the same failure. */
@@ -21,11 +20,7 @@ public final class KafkaText {
 
   /** Returns what a failure says, without the moments and numbers of tries of Kafka's client. */
   public static String of(Throwable failure) {
-    Throwable cause = failure;
-    while (cause.getCause() != null
-        && (cause instanceof CompletionException || cause instanceof ExecutionException)) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Failures.unwrap(failure);
     String message = cause.getMessage();
     if (message == null || message.isBlank()) {
       return FailureText.of(cause);

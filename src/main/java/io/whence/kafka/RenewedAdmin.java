@@ -88,9 +88,14 @@ public final class RenewedAdmin implements AutoCloseable {
    * @throws IllegalArgumentException if Kafka's client doesn't take the settings
    */
   public static RenewedAdmin create(Map<String, Object> settings, Duration question) {
+    return create(() -> settings, question);
+  }
+
+  /** Reads the settings again for each replacement, which can then start from the known brokers. */
+  public static RenewedAdmin create(Supplier<Map<String, Object>> settings, Duration question) {
     try {
       return new RenewedAdmin(
-          () -> Admin.create(settings),
+          () -> Admin.create(settings.get()),
           ClientTimeouts.attempt(question),
           question,
           System::nanoTime);

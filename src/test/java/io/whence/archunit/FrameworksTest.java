@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
@@ -27,7 +28,8 @@ class FrameworksTest {
   private static final String SOURCE_KAFKA = "io.whence.source.kafka..";
   private static final String KAFKA_CLIENTS = "io.whence.kafka..";
   private static final String COMMIT_KAFKA = "io.whence.commit.kafka..";
-  private static final String FETCH = "io.whence.kafka.protocol..";
+  private static final String CLIENT = "io.whence.kafka.client";
+  private static final String PROTOCOL = "io.whence.kafka.protocol..";
   private static final String KAFKA = "org.apache.kafka..";
 
   @ArchTest
@@ -133,7 +135,7 @@ class FrameworksTest {
           .that()
           .resideInAnyPackage(KAFKA_CLIENTS, SOURCE_KAFKA, COMMIT_KAFKA)
           .and()
-          .resideOutsideOfPackages(FETCH, "io.whence.commit.kafka.protocol")
+          .resideOutsideOfPackages(CLIENT, PROTOCOL, "io.whence.commit.kafka.protocol")
           .should()
           .dependOnClassesThat(
               resideInAPackage(KAFKA)
@@ -153,30 +155,22 @@ class FrameworksTest {
           .because("everything else may change with each version of kafka-clients")
           .allowEmptyShould(true);
 
-  /** Public only because both fetch packages use them. */
-  private static final String SHARED_BY_FETCH =
-      "io.whence.kafka.protocol.fetch.(BrokerClient|ClientSettings|FetcherMetadata|PartitionErrors).*";
-
   @ArchTest
-  static final ArchRule sharedFetchClasses_stayInsideFetch =
+  static final ArchRule rawClients_areUsedOnlyByTheProtocolPackages =
       noClasses()
           .that()
-          .resideOutsideOfPackage(FETCH)
+          .resideOutsideOfPackages(CLIENT, PROTOCOL, "io.whence.commit.kafka.protocol")
           .should()
-          .dependOnClassesThat()
-          .haveNameMatching(SHARED_BY_FETCH);
+          .dependOnClassesThat(resideInAPackage(CLIENT).and(not(simpleName("ClientFactory"))));
 
   @ArchTest
-  static final ArchRule fetch_letsNothingOfKafkaOut =
+  static final ArchRule protocolClients_exposeNoKafkaTypes =
       methods()
           .that()
           .arePublic()
           .and()
           .areDeclaredInClassesThat()
-          .resideInAPackage(FETCH)
-          .and()
-          .areDeclaredInClassesThat()
-          .haveNameNotMatching(SHARED_BY_FETCH)
+          .resideInAPackage(PROTOCOL)
           .and()
           .areDeclaredInClassesThat()
           .arePublic()

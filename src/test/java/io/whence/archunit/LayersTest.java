@@ -51,10 +51,11 @@ class LayersTest {
       source.embedded: source
       source.archive: source log.archive
       kafka: model text
-      kafka.protocol.fetch: kafka record
-      kafka.protocol.logend: kafka.protocol.fetch
-      kafka.protocol.lookup: kafka.protocol.fetch remote
-      kafka.protocol.produce: kafka.protocol.fetch
+      kafka.client: kafka
+      kafka.protocol.fetch: kafka.client record
+      kafka.protocol.logend: kafka.client
+      kafka.protocol.lookup: kafka.client remote
+      kafka.protocol.produce: kafka.client record
       source.kafka.replica: source kafka.protocol.fetch kafka.protocol.logend log.follower
       source.kafka.index: source.kafka.replica
       source.kafka.membership: cluster kafka log.file
@@ -64,7 +65,7 @@ class LayersTest {
       commit.format: commit
       commit.rules: commit.format
       commit.local: commit.rules
-      commit.kafka.protocol: kafka
+      commit.kafka.protocol: kafka.client
       commit.kafka.cluster: commit.kafka.protocol commit.rules
       commit.kafka: commit.kafka.cluster
       commit.lag: commit resolve

@@ -11,7 +11,6 @@ import io.whence.model.KafkaWait;
 import io.whence.model.WhenceException;
 import io.whence.source.RecordScan;
 import io.whence.source.RecordScan.Chunk;
-import io.whence.source.kafka.replica.LeaderFailures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -65,7 +64,8 @@ final class ConsumerScan implements RecordScan {
   private record Cursor(int rangeIndex, long offset) {}
 
   ConsumerScan(
-      KafkaOptions options,
+      Map<String, Object> client,
+      Duration requestTimeout,
       List<Range> ranges,
       IsolationLevel isolation,
       Runnable topicCheck,
@@ -73,8 +73,8 @@ final class ConsumerScan implements RecordScan {
     this.ranges = ranges;
     this.topicCheck = topicCheck;
     this.cancellation = cancellation;
-    timeout = Collections.max(List.of(MIN_TIMEOUT, options.timing().request()));
-    settings = GrouplessConsumer.settings(options.client(), isolation, MAX_POLL_RECORDS, timeout);
+    timeout = Collections.max(List.of(MIN_TIMEOUT, requestTimeout));
+    settings = GrouplessConsumer.settings(client, isolation, MAX_POLL_RECORDS, timeout);
     // A prefetch at the end of one log must not delay the next partition.
     settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
     settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 4 << 20);
@@ -109,7 +109,7 @@ final class ConsumerScan implements RecordScan {
       Cursor cursor = Objects.requireNonNull(assigned.get(e.partitions().iterator().next()));
       throw ranges.get(cursor.rangeIndex()).missing(cursor.offset());
     } catch (KafkaException e) {
-      KafkaFault fault = LeaderFailures.of(e);
+      KafkaFault fault = KafkaFault.of(e);
       throw WhenceException.of(fault.reason(), "cannot read from the cluster: " + fault.message());
     }
   }

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.whence.kafka.ClientTimeouts;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.kafka.TopicIds;
+import io.whence.kafka.client.ClientFactory;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicId;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * What only the cluster can be asked. Each question has a time limit. Thread safety: thread-safe.
  */
 final class KafkaMetadataClient implements Leaders, AutoCloseable {
+  private final ClientFactory clients;
   private final RenewedAdmin admin;
   private final int limitMs;
 
@@ -50,8 +52,13 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
    * @throws IllegalArgumentException if Kafka's client doesn't take the settings
    */
   KafkaMetadataClient(Map<String, Object> client, Duration requestLimit) {
+    this(new ClientFactory(client), requestLimit);
+  }
+
+  KafkaMetadataClient(ClientFactory clients, Duration requestLimit) {
+    this.clients = clients;
     limitMs = Math.toIntExact(requestLimit.toMillis());
-    admin = RenewedAdmin.create(settings(client, requestLimit), requestLimit);
+    admin = RenewedAdmin.create(() -> settings(clients.settings(), requestLimit), requestLimit);
   }
 
   /** Returns the settings of a client; those that are given come first. */
@@ -227,6 +234,10 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   private static boolean isGone(@Nullable Throwable failure) {
     return failure instanceof UnknownTopicOrPartitionException
         || failure instanceof AuthorizationException;
+  }
+
+  ClientFactory clients() {
+    return clients;
   }
 
   RenewedAdmin client() {

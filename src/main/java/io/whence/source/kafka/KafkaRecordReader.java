@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import io.whence.kafka.GrouplessConsumer;
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.client.ClientFactory;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.Durations;
@@ -11,7 +12,6 @@ import io.whence.model.TimestampType;
 import io.whence.model.WhenceException;
 import io.whence.record.SourceRecord;
 import io.whence.source.ReadRange;
-import io.whence.source.kafka.replica.LeaderFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ final class KafkaRecordReader {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
 
   private final String source;
-  private final Map<String, Object> client;
+  private final ClientFactory clients;
   private final Duration limit;
   private final Semaphore readers = new Semaphore(MAX_READERS, true);
 
@@ -52,8 +52,12 @@ final class KafkaRecordReader {
    * @param limit how long a read may take
    */
   KafkaRecordReader(String source, Map<String, Object> client, Duration limit) {
+    this(source, new ClientFactory(client), limit);
+  }
+
+  KafkaRecordReader(String source, ClientFactory clients, Duration limit) {
     this.source = source;
-    this.client = client;
+    this.clients = clients;
     this.limit = limit;
   }
 
@@ -80,7 +84,7 @@ final class KafkaRecordReader {
     } catch (OffsetOutOfRangeException e) {
       throw failure(ErrorReason.OFFSET_OUT_OF_RANGE, range, "the records have been deleted");
     } catch (KafkaException e) {
-      KafkaFault fault = LeaderFailures.of(e);
+      KafkaFault fault = KafkaFault.of(e);
       throw failure(fault.reason(), range, fault.message());
     } finally {
       readers.release();
@@ -103,7 +107,8 @@ final class KafkaRecordReader {
 
   private KafkaConsumer<byte[], byte[]> consumer(ReadRange range) {
     Map<String, Object> config =
-        GrouplessConsumer.settings(client, range.isolation(), range.maxRecords(), limit);
+        GrouplessConsumer.settings(
+            clients.settings(), range.isolation(), range.maxRecords(), limit);
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 

@@ -4,6 +4,7 @@ import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
 import io.whence.kafka.Bandwidth;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.protocol.fetch.FetchLimits;
 import io.whence.kafka.protocol.fetch.ReplicaFetcher;
 import io.whence.kafka.protocol.logend.LogEndClient;
@@ -93,6 +94,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private final String name;
   private final KafkaOptions options;
+  private final ClientFactory clients;
   private final KafkaMetadataClient admin;
   private final KafkaRecordReader reader;
   private final LeaderClient leaders;
@@ -131,9 +133,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.name = name;
     this.processLock = processLock;
     this.options = options;
-    this.admin = new KafkaMetadataClient(options.client(), options.timing().request());
-    this.reader = new KafkaRecordReader(name, options.client(), options.timing().request());
-    this.leaders = newLeaderClient(options);
+    this.clients = new ClientFactory(options.client());
+    this.admin = new KafkaMetadataClient(clients, options.timing().request());
+    this.reader = new KafkaRecordReader(name, clients, options.timing().request());
+    this.leaders = newLeaderClient();
     this.logEnds = newLogEndClient();
     this.health = new FollowingHealth(options.timing().maxStaleness(), System::nanoTime);
     this.deleter = new DelayedDeleter(options.resources().scheduler(), DELETE_DELAY);
@@ -167,9 +170,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.cluster = rebalancer.map(Rebalancer::cluster);
   }
 
-  private static LeaderClient newLeaderClient(KafkaOptions options) {
+  private LeaderClient newLeaderClient() {
     return new LeaderClient(
-        options.client(),
+        clients,
         options.timing().request(),
         options.limits().scanBytes(),
         options.resources().threads(),
@@ -196,7 +199,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     Duration request = options.timing().request();
     Duration total = request.multipliedBy(KafkaWriter.ATTEMPTS);
     BatchProducer producer =
-        new BatchProducer(name, options.client(), request, total, options.resources().threads());
+        new BatchProducer(name, clients, request, total, options.resources().threads());
     return new KafkaWriter(
         name, served, admin.client(), producer, total, options.resources().clock());
   }
@@ -213,14 +216,13 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private LogEndClient newLogEndClient() {
-    return new LogEndClient(
-        options.client(), options.timing().request(), options.resources().threads());
+    return new LogEndClient(clients, options.timing().request(), options.resources().threads());
   }
 
   private ReplicaFetcher startLane(String suffix) {
     return ReplicaFetcher.start(
         name + suffix,
-        options.client(),
+        clients,
         FetchLimits.configured(options.client(), options.timing().request()),
         options.resources().threads(),
         options.resources().events());
@@ -321,6 +323,11 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public String name() {
     return name;
+  }
+
+  /** Returns the factory through which other clients of this cluster share its known brokers. */
+  public ClientFactory clients() {
+    return clients;
   }
 
   @Override
@@ -488,7 +495,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       byTopic.put(topic, existing(topic).identify(range.partition().partition()));
     }
     return new ConsumerScan(
-        options,
+        clients.settings(),
+        options.timing().request(),
         ranges,
         isolation,
         () -> requireSameTopics(byTopic.values(), cancellation),

@@ -1,6 +1,7 @@
 package io.whence.kafka.protocol.fetch;
 
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.client.BrokerClient;
 import io.whence.kafka.protocol.fetch.PartitionFetchState.Ticket;
 import io.whence.model.ErrorReason;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ final class BrokerFetches {
       return FOREVER;
     }
     // It may also be that the client wants to ask for leaders first, and that takes long.
-    long delay = Math.min(CONNECTING_MS, client.delayMs(node, nowMs));
+    long delay = Math.min(CONNECTING_MS, client.delayMs(node));
     return Math.max(delay, notBeforeMs - nowMs);
   }
 
@@ -141,7 +142,7 @@ final class BrokerFetches {
         return false;
       }
     }
-    boolean ready = client.ready(node, nowMs);
+    boolean ready = client.ready(node);
     if (!client.hasFailed(node)) {
       connectionFailureNoted = false;
     }
@@ -149,7 +150,7 @@ final class BrokerFetches {
   }
 
   private void noteConnectionFailure(long nowMs) {
-    Optional<AuthenticationException> refusal = client.refusal(node);
+    Optional<AuthenticationException> refusal = client.loginFailure(node);
     if (refusal.isPresent()) {
       refused(refusal.get(), nowMs);
     } else {
@@ -158,7 +159,7 @@ final class BrokerFetches {
   }
 
   private void refused(AuthenticationException refusal, long nowMs) {
-    notBeforeMs = nowMs + parts.limits().backoff().accessMillis(++refusals);
+    notBeforeMs = nowMs + parts.limits().backoff().loginMillis(++refusals);
     fail(
         ErrorReason.NOT_AUTHORIZED,
         name() + " failed to authenticate this server: " + refusal.getMessage());
@@ -172,7 +173,7 @@ final class BrokerFetches {
         followed.useLeader();
         followed.report(fault);
       } else {
-        followed.rejectReplica(BrokerClient.nowMs());
+        followed.rejectReplica(parts.nowMs());
       }
     }
   }
@@ -194,7 +195,7 @@ final class BrokerFetches {
     // What is not asked for leaves the session.
     sessionBounds.keySet().retainAll(tickets.keySet());
 
-    Sent sent = new Sent(tickets, System.nanoTime());
+    Sent sent = new Sent(tickets, parts.nanos());
     inFlight = sent;
     parts.events().fetchSent(parts.name(), node.id());
     client.send(
@@ -203,7 +204,7 @@ final class BrokerFetches {
                 builder.build(),
                 FetchPacer.maxBytes(tickets.values(), budget.maxBytes()),
                 waitMs(tickets))
-            .rackId(nowMs < rackSuspendedUntilMs ? "" : client.rack()),
+            .rackId(nowMs < rackSuspendedUntilMs ? "" : parts.rack()),
         budget.timeoutMs(),
         response -> answered(response, sent));
   }
@@ -220,7 +221,7 @@ final class BrokerFetches {
 
   private void answered(ClientResponse response, Sent sent) {
     inFlight = null;
-    long nowMs = BrokerClient.nowMs();
+    long nowMs = parts.nowMs();
     // A connection that was lost with the question is no further failure.
     connectionFailureNoted = response.wasDisconnected();
     if (response.authenticationException() != null) {
@@ -260,11 +261,11 @@ final class BrokerFetches {
 
   private void retryLater(long nowMs) {
     failures++;
-    notBeforeMs = nowMs + parts.limits().backoff().millis(failures - 1, node.id());
+    notBeforeMs = nowMs + parts.limits().backoff().millis(failures - 1);
   }
 
   private void read(FetchResponse answer, ClientResponse response, Sent sent, long nowMs) {
-    long answeredNanos = System.nanoTime();
+    long answeredNanos = parts.nanos();
     short version = response.requestHeader().apiVersion();
     if (answer.throttleTimeMs() > 0) {
       parts.events().throttled(parts.name(), node.id(), answer.throttleTimeMs());
@@ -305,7 +306,7 @@ final class BrokerFetches {
         .events()
         .fetchCompleted(parts.name(), node.id(), reader.records(), reader.bytes(), latencyNanos);
     reader.redirects().forEach(redirect -> redirect(redirect, nowMs));
-    client.metadata().take(reader.movedLeaders(), answer.data().nodeEndpoints());
+    client.metadata().applyHints(reader.movedLeaders(), answer.data().nodeEndpoints());
     if (reader.isLeaderWanted()) {
       client.metadata().requestUpdate(false);
     }
@@ -323,16 +324,16 @@ final class BrokerFetches {
   }
 
   /** Ends the session, so that the broker has room for others. Returns whether that is done. */
-  boolean closeSession(long nowMs) {
+  boolean closeSession() {
     if (inFlight != null) {
       return false;
     }
-    if (sessionClosed || session.sessionId() == 0 || !client.ready(node, nowMs)) {
+    if (sessionClosed || session.sessionId() == 0 || !client.ready(node)) {
       return true;
     }
     sessionClosed = true;
     session.notifyClose();
-    Sent sent = new Sent(Map.of(), System.nanoTime());
+    Sent sent = new Sent(Map.of(), parts.nanos());
     inFlight = sent;
     client.send(
         node,
@@ -348,6 +349,6 @@ final class BrokerFetches {
   }
 
   private String name() {
-    return "broker " + node.id() + " at " + node.host() + ":" + node.port();
+    return BrokerClient.describe(node);
   }
 }

@@ -6,7 +6,6 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -77,9 +76,7 @@ final class FeedHandle {
   /** Ends all calls. Completes when none is running any more. */
   CompletionStage<Void> remove() {
     removed = true;
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    worker.submitAlways(() -> done.complete(null));
-    return done;
+    return worker.barrier();
   }
 
   void askPosition(int generation) {

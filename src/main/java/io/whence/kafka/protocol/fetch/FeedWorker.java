@@ -1,6 +1,8 @@
 package io.whence.kafka.protocol.fetch;
 
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
@@ -29,20 +31,22 @@ final class FeedWorker implements Runnable {
     }
   }
 
-  /** Adds a task that is done in turn, or when no more is done before it. */
-  void submitAlways(Runnable action) {
+  /** Completes when all earlier tasks have run or been dropped. */
+  CompletionStage<Void> barrier() {
+    CompletableFuture<Void> reached = new CompletableFuture<>();
     submit(
         new Task() {
           @Override
           public void run() {
-            action.run();
+            reached.complete(null);
           }
 
           @Override
           public void dropped() {
-            action.run();
+            run();
           }
         });
+    return reached;
   }
 
   /** Lets the task that runs be the last one. */

@@ -1,10 +1,11 @@
 package io.whence.kafka.protocol.fetch;
 
 import io.whence.kafka.KafkaFault;
-import io.whence.kafka.protocol.fetch.FetcherMetadata.Leader;
-import io.whence.kafka.protocol.fetch.FetcherMetadata.Missing;
-import io.whence.kafka.protocol.fetch.FetcherMetadata.Place;
-import io.whence.model.ErrorReason;
+import io.whence.kafka.client.BrokerClient;
+import io.whence.kafka.client.LeaderMetadata;
+import io.whence.kafka.client.LeaderMetadata.Leader;
+import io.whence.kafka.client.LeaderMetadata.Location;
+import io.whence.kafka.client.LeaderMetadata.Missing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,7 +26,7 @@ final class FetchAssignment {
   private static final long SESSION_CLOSE_POLL_MS = 50;
 
   private static final KafkaFault NO_ANSWER =
-      new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "the cluster is not responding");
+      KafkaFault.unavailable("the cluster is not responding");
 
   private final FetcherContext parts;
   private final Map<TopicPartition, PartitionFetchState> followed = new LinkedHashMap<>();
@@ -73,15 +74,15 @@ final class FetchAssignment {
 
   /** A feed has thrown, for which time in a row. */
   void failed(FeedHandle feed, int generation, int inRow, RuntimeException failure) {
-    long nowMs = BrokerClient.nowMs();
+    long nowMs = parts.nowMs();
     find(feed).ifPresent(one -> one.feedFailed(generation, inRow, failure, nowMs));
   }
 
   /** Gives each partition its broker, if anything may have changed. */
   void place(BrokerClient client, long nowMs) {
-    FetcherMetadata metadata = client.metadata();
+    LeaderMetadata metadata = client.metadata();
     if (changed) {
-      metadata.follow(followed.keySet().stream().map(TopicPartition::topic).distinct().toList());
+      metadata.track(followed.keySet().stream().map(TopicPartition::topic).distinct().toList());
     }
     long version = metadata.version();
     if (changed || version != placedVersion) {
@@ -98,14 +99,14 @@ final class FetchAssignment {
   }
 
   private void place(PartitionFetchState one, BrokerClient client, long nowMs) {
-    Place place = client.metadata().place(one.partition(), one.topicId());
-    if (place instanceof Leader leader) {
+    Location location = client.metadata().locate(one.partition(), one.topicId());
+    if (location instanceof Leader leader) {
       one.moveTo(broker(client, leader.node()), leader.epoch(), nowMs);
     } else {
       one.leave();
-      if (place instanceof Missing missing) {
+      if (location instanceof Missing missing) {
         one.report(missing.fault());
-      } else if (place instanceof FetcherMetadata.Disconnected) {
+      } else if (location instanceof LeaderMetadata.Disconnected) {
         one.reportUnlessFailing(NO_ANSWER);
       } else {
         unknown.add(one);
@@ -156,12 +157,12 @@ final class FetchAssignment {
 
   /** Ends the sessions with the brokers as far as that takes no long time. */
   void closeSessions(BrokerClient client) {
-    long deadline = System.nanoTime() + SESSION_CLOSE_NANOS;
+    long deadline = parts.nanos() + SESSION_CLOSE_NANOS;
     List<BrokerFetches> open = new ArrayList<>(brokers.values());
-    open.removeIf(broker -> broker.closeSession(BrokerClient.nowMs()));
-    while (!open.isEmpty() && System.nanoTime() < deadline) {
+    open.removeIf(broker -> broker.closeSession());
+    while (!open.isEmpty() && parts.nanos() < deadline) {
       client.poll(SESSION_CLOSE_POLL_MS);
-      open.removeIf(broker -> broker.closeSession(BrokerClient.nowMs()));
+      open.removeIf(broker -> broker.closeSession());
     }
   }
 

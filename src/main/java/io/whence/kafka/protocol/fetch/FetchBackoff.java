@@ -1,26 +1,21 @@
 package io.whence.kafka.protocol.fetch;
 
+import io.whence.kafka.client.Connector;
 import java.time.Duration;
+import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 
 /**
- * How long a lane waits before it tries again what has failed: twice as long each time, less or
- * more by up to a tenth so that partitions don't all try at once.
+ * The pauses between a fetcher's retries. They double, with jitter so that partitions that failed
+ * together do not retry together.
  *
- * @param first the first wait
- * @param longest the longest wait
- * @param access the wait after a refusal for want of permission
+ * @param access the pause after an authorization failure, and the longest after a rejected login
  */
 public record FetchBackoff(Duration first, Duration longest, Duration access) {
-  /** 100 ms to 10 s; a minute after a refusal. */
   public static final FetchBackoff DEFAULT =
       new FetchBackoff(Duration.ofMillis(100), Duration.ofSeconds(10), Duration.ofMinutes(1));
 
-  private static final int LONGEST_SHIFT = 20;
-  private static final int JITTER_STEPS = 201;
-  private static final double JITTER_STEP = 0.001;
-  private static final double LEAST = 0.9;
+  private static final double JITTER = 0.1;
 
-  /** Rejects waits below a millisecond, and a longest one below the first. */
   public FetchBackoff {
     if (first.toMillis() < 1 || access.toMillis() < 1 || longest.compareTo(first) < 0) {
       throw new IllegalArgumentException(
@@ -28,28 +23,16 @@ public record FetchBackoff(Duration first, Duration longest, Duration access) {
     }
   }
 
-  /**
-   * Returns the wait before a retry.
-   *
-   * @param retry its number in a row; up to 0 for one without wait
-   * @param salt makes the wait differ between those that fail together
-   */
-  long millis(int retry, int salt) {
-    if (retry <= 0) {
-      return 0;
-    }
-    long doubled = first.toMillis() << Math.min(retry - 1, LONGEST_SHIFT);
-    return jittered(Math.min(doubled, longest.toMillis()), retry, salt);
+  /** Returns the pause before a retry, counted from 1. Lower numbers do not pause. */
+  long millis(int retry) {
+    return retry <= 0
+        ? 0
+        : new ExponentialBackoff(first.toMillis(), 2, longest.toMillis(), JITTER)
+            .backoff(retry - 1L);
   }
 
-  /** Returns the wait after as many refusals in a row: a second at first, then {@link #access}. */
-  long accessMillis(int refusals) {
-    long doubled = 1000L << Math.min(refusals - 1, LONGEST_SHIFT);
-    return Math.min(doubled, access.toMillis());
-  }
-
-  private static long jittered(long millis, int retry, int salt) {
-    int step = (((salt * 31 + retry) * 0x9E3779B1) >>> Short.SIZE) % JITTER_STEPS;
-    return Math.max(1, Math.round(millis * (LEAST + step * JITTER_STEP)));
+  /** Returns the pause after consecutive rejected logins. */
+  long loginMillis(int rejections) {
+    return Math.min(Connector.LOGIN_BACKOFF.backoff(rejections - 1L), access.toMillis());
   }
 }

@@ -1,5 +1,6 @@
 package io.whence.kafka.protocol.fetch;
 
+import io.whence.kafka.client.ClientFactory;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -8,23 +9,17 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * What bounds a lane in memory and time. For each broker there are at most two answers in memory at
- * a time.
+ * The memory and time limits of a fetcher. At most two responses per broker are in memory.
  *
- * @param maxBytes how many bytes of records one answer may have; a single batch that is larger
- *     comes nevertheless
- * @param partitionMaxBytes how many of these of one partition, likewise
- * @param largestBytes the size beyond which an answer is not read, and the connection closed: above
- *     the largest batch, and below what comes from a port that is no broker's
- * @param maxWait how long a broker may wait for new records before it answers
- * @param pause how long a broker is left alone after an answer of less than 64 KiB
- * @param timeout how long the lane waits for an answer beyond {@code maxWait}
- * @param backoff how long it waits after failures
+ * @param maxBytes the record bytes per response; a single larger batch is still returned
+ * @param partitionMaxBytes the same limit per partition
+ * @param maxWait how long a broker may wait for new records
+ * @param pause the pause after a response of less than 64 KiB
+ * @param timeout how long to wait for a response beyond {@code maxWait}
  */
 public record FetchLimits(
     int maxBytes,
     int partitionMaxBytes,
-    int largestBytes,
     Duration maxWait,
     Duration pause,
     Duration timeout,
@@ -35,25 +30,20 @@ public record FetchLimits(
       new FetchLimits(
           8 << 20,
           1 << 20,
-          256 << 20,
           Duration.ofMillis(500),
           Duration.ofMillis(5),
           Duration.ofSeconds(5),
           FetchBackoff.DEFAULT);
 
   private static final int SMALL_BYTES = 64 << 10;
+  private static final long MAX_METADATA_AGE_MS = 30_000;
   private static final int MAX_STALLED_WAIT_MS = 5_000;
 
   /** Rejects sizes below 1 and out of order, and negative times. */
   public FetchLimits {
-    if (partitionMaxBytes < 1 || maxBytes < partitionMaxBytes || largestBytes < maxBytes) {
+    if (partitionMaxBytes < 1 || maxBytes < partitionMaxBytes) {
       throw new IllegalArgumentException(
-          "invalid fetch sizes: partition "
-              + partitionMaxBytes
-              + ", total "
-              + maxBytes
-              + ", largest "
-              + largestBytes);
+          "invalid fetch sizes: partition " + partitionMaxBytes + ", total " + maxBytes);
     }
     if (maxWait.isNegative() || pause.isNegative() || timeout.toMillis() < 1) {
       throw new IllegalArgumentException(
@@ -90,21 +80,31 @@ public record FetchLimits(
    * @throws IllegalArgumentException if a client setting is invalid
    */
   public static FetchLimits configured(Map<String, ?> client, Duration requestTimeout) {
-    AbstractConfig config = ClientSettings.of("limits", client, DEFAULT);
+    AbstractConfig config = ClientFactory.parse(client);
     int maxBytes = size(config, ConsumerConfig.FETCH_MAX_BYTES_CONFIG, DEFAULT.maxBytes);
     int partitionBytes =
         size(config, ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, DEFAULT.partitionMaxBytes);
+    String timeoutKey = ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG;
     Duration clientTimeout =
-        Duration.ofMillis(config.getInt(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG))
-            .minus(DEFAULT.maxWait);
+        client.containsKey(timeoutKey)
+            ? Duration.ofMillis(config.getInt(timeoutKey)).minus(DEFAULT.maxWait)
+            : Duration.ZERO;
     return new FetchLimits(
         maxBytes,
         Math.min(maxBytes, partitionBytes),
-        DEFAULT.largestBytes,
         DEFAULT.maxWait,
         DEFAULT.pause,
         Collections.max(List.of(DEFAULT.timeout, requestTimeout, clientTimeout)),
         DEFAULT.backoff);
+  }
+
+  /** Returns the client settings that these limits imply, unless the operator sets them. */
+  Map<String, Object> clientDefaults() {
+    return Map.of(
+        ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, requestTimeoutMillis(),
+        // Access that was granted later shows only in new metadata.
+        ConsumerConfig.METADATA_MAX_AGE_CONFIG,
+            Math.min(MAX_METADATA_AGE_MS, backoff.access().toMillis()));
   }
 
   private static int size(AbstractConfig config, String key, int max) {

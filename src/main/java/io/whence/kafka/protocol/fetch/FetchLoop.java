@@ -1,47 +1,52 @@
 package io.whence.kafka.protocol.fetch;
 
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.client.BrokerClient;
+import io.whence.kafka.client.ProtocolVersions;
 import io.whence.model.ErrorReason;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the I/O thread of a lane does: find out who leads, ask, wait, hand over. Whatever goes wrong
- * with the connections as a whole ends them, and new ones are made after a while. Thread safety:
- * single-writer; {@link #stop} is for any thread.
+ * The I/O thread of a fetcher: it assigns partitions to leaders, sends Fetch requests and passes
+ * the responses to the worker. An unexpected failure replaces the whole client after a backoff.
+ * Other threads may call only {@link #stop} and {@link #fetchesByName}.
  */
 final class FetchLoop implements Runnable {
-  private static final long NANOS_PER_MS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final int NO_SALT = 0;
-
   private final FetcherContext parts;
-  private final AbstractConfig config;
-  private final FetchAssignment roster;
+  private final FetchAssignment assignment;
+  private final Object signal = new Object();
   private volatile boolean stopped;
+  private volatile boolean signalled;
   private volatile @Nullable BrokerClient client;
-  private volatile @Nullable Thread thread;
-  private long holdUntilNanos = System.nanoTime();
+  private long resumeNanos;
   private int failures;
-  private int refusals;
+  private int loginFailures;
 
-  FetchLoop(FetcherContext parts, AbstractConfig config) {
+  FetchLoop(FetcherContext parts) {
     this.parts = parts;
-    this.config = config;
-    roster = new FetchAssignment(parts);
+    assignment = new FetchAssignment(parts);
+    resumeNanos = parts.nanos();
     parts.inbox().onTask(this::wakeup);
   }
 
-  FetchAssignment roster() {
-    return roster;
+  FetchAssignment assignment() {
+    return assignment;
   }
 
+  /** Returns whether a connected broker cannot fetch by topic ID. */
   boolean fetchesByName() {
     BrokerClient current = client;
-    return current != null && current.fetchesByName();
+    return current != null
+        && current.metadata().fetch().nodes().stream()
+            .flatMap(broker -> current.versions(broker).stream())
+            .map(versions -> versions.apiVersion(ApiKeys.FETCH))
+            .anyMatch(
+                fetch -> fetch != null && fetch.maxVersion() == ProtocolVersions.FETCH_BY_NAME);
   }
 
   void stop() {
@@ -50,39 +55,38 @@ final class FetchLoop implements Runnable {
   }
 
   private void wakeup() {
+    synchronized (signal) {
+      signalled = true;
+      signal.notifyAll();
+    }
     BrokerClient current = client;
     if (current != null) {
       current.wakeup();
     }
-    LockSupport.unpark(thread);
   }
 
   @Override
   public void run() {
-    thread = Thread.currentThread();
     try {
-      while (isRunning()) {
-        turn();
+      while (!stopped && !Thread.currentThread().isInterrupted()) {
+        runOnce();
       }
     } finally {
       parts.inbox().close();
-      end();
+      shutDown();
     }
   }
 
-  private boolean isRunning() {
-    return !stopped && !Thread.currentThread().isInterrupted();
-  }
-
-  private void turn() {
+  private void runOnce() {
     try {
+      signalled = false;
       parts.inbox().run();
-      long held = holdUntilNanos - System.nanoTime();
+      long pauseNanos = resumeNanos - parts.nanos();
       BrokerClient current = client;
-      if (held > 0) {
-        LockSupport.parkNanos(held);
+      if (pauseNanos > 0) {
+        sleep(Math.max(1, TimeUnit.NANOSECONDS.toMillis(pauseNanos)));
       } else if (current == null) {
-        client = BrokerClient.open(config, parts.limits(), this::metadataRequested);
+        client = parts.connector().open(() -> parts.events().metadataRequested(parts.name()));
       } else {
         fetch(current);
       }
@@ -91,45 +95,53 @@ final class FetchLoop implements Runnable {
     }
   }
 
-  private void fetch(BrokerClient current) {
-    long nowMs = BrokerClient.nowMs();
-    roster.place(current, nowMs);
-    long waitMs = roster.fetch(nowMs);
-    current.poll(waitMs);
-    Optional<AuthenticationException> refusal = current.refusal();
-    if (roster.isWorking()) {
-      failures = 0;
-      refusals = 0;
-    } else {
-      refusal.ifPresent(this::hold);
+  /** Waits without polling the client, which would try to log in again. */
+  private void sleep(long millis) {
+    try {
+      parts
+          .connector()
+          .time()
+          .waitObject(signal, () -> signalled || stopped, parts.nowMs() + millis);
+    } catch (TimeoutException elapsed) {
+      // The pause is over.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  /** Too many attempts lock accounts. */
-  private void hold(AuthenticationException refusal) {
-    long millis = parts.limits().backoff().accessMillis(++refusals);
-    holdUntilNanos = System.nanoTime() + millis * NANOS_PER_MS;
-    roster.report(
-        new KafkaFault(
-            ErrorReason.NOT_AUTHORIZED,
-            "authentication with the cluster failed: " + refusal.getMessage()));
+  private void fetch(BrokerClient current) {
+    long nowMs = parts.nowMs();
+    assignment.place(current, nowMs);
+    current.poll(assignment.fetch(nowMs));
+    Optional<AuthenticationException> rejection = current.takeLoginFailure();
+    if (assignment.isWorking()) {
+      failures = 0;
+      loginFailures = 0;
+    } else if (rejection.isPresent()) {
+      // Repeated attempts can lock an account.
+      pause(parts.limits().backoff().loginMillis(++loginFailures));
+      String message = "authentication with the cluster failed: " + rejection.get().getMessage();
+      assignment.report(new KafkaFault(ErrorReason.NOT_AUTHORIZED, message));
+    }
+  }
+
+  private void pause(long millis) {
+    resumeNanos = parts.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   private void restart(RuntimeException failure) {
     parts.events().fetcherFailed(parts.name(), failure);
-    long millis = parts.limits().backoff().millis(++failures, NO_SALT);
-    holdUntilNanos = System.nanoTime() + millis * NANOS_PER_MS;
-    roster.report(
-        new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "cannot connect: " + failure.getMessage()));
-    roster.leaveAll();
+    pause(parts.limits().backoff().millis(++failures));
+    assignment.report(KafkaFault.unavailable("cannot connect: " + failure.getMessage()));
+    assignment.leaveAll();
     closeClient();
   }
 
-  private void end() {
+  private void shutDown() {
     BrokerClient current = client;
     try {
       if (current != null) {
-        roster.closeSessions(current);
+        assignment.closeSessions(current);
       }
     } catch (RuntimeException e) {
       parts.events().fetcherFailed(parts.name(), e);
@@ -148,9 +160,5 @@ final class FetchLoop implements Runnable {
         parts.events().fetcherFailed(parts.name(), e);
       }
     }
-  }
-
-  private void metadataRequested() {
-    parts.events().metadataRequested(parts.name());
   }
 }

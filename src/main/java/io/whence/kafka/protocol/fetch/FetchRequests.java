@@ -1,5 +1,6 @@
 package io.whence.kafka.protocol.fetch;
 
+import io.whence.kafka.client.ProtocolVersions;
 import org.apache.kafka.clients.FetchSessionHandler.FetchRequestData;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -7,8 +8,6 @@ import org.apache.kafka.common.requests.FetchRequest;
 
 /** Makes the questions to brokers. Thread safety: thread-safe. */
 final class FetchRequests {
-  /** The first version that reports log divergence, and the last that identifies topics by name. */
-  static final short MIN_VERSION = 12;
 
   private static final int NO_REPLICA = -1;
   private static final int MIN_BYTES = 1;
@@ -23,8 +22,8 @@ final class FetchRequests {
   static FetchRequest.Builder of(FetchRequestData data, int maxBytes, int waitMs) {
     boolean byName = !data.canUseTopicIds();
     return new FetchRequest.Builder(
-            MIN_VERSION,
-            byName ? MIN_VERSION : ApiKeys.FETCH.latestVersion(),
+            ProtocolVersions.FETCH_BY_NAME,
+            byName ? ProtocolVersions.FETCH_BY_NAME : ProtocolVersions.newest(ApiKeys.FETCH),
             NO_REPLICA,
             NO_REPLICA,
             waitMs,

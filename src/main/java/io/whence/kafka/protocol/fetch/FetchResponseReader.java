@@ -1,6 +1,7 @@
 package io.whence.kafka.protocol.fetch;
 
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.client.LeaderMetadata;
 import io.whence.kafka.protocol.fetch.PartitionErrors.Pace;
 import io.whence.kafka.protocol.fetch.PartitionErrors.Reaction;
 import io.whence.kafka.protocol.fetch.PartitionErrors.Step;
@@ -176,12 +177,12 @@ final class FetchResponseReader {
 
   private void failed(PartitionFetchState followed, Errors error, PartitionData data) {
     Reaction reaction = PartitionErrors.reactionTo(error);
-    followed.fail(reaction.fault(broker, error), reaction.pace(), nowMs);
-    if (reaction.step() == Step.MOVE) {
+    followed.fail(LeaderMetadata.fault(broker, error), reaction.pace(), nowMs);
+    if (reaction.step() == Step.RESET_OFFSET) {
       followed.forgetPosition();
       deliver(followed, PartitionFeed::outOfRange);
       askPosition(followed);
-    } else if (reaction.step() == Step.ASK_FOR_LEADER) {
+    } else if (reaction.step() == Step.FIND_LEADER) {
       findLeader(followed, data);
     }
   }

@@ -1,13 +1,26 @@
 package io.whence.kafka.protocol.fetch;
 
-/**
- * What the parts of a lane share. Thread safety: immutable.
- *
- * @param name the name of the lane
- * @param limits its bounds
- * @param events is told what happens
- * @param worker calls the feeds
- * @param inbox takes what the I/O thread has to do
- */
+import io.whence.kafka.client.Connector;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+
+/** What the parts of a fetcher share. */
 record FetcherContext(
-    String name, FetchLimits limits, FetchEvents events, FeedWorker worker, FetcherInbox inbox) {}
+    String name,
+    Connector connector,
+    FetchLimits limits,
+    FetchEvents events,
+    FeedWorker worker,
+    FetcherInbox inbox) {
+  long nowMs() {
+    return connector.time().milliseconds();
+  }
+
+  long nanos() {
+    return connector.time().nanoseconds();
+  }
+
+  /** Returns {@code client.rack}, which is empty if unset. */
+  String rack() {
+    return connector.config().getString(ConsumerConfig.CLIENT_RACK_CONFIG);
+  }
+}

@@ -183,8 +183,7 @@ final class PartitionFetchState {
       forgetPosition();
       boolean lasts = failure instanceof WhenceException known && !known.reason().isRetriable();
       FetchBackoff backoff = parts.limits().backoff();
-      long millis =
-          lasts ? backoff.longest().toMillis() : backoff.millis(inRow, partition.hashCode());
+      long millis = lasts ? backoff.longest().toMillis() : backoff.millis(inRow);
       notBeforeMs = nowMs + millis;
     }
   }
@@ -249,12 +248,12 @@ final class PartitionFetchState {
   void delay(Pace pace, long nowMs) {
     useLeader();
     failures++;
-    int salt = partition.hashCode();
+
     FetchBackoff backoff = parts.limits().backoff();
     long millis =
         switch (pace) {
-          case QUICK -> backoff.millis(failures - 1, salt);
-          case SLOW -> backoff.millis(failures, salt);
+          case QUICK -> backoff.millis(failures - 1);
+          case SLOW -> backoff.millis(failures);
           case SLOWEST -> backoff.longest().toMillis();
           case ACCESS -> backoff.access().toMillis();
         };

@@ -1,66 +1,72 @@
 package io.whence.kafka.protocol.fetch;
 
+import io.whence.kafka.BackgroundTask;
+import io.whence.kafka.Deadline;
+import io.whence.kafka.client.ClientFactory;
+import io.whence.kafka.client.Connector;
 import io.whence.model.TopicPartition;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Fetches some partitions of one cluster, over connections of its own. It has two threads: one asks
- * the brokers, one hands over what they answer. Leaders that move, brokers that go and come back
- * and connections that break are its own business; feeds hear of what lasts. Invariant: what a feed
- * gets begins where the last ended, or where it says it is; a re-created topic is another one.
- * Thread safety: thread-safe.
+ * Replicates some partitions of one cluster over its own connections. An I/O thread sends Fetch
+ * requests, and a worker thread delivers the responses to each {@link PartitionFeed}. It handles
+ * leader changes and reconnects itself, and reports only faults that persist.
+ *
+ * <p>Invariant: each delivery continues where the previous one ended, or at the position that the
+ * feed reported, and never comes from a recreated topic. Thread-safe.
  */
 public final class ReplicaFetcher implements AutoCloseable {
-  private static final long CLOSE_LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_900);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(1_900);
 
   private final Map<TopicPartition, FeedHandle> feeds = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final FetcherContext parts;
   private final FetchLoop loop;
-  private final Thread ioThread;
-  private final Thread workerThread;
+  private final BackgroundTask io;
+  private final BackgroundTask worker;
+  private volatile Deadline closeDeadline = Deadline.in(Duration.ZERO);
 
-  /** Until when the close may wait; counts from the stop on. */
-  private volatile long endNanos;
-
-  private ReplicaFetcher(FetcherContext parts, FetchLoop loop, ThreadFactory threads) {
+  private ReplicaFetcher(FetcherContext parts, ThreadFactory threads) {
     this.parts = parts;
-    this.loop = loop;
-    ioThread = threads.newThread(loop);
-    workerThread = threads.newThread(parts.worker());
+    loop = new FetchLoop(parts);
+    io = new BackgroundTask(threads, loop::run);
+    worker = new BackgroundTask(threads, parts.worker()::run);
   }
 
   /**
-   * Starts a lane that follows nothing yet. Nothing is waited for: a cluster that can't be reached
-   * is told to the feeds.
+   * Starts a fetcher without partitions. It does not wait for the cluster.
    *
-   * @param name what events and the client's log call it
-   * @param clientConfig settings of a consumer: {@code bootstrap.servers}, and what secures the
-   *     connections
-   * @param limits what bounds it
-   * @param threads makes its two threads
-   * @param events is told what happens
-   * @throws IllegalArgumentException if a consumer could not use a setting
+   * @param name identifies it in events and ends its client ID
+   * @throws IllegalArgumentException if a client setting is invalid
    */
   public static ReplicaFetcher start(
       String name,
-      Map<String, ?> clientConfig,
+      ClientFactory clients,
       FetchLimits limits,
       ThreadFactory threads,
       FetchEvents events) {
-    FetcherContext parts =
-        new FetcherContext(name, limits, events, new FeedWorker(), new FetcherInbox());
-    FetchLoop loop = new FetchLoop(parts, ClientSettings.of(name, clientConfig, limits));
-    ReplicaFetcher lane = new ReplicaFetcher(parts, loop, threads);
-    lane.ioThread.start();
-    lane.workerThread.start();
-    return lane;
+    Connector connector = clients.connector(name, limits.timeout(), limits.clientDefaults());
+    var parts =
+        new FetcherContext(name, connector, limits, events, new FeedWorker(), new FetcherInbox());
+    ReplicaFetcher fetcher = new ReplicaFetcher(parts, threads);
+    fetcher.io.start();
+    fetcher.worker.start();
+    return fetcher;
+  }
+
+  public static ReplicaFetcher start(
+      String name,
+      Map<String, ?> settings,
+      FetchLimits limits,
+      ThreadFactory threads,
+      FetchEvents events) {
+    return start(name, new ClientFactory(settings), limits, threads, events);
   }
 
   /**
@@ -76,7 +82,7 @@ public final class ReplicaFetcher implements AutoCloseable {
     if (feeds.putIfAbsent(feed.partition(), handle) != null) {
       throw new IllegalStateException(feed.partition() + " is already followed");
     }
-    parts.inbox().post(() -> loop.roster().follow(handle));
+    parts.inbox().post(() -> loop.assignment().follow(handle));
   }
 
   /**
@@ -89,7 +95,7 @@ public final class ReplicaFetcher implements AutoCloseable {
     if (handle == null || !handle.isFor(feed) || !feeds.remove(feed.partition(), handle)) {
       return CompletableFuture.completedFuture(null);
     }
-    parts.inbox().post(() -> loop.roster().unfollow(handle));
+    parts.inbox().post(() -> loop.assignment().unfollow(handle));
     return handle.remove();
   }
 
@@ -100,7 +106,7 @@ public final class ReplicaFetcher implements AutoCloseable {
   public void reposition(PartitionFeed feed) {
     FeedHandle handle = feeds.get(feed.partition());
     if (handle != null && handle.isFor(feed)) {
-      parts.inbox().post(() -> loop.roster().reposition(handle));
+      parts.inbox().post(() -> loop.assignment().reposition(handle));
     }
   }
 
@@ -109,10 +115,15 @@ public final class ReplicaFetcher implements AutoCloseable {
     return loop.fetchesByName();
   }
 
+  /** Completes when the worker has delivered everything that was fetched before this call. */
+  CompletionStage<Void> delivered() {
+    return parts.worker().barrier();
+  }
+
   /** Begins to end everything, and returns at once: several lanes end side by side. */
   public void stop() {
     if (closed.compareAndSet(false, true)) {
-      endNanos = System.nanoTime() + CLOSE_LIMIT_NANOS;
+      closeDeadline = Deadline.in(CLOSE_TIMEOUT);
       parts.worker().stop();
       loop.stop();
     }
@@ -125,33 +136,21 @@ public final class ReplicaFetcher implements AutoCloseable {
   @Override
   public void close() {
     stop();
-    join(workerThread, endNanos);
-    join(ioThread, endNanos);
-  }
-
-  private static void join(Thread thread, long deadline) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-    if (millis <= 0 || Thread.currentThread().equals(thread)) {
-      return;
-    }
-    try {
-      thread.join(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    worker.awaitStop(closeDeadline);
+    io.awaitStop(closeDeadline);
   }
 
   /** Takes what feeds say back to the I/O thread. */
   private final class Answers implements FeedHandle.Listener {
     @Override
     public void positioned(FeedHandle feed, int generation, FetchPosition position) {
-      parts.inbox().post(() -> loop.roster().positioned(feed, generation, position));
+      parts.inbox().post(() -> loop.assignment().positioned(feed, generation, position));
     }
 
     @Override
     public void failed(FeedHandle feed, int generation, int inRow, RuntimeException failure) {
       parts.events().feedFailed(parts.name(), feed.partition(), inRow, failure);
-      parts.inbox().post(() -> loop.roster().failed(feed, generation, inRow, failure));
+      parts.inbox().post(() -> loop.assignment().failed(feed, generation, inRow, failure));
     }
   }
 }

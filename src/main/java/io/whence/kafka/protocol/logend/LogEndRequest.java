@@ -9,7 +9,6 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
-import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
@@ -59,12 +58,6 @@ final class LogEndRequest {
     }
   }
 
-  /** The serialized form of a broker's last request. Clients tend to repeat a request. */
-  static final class Cache {
-    private Map<String, int[]> listed = Map.of();
-    private @Nullable EncodedListOffsets request;
-  }
-
   /** The entries of one batch that wait for this request. */
   private static final class Share {
     private final Topic topic;
@@ -111,28 +104,12 @@ final class LogEndRequest {
     share.topic.list(batch.partition(entry), leaderEpoch);
   }
 
-  AbstractRequest.Builder<?> build(int timeoutMs, Cache cache) {
-    if (cache.request == null || !matches(cache.listed)) {
-      List<ListOffsetsTopic> requests = new ArrayList<>(topics.size());
-      cache.listed = new HashMap<>();
-      topics.forEach(
-          (name, topic) -> {
-            requests.add(topic.request(name));
-            cache.listed.put(name, topic.epochs);
-          });
-      cache.request =
-          new EncodedListOffsets(
-              ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
-                  .setTargetTimes(requests)
-                  .setTimeoutMs(timeoutMs));
-    }
-    return cache.request;
-  }
-
-  private boolean matches(Map<String, int[]> epochs) {
-    return epochs.size() == topics.size()
-        && topics.entrySet().stream()
-            .allMatch(topic -> Arrays.equals(topic.getValue().epochs, epochs.get(topic.getKey())));
+  ListOffsetsRequest.Builder build(int timeoutMs) {
+    List<ListOffsetsTopic> requests = new ArrayList<>(topics.size());
+    topics.forEach((name, topic) -> requests.add(topic.request(name)));
+    return ListOffsetsRequest.Builder.forConsumer(true, IsolationLevel.READ_UNCOMMITTED)
+        .setTargetTimes(requests)
+        .setTimeoutMs(timeoutMs);
   }
 
   /** Completes the entries of the partitions that succeeded. */

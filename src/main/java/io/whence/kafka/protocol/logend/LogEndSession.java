@@ -1,8 +1,10 @@
 package io.whence.kafka.protocol.logend;
 
+import io.whence.kafka.KafkaFault;
 import io.whence.kafka.TopicIds;
-import io.whence.kafka.protocol.fetch.BrokerClient;
-import io.whence.kafka.protocol.fetch.FetcherMetadata;
+import io.whence.kafka.client.LeaderMetadata;
+import io.whence.kafka.client.LeaderRouter;
+import io.whence.kafka.client.NetworkLoop;
 import io.whence.model.TopicId;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -20,39 +22,38 @@ import org.jspecify.annotations.Nullable;
  * request that was already sent, because that response could predate the call. Thread safety:
  * confined to the I/O thread.
  */
-final class LogEndSession {
+final class LogEndSession implements NetworkLoop.Session<List<LogEndBatch>> {
   /** A broker that takes longer may have lost its leadership, so its entries are declined. */
   private static final long SLOW_MS = 250;
 
-  /** The client keeps refreshing metadata while it tracks a deleted topic. */
-  private static final long TOPIC_IDLE_MS = 120_000;
-
-  private final BrokerClient client;
-  private final int timeoutMs;
+  private final LeaderRouter router;
   private final Map<String, Topic> topics = new HashMap<>();
   private final Map<Node, Broker> brokers = new HashMap<>();
   private int metadataVersion;
-  private long nextExpiryMs = BrokerClient.nowMs() + TOPIC_IDLE_MS;
-  private boolean hasNewTopics;
-  private boolean idle;
 
-  /** The leaders of a topic's partitions, by partition number. */
+  /** The leaders of a topic's partitions, in arrays so that routing allocates nothing for each. */
   private static final class Topic {
     private @Nullable TopicId id;
     private @Nullable Broker[] leaders = new Broker[0];
     private int[] epochs = new int[0];
-    private long usedMs;
   }
 
-  LogEndSession(BrokerClient client, int timeoutMs) {
-    this.client = client;
-    this.timeoutMs = timeoutMs;
+  LogEndSession(LeaderRouter router) {
+    this.router = router;
   }
 
-  void add(LogEndBatch batch) {
-    boolean isNew = !topics.containsKey(batch.topic());
+  @Override
+  public void add(List<LogEndBatch> batches) {
+    batches.forEach(this::route);
+  }
+
+  private void route(LogEndBatch batch) {
+    if (metadataVersion != router.metadata().updateVersion()) {
+      metadataVersion = router.metadata().updateVersion();
+      topics.clear();
+    }
+    boolean isNew = router.track(batch.topic());
     Topic topic = topics.computeIfAbsent(batch.topic(), name -> new Topic());
-    topic.usedMs = BrokerClient.nowMs();
     if (!batch.topicId().equals(topic.id)) {
       topic.id = batch.topicId();
       Arrays.fill(topic.leaders, null);
@@ -68,10 +69,10 @@ final class LogEndSession {
       }
     }
     int[] declined = unrouted.build().toArray();
-    hasNewTopics |= isNew;
+
     if (declined.length > 0) {
       if (!isNew) {
-        client.metadata().requestUpdate(false);
+        router.refreshMetadata();
       }
       batch.decline(declined);
     }
@@ -83,55 +84,31 @@ final class LogEndSession {
       topic.epochs = Arrays.copyOf(topic.epochs, topic.leaders.length);
     }
     if (topic.leaders[partition] == null
-        && client
+        && router
                 .metadata()
-                .place(
+                .locate(
                     new TopicPartition(batch.topic(), partition), TopicIds.toKafka(batch.topicId()))
-            instanceof FetcherMetadata.Leader leader) {
+            instanceof LeaderMetadata.Leader leader) {
       topic.leaders[partition] = brokers.computeIfAbsent(leader.node(), Broker::new);
       topic.epochs[partition] = leader.epoch().orElse(-1);
     }
     return topic.leaders[partition];
   }
 
-  /** Sends what it can and handles responses. Throws if authentication fails. */
-  void poll() {
-    if (hasNewTopics) {
-      hasNewTopics = false;
-      client.metadata().follow(List.copyOf(topics.keySet()));
-    }
-    long nowMs = BrokerClient.nowMs();
+  @Override
+  public long send(long nowMs) {
     brokers.values().forEach(broker -> broker.send(nowMs));
-    client.poll(SLOW_MS / 2);
-    client
-        .refusal()
-        .ifPresent(
-            failure -> {
-              throw failure;
-            });
-    if (metadataVersion != client.metadata().updateVersion()) {
-      metadataVersion = client.metadata().updateVersion();
-      topics.values().forEach(topic -> Arrays.fill(topic.leaders, null));
-    }
-    if (nowMs >= nextExpiryMs) {
-      nextExpiryMs = nowMs + TOPIC_IDLE_MS;
-      topics.values().removeIf(topic -> nowMs - topic.usedMs > TOPIC_IDLE_MS);
-      idle = topics.isEmpty();
-      client.metadata().follow(List.copyOf(topics.keySet()));
-    }
+    return SLOW_MS / 2;
   }
 
-  boolean isIdle() {
-    return idle;
-  }
-
-  void declineAll() {
+  @Override
+  public void failAll(KafkaFault cause) {
     brokers.values().forEach(Broker::declineAll);
   }
 
   private final class Broker {
     private final Node node;
-    private final LogEndRequest.Cache cache = new LogEndRequest.Cache();
+
     private @Nullable LogEndRequest next;
     private @Nullable LogEndRequest inFlight;
     private long sentMs;
@@ -154,21 +131,12 @@ final class LogEndSession {
           declineAll();
         }
       } else if (request != null) {
-        client
-            .refusal(node)
-            .ifPresent(
-                failure -> {
-                  throw failure;
-                });
-        if (client.ready(node, nowMs)) {
+        if (router.isReady(node)) {
           next = null;
           inFlight = request;
           sentMs = nowMs;
-          client.send(
-              node,
-              request.build(timeoutMs, cache),
-              timeoutMs,
-              response -> received(request, response));
+          router.send(
+              node, request.build(router.timeoutMs()), response -> received(request, response));
         } else {
           declineAll();
         }
@@ -181,7 +149,7 @@ final class LogEndSession {
         request.complete(offsets);
       }
       if (request.declineRest()) {
-        client.metadata().requestUpdate(false);
+        router.refreshMetadata();
       }
     }
 

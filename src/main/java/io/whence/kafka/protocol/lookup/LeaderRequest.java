@@ -1,8 +1,10 @@
 package io.whence.kafka.protocol.lookup;
 
 import io.whence.kafka.KafkaFault;
-import io.whence.kafka.protocol.fetch.FetcherMetadata;
-import io.whence.kafka.protocol.fetch.PartitionErrors;
+import io.whence.kafka.client.BrokerClient;
+import io.whence.kafka.client.LeaderMetadata;
+import io.whence.kafka.client.LeaderRouter;
+import io.whence.kafka.client.ProtocolVersions;
 import io.whence.model.ErrorReason;
 import io.whence.record.BatchFormat;
 import io.whence.record.RecordBatch;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -35,18 +38,19 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
  */
 final class LeaderRequest {
   private static final int MAX_FETCH_BYTES = 8 << 20;
-  private static final short LAST_FETCH_VERSION_BY_NAME = 12;
 
   private final String broker;
-  private final FetcherMetadata metadata;
+  private final LeaderRouter router;
+  private final LeaderMetadata metadata;
   private final PartitionRequest first;
   private final Map<TopicPartition, PartitionRequest> requests = new LinkedHashMap<>();
   private final Map<Uuid, String> topicNames = new HashMap<>();
   private int maxBytes;
 
-  LeaderRequest(String broker, FetcherMetadata metadata, PartitionRequest first) {
-    this.broker = broker;
-    this.metadata = metadata;
+  LeaderRequest(LeaderRouter router, Node leader, PartitionRequest first) {
+    this.broker = BrokerClient.describe(leader);
+    this.router = router;
+    this.metadata = router.metadata();
     this.first = first;
   }
 
@@ -67,15 +71,13 @@ final class LeaderRequest {
     return requests.values();
   }
 
-  AbstractRequest.Builder<?> build(int timeoutMs) {
+  AbstractRequest.Builder<?> build() {
     IsolationLevel isolation =
         first.isReadCommitted() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
-    return first.api() == PartitionRequest.Api.FETCH
-        ? fetch(isolation, timeoutMs)
-        : listOffsets(isolation, timeoutMs);
+    return first.api() == PartitionRequest.Api.FETCH ? fetch(isolation) : listOffsets(isolation);
   }
 
-  private ListOffsetsRequest.Builder listOffsets(IsolationLevel isolation, int timeoutMs) {
+  private ListOffsetsRequest.Builder listOffsets(IsolationLevel isolation) {
     Map<TopicPartition, ListOffsetsPartition> partitions = new HashMap<>();
     requests.forEach(
         (name, request) ->
@@ -93,10 +95,10 @@ final class LeaderRequest {
             first.value() == Brokers.LATEST_TIERED,
             first.value() == Brokers.EARLIEST_PENDING_UPLOAD)
         .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(partitions))
-        .setTimeoutMs(timeoutMs);
+        .setTimeoutMs(router.timeoutMs());
   }
 
-  private FetchRequest.Builder fetch(IsolationLevel isolation, int timeoutMs) {
+  private FetchRequest.Builder fetch(IsolationLevel isolation) {
     Map<TopicPartition, FetchRequest.PartitionData> partitions = new LinkedHashMap<>();
     requests.forEach(
         (name, request) -> {
@@ -113,11 +115,10 @@ final class LeaderRequest {
         });
     short version =
         topicNames.containsKey(Uuid.ZERO_UUID)
-            ? LAST_FETCH_VERSION_BY_NAME
-            : ApiKeys.FETCH.latestVersion();
-    // With a minimum of 0 bytes, the wait applies only to remote storage reads on Kafka 3.6 and
-    // 3.7.
-    return FetchRequest.Builder.forConsumer(version, timeoutMs / 2, 0, partitions)
+            ? ProtocolVersions.FETCH_BY_NAME
+            : ProtocolVersions.newest(ApiKeys.FETCH);
+    // With a minimum of 0 bytes, the wait applies only to remote reads on Kafka 3.6 and 3.7.
+    return FetchRequest.Builder.forConsumer(version, router.timeoutMs() / 2, 0, partitions)
         .isolationLevel(isolation)
         .setMaxBytes(maxBytes);
   }
@@ -143,10 +144,9 @@ final class LeaderRequest {
       return fetched(records, response.requestHeader().apiVersion());
     } else {
       KafkaFault fault =
-          new KafkaFault(
-              ErrorReason.LEADER_UNAVAILABLE,
+          KafkaFault.unavailable(
               broker + (response.wasTimedOut() ? " timed out" : " disconnected"));
-      requests().forEach(request -> request.retry(fault));
+      requests().forEach(request -> request.retry(fault, router.nowMs()));
     }
     return 0;
   }
@@ -180,14 +180,13 @@ final class LeaderRequest {
           if (data == null && response.throttleTimeMs() > 0) {
             // The client sends it again after the throttle time.
             request.delayedBy(
-                new KafkaFault(
-                    ErrorReason.LEADER_UNAVAILABLE,
+                KafkaFault.unavailable(
                     broker + " is throttling fetches; raise this client's quota"));
           } else if (data == null) {
             request.retry(
-                new KafkaFault(
-                    ErrorReason.LEADER_UNAVAILABLE,
-                    broker + " omitted the partition (" + response.error() + ")"));
+                KafkaFault.unavailable(
+                    broker + " omitted the partition (" + response.error() + ")"),
+                router.nowMs());
           } else if (succeeded(request, Errors.forCode(data.errorCode()))) {
             request.fetched().complete(batches(request.value(), data, batchBytes));
           }
@@ -214,15 +213,14 @@ final class LeaderRequest {
     if (error == Errors.NONE) {
       return true;
     }
-    KafkaFault fault = PartitionErrors.fault(broker, error);
+    KafkaFault fault = LeaderMetadata.fault(broker, error);
     if (error == Errors.OFFSET_OUT_OF_RANGE) {
       request.fail(
-          new KafkaFault(
-              ErrorReason.LEADER_UNAVAILABLE,
+          KafkaFault.unavailable(
               "offset " + request.value() + " was deleted or truncated during the request; retry"));
     } else if (fault.reason().isRetriable()) {
-      metadata.requestUpdate(false);
-      request.retry(fault);
+      router.refreshMetadata();
+      request.retry(fault, router.nowMs());
     } else {
       request.fail(fault);
     }

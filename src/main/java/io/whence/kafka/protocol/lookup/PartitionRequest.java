@@ -2,13 +2,11 @@ package io.whence.kafka.protocol.lookup;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.TopicIds;
-import io.whence.kafka.protocol.fetch.BrokerClient;
-import io.whence.model.ErrorReason;
+import io.whence.kafka.client.LeaderRouter;
 import io.whence.model.IsolationLevel;
 import io.whence.model.WhenceException;
 import io.whence.remote.Brokers;
 import io.whence.remote.FetchedBatches;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -17,7 +15,7 @@ import org.apache.kafka.common.Uuid;
  * A ListOffsets or Fetch for one partition, retried until its deadline. Thread safety: confined to
  * the I/O thread once queued.
  */
-final class PartitionRequest {
+final class PartitionRequest implements LeaderRouter.Routable {
   /** Long enough for a leader change, but does not hold up a request for an offline partition. */
   private static final long RETRY_FOR_MS = 2_000;
 
@@ -32,8 +30,7 @@ final class PartitionRequest {
   private final long deadlineMs;
   private long retryUntilMs = Long.MAX_VALUE;
   private long notBeforeMs;
-  private KafkaFault problem =
-      new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "no broker responded in time");
+  private KafkaFault problem = KafkaFault.unavailable("no broker responded in time");
 
   /**
    * Newer special timestamps are sent separately, because each raises the minimum request version.
@@ -45,19 +42,21 @@ final class PartitionRequest {
   }
 
   /** {@code value} is the timestamp to search for or the offset to fetch. */
-  PartitionRequest(Brokers.Target target, Api api, long value, int maxBytes, Duration timeout) {
+  PartitionRequest(Brokers.Target target, Api api, long value, int maxBytes, long deadlineMs) {
     this.target = target;
     this.api = api;
     this.value = value;
     this.maxBytes = maxBytes;
-    deadlineMs = BrokerClient.nowMs() + timeout.toMillis();
+    this.deadlineMs = deadlineMs;
   }
 
-  TopicPartition partition() {
+  @Override
+  public TopicPartition partition() {
     return new TopicPartition(target.partition().topic(), target.partition().partition());
   }
 
-  Uuid topicId() {
+  @Override
+  public Uuid topicId() {
     return TopicIds.toKafka(target.topicId());
   }
 
@@ -104,8 +103,8 @@ final class PartitionRequest {
     problem = cause;
   }
 
-  void retry(KafkaFault cause) {
-    long nowMs = BrokerClient.nowMs();
+  @Override
+  public void retry(KafkaFault cause, long nowMs) {
     problem = cause;
     notBeforeMs = nowMs + BACKOFF_MS;
     retryUntilMs = Math.min(retryUntilMs, nowMs + RETRY_FOR_MS);

@@ -2,7 +2,7 @@ package io.whence.kafka.protocol.produce;
 
 import io.whence.kafka.KafkaFault;
 import io.whence.kafka.TopicIds;
-import io.whence.kafka.protocol.fetch.BrokerClient;
+import io.whence.kafka.client.LeaderRouter;
 import io.whence.model.ErrorReason;
 import io.whence.model.OffsetRange;
 import io.whence.model.WhenceException;
@@ -22,10 +22,9 @@ import org.jspecify.annotations.Nullable;
  * A partition's unacknowledged batches. Only the first is ever in flight, and it keeps its producer
  * ID and sequence number while the broker may have it. Thread safety: confined to the I/O thread.
  */
-final class PartitionQueue {
+final class PartitionQueue implements LeaderRouter.Routable {
   private static final long BACKOFF_MS = 100;
-  private static final KafkaFault TIMED_OUT =
-      new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "no broker responded in time");
+  private static final KafkaFault TIMED_OUT = KafkaFault.unavailable("no broker responded in time");
 
   private final PendingBatch.Target target;
   private final Queue<PendingBatch> batches = new ArrayDeque<>();
@@ -47,11 +46,13 @@ final class PartitionQueue {
     this.target = target;
   }
 
-  TopicPartition partition() {
+  @Override
+  public TopicPartition partition() {
     return new TopicPartition(target.partition().topic(), target.partition().partition());
   }
 
-  Uuid topicId() {
+  @Override
+  public Uuid topicId() {
     return TopicIds.toKafka(target.topicId());
   }
 
@@ -61,6 +62,10 @@ final class PartitionQueue {
 
   boolean isEmpty() {
     return batches.isEmpty();
+  }
+
+  int nextBatchBytes() {
+    return batches.element().bytes().limit();
   }
 
   boolean isIdleSince(long sinceMs) {
@@ -102,36 +107,38 @@ final class PartitionQueue {
     return MemoryRecords.readableRecords(bytes.duplicate());
   }
 
-  void responseLost(KafkaFault cause) {
+  void responseLost(KafkaFault cause, long nowMs) {
     inFlight = false;
     mayBeWritten = true;
-    retry(cause);
+    retry(cause, nowMs);
   }
 
-  void retry(KafkaFault cause) {
+  @Override
+  public void retry(KafkaFault cause, long nowMs) {
     problem = cause;
-    notBeforeMs = BrokerClient.nowMs() + BACKOFF_MS;
+    notBeforeMs = nowMs + BACKOFF_MS;
   }
 
-  void complete(PartitionProduceResponse response) {
+  void complete(PartitionProduceResponse response, long nowMs) {
     inFlight = false;
     Errors error = Errors.forCode(response.errorCode());
     String text = "the broker returned " + error.name();
-    KafkaFault unavailable = new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, text);
+    KafkaFault unavailable = KafkaFault.unavailable(text);
     switch (error) {
-      case NONE -> acknowledge(response.baseOffset());
+      case NONE -> acknowledge(response.baseOffset(), nowMs);
       case UNSUPPORTED_COMPRESSION_TYPE,
           UNSUPPORTED_FOR_MESSAGE_FORMAT,
           INVALID_TOPIC_EXCEPTION,
           POLICY_VIOLATION ->
           fail(new KafkaFault(ErrorReason.UNSUPPORTED, text));
-      case NOT_ENOUGH_REPLICAS, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION -> retry(unavailable);
+      case NOT_ENOUGH_REPLICAS, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION ->
+          retry(unavailable, nowMs);
       case UNKNOWN_PRODUCER_ID, OUT_OF_ORDER_SEQUENCE_NUMBER -> {
         producer = null;
         if (mayBeWritten) {
           fail(unavailable);
         } else {
-          retry(unavailable);
+          retry(unavailable, nowMs);
         }
       }
       case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE ->
@@ -140,12 +147,12 @@ final class PartitionQueue {
                   ErrorReason.RECORD_TOO_LARGE,
                   "the batch exceeds max.message.bytes or segment.bytes; split it, compress it, or raise that topic setting"),
               "size_bytes",
-              batches.element().bytes().limit());
+              nextBatchBytes());
       case INVALID_TIMESTAMP -> rejectRecord(ErrorReason.INVALID_TIMESTAMP, text, response);
       case INVALID_RECORD -> rejectRecord(ErrorReason.INVALID_ARGUMENT, text, response);
       case TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> fail(denied(error));
       // Even NOT_LEADER_OR_FOLLOWER can follow the append, while the leader waits for its replicas.
-      default -> responseLost(unavailable);
+      default -> responseLost(unavailable, nowMs);
     }
   }
 
@@ -155,12 +162,12 @@ final class PartitionQueue {
         "the broker returned " + error.name() + "; grant this server the WRITE ACL on the topic");
   }
 
-  private void acknowledge(long baseOffset) {
+  private void acknowledge(long baseOffset, long nowMs) {
     PendingBatch batch = batches.remove();
     sequence = (sequence + batch.recordCount()) & Integer.MAX_VALUE;
     mayBeWritten = false;
     problem = TIMED_OUT;
-    acknowledgedMs = BrokerClient.nowMs();
+    acknowledgedMs = nowMs;
     batch.result().complete(new OffsetRange(baseOffset, baseOffset + batch.recordCount()));
   }
 
@@ -194,8 +201,7 @@ final class PartitionQueue {
       producer = null;
       mayBeWritten = false;
       batch.fail(
-          new KafkaFault(
-              ErrorReason.LEADER_UNAVAILABLE,
+          KafkaFault.unavailable(
               cause.message() + "; the batch may have been written, so check before retrying"),
           WhenceException.OUTCOME,
           WhenceException.UNKNOWN);

@@ -1,23 +1,19 @@
 package io.whence.kafka.protocol.produce;
 
 import io.whence.kafka.KafkaFault;
-import io.whence.kafka.protocol.fetch.BrokerClient;
-import io.whence.kafka.protocol.fetch.FetcherMetadata;
-import io.whence.model.ErrorReason;
+import io.whence.kafka.client.BrokerClient;
+import io.whence.kafka.client.LeaderRouter;
+import io.whence.kafka.client.NetworkLoop;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -25,7 +21,6 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
@@ -33,75 +28,88 @@ import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes batches to their leaders, with one request in flight per broker. Thread safety: confined
- * to the I/O thread.
+ * Combines the next batch of each partition into one Produce request per leader. Confined to the
+ * I/O thread.
  */
-final class ProduceSession {
+final class ProduceSession implements NetworkLoop.Session<PendingBatch> {
   private static final short ACKS_ALL = -1;
   private static final long BUSY_POLL_MS = 20;
   private static final long IDLE_MS = 120_000;
 
-  private final BrokerClient client;
-  private final int requestTimeoutMs;
+  /**
+   * Upper bounds for a request's header, and for the fields around a batch except the topic name.
+   */
+  private static final int REQUEST_OVERHEAD_BYTES = 1_024;
+
+  private static final int BATCH_OVERHEAD_BYTES = 40;
+
+  private final LeaderRouter router;
+  private final int maxRequestBytes;
   private final long deliveryTimeoutMs;
   private final Map<PendingBatch.Target, PartitionQueue> queues = new HashMap<>();
+
+  /** The queues that have batches, least recently served first. */
   private final Set<PartitionQueue> active = new LinkedHashSet<>();
-  private final Set<Node> busy = new HashSet<>();
+
   private PartitionQueue.@Nullable Producer producer;
-  private long evictedMs = BrokerClient.nowMs();
+  private long evictedMs;
 
-  ProduceSession(BrokerClient client, int requestTimeoutMs, long deliveryTimeoutMs) {
-    this.client = client;
-    this.requestTimeoutMs = requestTimeoutMs;
+  ProduceSession(LeaderRouter router, long deliveryTimeoutMs, int maxRequestBytes) {
+    this.router = router;
     this.deliveryTimeoutMs = deliveryTimeoutMs;
+    this.maxRequestBytes = maxRequestBytes;
+    evictedMs = router.nowMs();
   }
 
-  void add(List<PendingBatch> batches) {
-    int known = queues.size();
-    for (PendingBatch batch : batches) {
-      PartitionQueue queue = queues.computeIfAbsent(batch.target(), PartitionQueue::new);
-      queue.add(batch);
-      active.add(queue);
-    }
-    if (queues.size() > known) {
-      followTopics();
-    }
+  @Override
+  public void add(PendingBatch batch) {
+    PartitionQueue queue = queues.computeIfAbsent(batch.target(), PartitionQueue::new);
+    queue.add(batch);
+    active.add(queue);
   }
 
-  private void followTopics() {
-    client
-        .metadata()
-        .follow(
-            queues.keySet().stream().map(target -> target.partition().topic()).distinct().toList());
-  }
-
-  /** Sends what it can and handles responses. Throws if authentication fails. */
-  void poll() {
-    long nowMs = BrokerClient.nowMs();
-    Map<Node, Map<TopicPartition, PartitionQueue>> ready = new HashMap<>();
+  @Override
+  public long send(long nowMs) {
+    Map<Node, List<PartitionQueue>> ready = new HashMap<>();
     for (PartitionQueue queue : active) {
       queue.expire(nowMs - deliveryTimeoutMs);
       if (queue.isDue(nowMs)) {
-        readyLeader(queue, nowMs)
+        router
+            .route(queue)
             .ifPresent(
-                node ->
-                    ready
-                        .computeIfAbsent(node, key -> new HashMap<>())
-                        .putIfAbsent(queue.partition(), queue));
+                leader -> ready.computeIfAbsent(leader, key -> new ArrayList<>()).add(queue));
       }
     }
     active.removeIf(PartitionQueue::isEmpty);
     ready.forEach(
-        (node, due) -> {
+        (leader, waiting) -> {
+          Map<TopicPartition, PartitionQueue> due = fill(waiting);
           if (due.values().stream().allMatch(queue -> queue.ensureProducer(producer))) {
-            produce(node, due);
+            produce(leader, due);
           } else {
-            initProducer(node, due.values());
+            initProducer(leader, due.values());
           }
         });
     evictIdle(nowMs);
-    client.poll(active.isEmpty() ? Long.MAX_VALUE : BUSY_POLL_MS);
-    throwIfPresent(client.refusal());
+    return active.isEmpty() ? Long.MAX_VALUE : BUSY_POLL_MS;
+  }
+
+  /**
+   * Selects the queues for one request, up to {@code max.request.size}. A larger batch is sent
+   * alone, because it cannot be split and the broker may still accept it.
+   */
+  private Map<TopicPartition, PartitionQueue> fill(List<PartitionQueue> waiting) {
+    Map<TopicPartition, PartitionQueue> due = new HashMap<>();
+    long bytes = REQUEST_OVERHEAD_BYTES;
+    for (PartitionQueue queue : waiting) {
+      TopicPartition partition = queue.partition();
+      long size = (long) queue.nextBatchBytes() + partition.topic().length() + BATCH_OVERHEAD_BYTES;
+      boolean fits = due.isEmpty() || bytes + size <= maxRequestBytes;
+      if (fits && due.putIfAbsent(partition, queue) == null) {
+        bytes += size;
+      }
+    }
+    return due;
   }
 
   private void evictIdle(long nowMs) {
@@ -109,28 +117,8 @@ final class ProduceSession {
       evictedMs = nowMs;
       if (queues.values().removeIf(queue -> queue.isIdleSince(nowMs - IDLE_MS))) {
         producer = null; // The evicted sequence numbers are lost.
-        followTopics();
       }
     }
-  }
-
-  private Optional<Node> readyLeader(PartitionQueue queue, long nowMs) {
-    FetcherMetadata.Place place = client.metadata().place(queue.partition(), queue.topicId());
-    if (place instanceof FetcherMetadata.Leader leader) {
-      Node node = leader.node();
-      throwIfPresent(client.refusal(node));
-      if (!busy.contains(node) && client.ready(node, nowMs)) {
-        return Optional.of(node);
-      }
-      if (!client.hasFailed(node)) {
-        return Optional.empty();
-      }
-      queue.retry(unavailable(node, "is unreachable"));
-    } else if (place instanceof FetcherMetadata.Missing missing) {
-      queue.retry(missing.fault());
-    }
-    client.metadata().requestUpdate(false);
-    return Optional.empty();
   }
 
   private void initProducer(Node node, Collection<PartitionQueue> waiting) {
@@ -138,12 +126,13 @@ final class ProduceSession {
         new InitProducerIdRequestData()
             .setTransactionalId(null)
             .setTransactionTimeoutMs(Integer.MAX_VALUE);
-    send(
+    router.send(
         node,
         new InitProducerIdRequest.Builder(data),
         response -> {
           if (!(response.responseBody() instanceof InitProducerIdResponse body)) {
-            waiting.forEach(queue -> queue.retry(unavailable(node, "did not respond")));
+            waiting.forEach(
+                queue -> queue.retry(unavailable(node, "did not respond"), router.nowMs()));
           } else if (body.error() == Errors.NONE) {
             producer =
                 new PartitionQueue.Producer(body.data().producerId(), body.data().producerEpoch());
@@ -153,20 +142,26 @@ final class ProduceSession {
                 .forEach(queue -> queue.failAll(PartitionQueue.denied(body.error())));
           } else {
             waiting.forEach(
-                queue -> queue.retry(unavailable(node, "returned " + body.error().name())));
+                queue ->
+                    queue.retry(
+                        unavailable(node, "returned " + body.error().name()), router.nowMs()));
           }
         });
   }
 
   private void produce(Node node, Map<TopicPartition, PartitionQueue> due) {
+    for (PartitionQueue queue : due.values()) {
+      active.remove(queue);
+      active.add(queue);
+    }
     List<TopicProduceData> topics = takeBatches(due);
     Map<Uuid, String> names = new HashMap<>();
     topics.forEach(topic -> names.put(topic.topicId(), topic.name()));
 
     ProduceRequestData data =
-        new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(requestTimeoutMs);
+        new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(router.timeoutMs());
     data.topicData().addAll(topics);
-    send(
+    router.send(
         node,
         ProduceRequest.builder(data),
         response -> {
@@ -179,7 +174,8 @@ final class ProduceSession {
                   due);
             }
           }
-          due.values().forEach(queue -> queue.responseLost(unavailable(node, "did not respond")));
+          due.values()
+              .forEach(queue -> queue.responseLost(noResponse(node, queue), router.nowMs()));
         });
   }
 
@@ -207,40 +203,29 @@ final class ProduceSession {
     for (var result : topic.partitionResponses()) {
       PartitionQueue queue = pending.remove(new TopicPartition(name, result.index()));
       if (queue != null) {
-        queue.complete(result);
+        queue.complete(result, router.nowMs());
       }
       if (Errors.forCode(result.errorCode()).exception() instanceof RetriableException) {
-        client.metadata().requestUpdate(false);
+        router.refreshMetadata();
       }
     }
   }
 
-  private void send(
-      Node node, AbstractRequest.Builder<?> request, Consumer<ClientResponse> handler) {
-    busy.add(node);
-    client.send(
+  @Override
+  public void failAll(KafkaFault cause) {
+    active.forEach(queue -> queue.failAll(cause));
+  }
+
+  /** Some services close the connection when a request is too large. */
+  private KafkaFault noResponse(Node node, PartitionQueue queue) {
+    return unavailable(
         node,
-        request,
-        requestTimeoutMs,
-        response -> {
-          busy.remove(node);
-          handler.accept(response);
-        });
-  }
-
-  void failAll(KafkaFault fault) {
-    active.forEach(queue -> queue.failAll(fault));
-  }
-
-  private static void throwIfPresent(Optional<AuthenticationException> failure) {
-    if (failure.isPresent()) {
-      throw failure.get();
-    }
+        queue.nextBatchBytes() > maxRequestBytes
+            ? "did not respond to a batch larger than max.request.size; split or compress it"
+            : "did not respond");
   }
 
   private static KafkaFault unavailable(Node node, String problem) {
-    return new KafkaFault(
-        ErrorReason.LEADER_UNAVAILABLE,
-        "broker " + node.id() + " at " + node.host() + ":" + node.port() + " " + problem);
+    return KafkaFault.unavailable(BrokerClient.describe(node) + " " + problem);
   }
 }

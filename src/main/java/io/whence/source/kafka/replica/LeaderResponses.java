@@ -40,7 +40,7 @@ public final class LeaderResponses {
     if (cause instanceof TimeoutException || cause.getCause() instanceof TimeoutException) {
       return timedOut(partition, api);
     }
-    KafkaFault fault = LeaderFailures.of(cause);
+    KafkaFault fault = KafkaFault.of(cause);
     return partition.failure(
         fault.reason(), "could not be queried with " + api + ": " + fault.message());
   }

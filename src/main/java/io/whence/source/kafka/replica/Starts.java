@@ -151,7 +151,7 @@ public final class Starts implements Follower {
   }
 
   private static KafkaFault fault(Throwable failure) {
-    KafkaFault fault = LeaderFailures.of(failure);
+    KafkaFault fault = KafkaFault.of(failure);
     return new KafkaFault(fault.reason(), "cannot determine the start offset: " + fault.message());
   }
 

@@ -14,7 +14,6 @@ import io.whence.model.WhenceException;
 import io.whence.source.SourceWriter;
 import io.whence.source.TopicInfo;
 import io.whence.source.kafka.replica.FollowedTopic;
-import io.whence.source.kafka.replica.LeaderFailures;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -171,7 +170,7 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
     try {
       current = admin.currentId(topic.name()).orElse(topic.id());
     } catch (KafkaException e) {
-      KafkaFault fault = LeaderFailures.of(e);
+      KafkaFault fault = KafkaFault.of(e);
       throw WhenceException.of(
           fault.reason(),
           "cannot describe topic '" + topic.name() + "': " + fault.message(),

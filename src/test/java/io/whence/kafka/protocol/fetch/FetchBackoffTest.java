@@ -17,35 +17,32 @@ class FetchBackoffTest {
     "1,90,110",
     "2,180,220",
     "7,5760,7040",
-    "8,9000,11000",
-    "31,9000,11000",
-    "2147483647,9000,11000"
+    "8,9000,10000",
+    "31,9000,10000",
+    "2147483647,9000,10000"
   })
-  void wait_doublesUpToTheLongest(int retry, long least, long most) {
-    for (int salt : new int[] {0, 1, -1, 12345, Integer.MIN_VALUE}) {
-      assertThat(FetchBackoff.DEFAULT.millis(retry, salt)).isBetween(least, most);
+  void pause_doublesUpToTheMaximum(int retry, long least, long most) {
+    for (int sample = 0; sample < 5; sample++) {
+      assertThat(FetchBackoff.DEFAULT.millis(retry)).isBetween(least, most);
     }
   }
 
   @Test
-  void waitsOfMany_differ() {
+  void pauses_haveJitter() {
     long different =
-        IntStream.range(0, 100)
-            .mapToLong(i -> FetchBackoff.DEFAULT.millis(8, i))
-            .distinct()
-            .count();
+        IntStream.range(0, 100).mapToLong(i -> FetchBackoff.DEFAULT.millis(7)).distinct().count();
 
     assertThat(different).isGreaterThan(50);
   }
 
   @ParameterizedTest
   @CsvSource({"1,1000", "2,2000", "6,32000", "7,60000", "100,60000"})
-  void refusals_waitUpToAMinute(int refusals, long millis) {
-    assertThat(FetchBackoff.DEFAULT.accessMillis(refusals)).isEqualTo(millis);
+  void rejectedLogins_pauseUpToAMinute(int rejections, long millis) {
+    assertThat(FetchBackoff.DEFAULT.loginMillis(rejections)).isEqualTo(millis);
   }
 
   @Test
-  void wrongOrder_isRefused() {
+  void invalidDurations_areRejected() {
     Duration second = Duration.ofSeconds(1);
 
     assertThatThrownBy(() -> new FetchBackoff(second, Duration.ofMillis(999), second))

@@ -2,6 +2,7 @@ package io.whence.kafka.protocol.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whence.kafka.client.ScriptedCluster;
 import io.whence.kafka.protocol.fetch.PartitionFetchState.Ticket;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
@@ -9,6 +10,7 @@ import io.whence.model.WhenceException;
 import io.whence.record.BatchFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -34,7 +36,13 @@ class FetchResponseReaderTest {
   private final Thread thread = new Thread(worker, "worker");
   private final RecordingFeed feed = new RecordingFeed("t", 0, new TopicId(new UUID(0, 1)));
   private final FetcherContext parts =
-      new FetcherContext("test", FetchLimits.DEFAULT, FetchEvents.NOOP, worker, new FetcherInbox());
+      new FetcherContext(
+          "test",
+          new ScriptedCluster(1).clients().connector("test", Duration.ofSeconds(5)),
+          FetchLimits.DEFAULT,
+          FetchEvents.NOOP,
+          worker,
+          new FetcherInbox());
   private final Map<TopicPartition, FetchedBounds> sessionBounds = new HashMap<>();
   private final FetchResponseReader reader =
       new FetchResponseReader("broker 1", sessionBounds, 77, NOW_MS);

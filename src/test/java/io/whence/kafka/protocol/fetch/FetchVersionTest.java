@@ -11,7 +11,6 @@ import org.apache.kafka.clients.FetchSessionHandler;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ class FetchVersionTest {
     FetchRequest.Builder request = request(id("orders", Uuid.randomUuid()));
 
     assertThat(request.oldestAllowedVersion()).isEqualTo((short) 12);
-    assertThat(request.latestAllowedVersion()).isEqualTo(ApiKeys.FETCH.latestVersion());
+    assertThat(request.latestAllowedVersion()).isEqualTo((short) 18);
   }
 
   @Test

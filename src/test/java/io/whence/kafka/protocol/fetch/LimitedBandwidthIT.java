@@ -106,7 +106,6 @@ class LimitedBandwidthIT {
         new FetchLimits(
             8 << 20,
             1 << 20,
-            256 << 20,
             Duration.ofMillis(500),
             Duration.ZERO,
             Duration.ofMillis(1200),

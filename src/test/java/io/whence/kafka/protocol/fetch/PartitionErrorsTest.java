@@ -3,6 +3,7 @@ package io.whence.kafka.protocol.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.client.LeaderMetadata;
 import io.whence.kafka.protocol.fetch.PartitionErrors.Pace;
 import io.whence.kafka.protocol.fetch.PartitionErrors.Reaction;
 import io.whence.kafka.protocol.fetch.PartitionErrors.Step;
@@ -15,30 +16,31 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PartitionErrorsTest {
   @ParameterizedTest
   @CsvSource({
-    "NOT_LEADER_OR_FOLLOWER,LEADER_UNAVAILABLE,ASK_FOR_LEADER,QUICK",
-    "FENCED_LEADER_EPOCH,LEADER_UNAVAILABLE,ASK_FOR_LEADER,QUICK",
+    "NOT_LEADER_OR_FOLLOWER,LEADER_UNAVAILABLE,FIND_LEADER,QUICK",
+    "FENCED_LEADER_EPOCH,LEADER_UNAVAILABLE,FIND_LEADER,QUICK",
     "UNKNOWN_LEADER_EPOCH,LEADER_UNAVAILABLE,RETRY,QUICK",
-    "OFFSET_OUT_OF_RANGE,NOT_READY,MOVE,QUICK",
-    "UNKNOWN_TOPIC_OR_PARTITION,LEADER_UNAVAILABLE,ASK_FOR_LEADER,QUICK",
-    "UNKNOWN_TOPIC_ID,LEADER_UNAVAILABLE,ASK_FOR_LEADER,QUICK",
-    "INCONSISTENT_TOPIC_ID,LEADER_UNAVAILABLE,ASK_FOR_LEADER,QUICK",
+    "OFFSET_OUT_OF_RANGE,NOT_READY,RESET_OFFSET,QUICK",
+    "UNKNOWN_TOPIC_OR_PARTITION,LEADER_UNAVAILABLE,FIND_LEADER,QUICK",
+    "UNKNOWN_TOPIC_ID,LEADER_UNAVAILABLE,FIND_LEADER,QUICK",
+    "INCONSISTENT_TOPIC_ID,LEADER_UNAVAILABLE,FIND_LEADER,QUICK",
     "TOPIC_AUTHORIZATION_FAILED,NOT_AUTHORIZED,RETRY,ACCESS",
-    "KAFKA_STORAGE_ERROR,STORAGE_ERROR,ASK_FOR_LEADER,SLOW",
-    "OFFSET_NOT_AVAILABLE,LEADER_UNAVAILABLE,ASK_FOR_LEADER,SLOW",
-    "LEADER_NOT_AVAILABLE,LEADER_UNAVAILABLE,ASK_FOR_LEADER,SLOW",
-    "REPLICA_NOT_AVAILABLE,LEADER_UNAVAILABLE,ASK_FOR_LEADER,SLOW",
+    "KAFKA_STORAGE_ERROR,STORAGE_ERROR,FIND_LEADER,SLOW",
+    "OFFSET_NOT_AVAILABLE,LEADER_UNAVAILABLE,FIND_LEADER,SLOW",
+    "LEADER_NOT_AVAILABLE,LEADER_UNAVAILABLE,FIND_LEADER,SLOW",
+    "REPLICA_NOT_AVAILABLE,LEADER_UNAVAILABLE,FIND_LEADER,SLOW",
     "CORRUPT_MESSAGE,DAMAGED_LOG,RETRY,SLOWEST",
     "UNSUPPORTED_COMPRESSION_TYPE,UNSUPPORTED_FORMAT,RETRY,SLOWEST",
-    "UNKNOWN_SERVER_ERROR,LEADER_UNAVAILABLE,ASK_FOR_LEADER,SLOWEST"
+    "UNKNOWN_SERVER_ERROR,LEADER_UNAVAILABLE,FIND_LEADER,SLOWEST"
   })
   void error_hasItsReaction(Errors error, ErrorReason reason, Step step, Pace pace) {
-    assertThat(PartitionErrors.reactionTo(error)).isEqualTo(new Reaction(reason, step, pace));
+    assertThat(PartitionErrors.reactionTo(error)).isEqualTo(new Reaction(step, pace));
+    assertThat(LeaderMetadata.fault("broker 1", error).reason()).isEqualTo(reason);
   }
 
   @ParameterizedTest
   @EnumSource(value = Errors.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void everyError_isNamedInItsFault(Errors error) {
-    KafkaFault fault = PartitionErrors.reactionTo(error).fault("broker 1", error);
+    KafkaFault fault = LeaderMetadata.fault("broker 1", error);
 
     assertThat(fault.message()).isEqualTo("broker 1 returned " + error.name());
   }

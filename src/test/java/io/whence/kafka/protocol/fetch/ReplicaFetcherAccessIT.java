@@ -94,7 +94,6 @@ class ReplicaFetcherAccessIT {
         new FetchLimits(
             quick.maxBytes(),
             quick.partitionMaxBytes(),
-            quick.largestBytes(),
             quick.maxWait(),
             quick.pause(),
             quick.timeout(),

@@ -243,7 +243,6 @@ class ReplicaFetcherIT {
     return new FetchLimits(
         maxBytes,
         partitionMaxBytes,
-        quick.largestBytes(),
         quick.maxWait(),
         quick.pause(),
         quick.timeout(),

@@ -1,8 +1,8 @@
 package io.whence.kafka.protocol.fetch;
 
+import io.whence.kafka.client.ClientFactory;
 import io.whence.model.TopicId;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,7 +26,6 @@ final class TestFetcher implements AutoCloseable {
     return new FetchLimits(
         8 << 20,
         1 << 20,
-        256 << 20,
         maxWait,
         Duration.ofMillis(5),
         timeout,
@@ -41,7 +40,7 @@ final class TestFetcher implements AutoCloseable {
           threads.add(thread);
           return thread;
         };
-    lane = ReplicaFetcher.start("test", new HashMap<>(config), limits, factory, events);
+    lane = ReplicaFetcher.start("test", new ClientFactory(config), limits, factory, events);
   }
 
   static TestFetcher start(String bootstrapServers) {

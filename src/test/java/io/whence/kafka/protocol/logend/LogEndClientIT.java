@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whence.kafka.TopicIds;
+import io.whence.kafka.client.ClientFactory;
 import io.whence.model.TopicId;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
@@ -40,7 +41,7 @@ class LogEndClientIT {
       KafkaTopics.create(admin, "ends", 2);
       id = TopicIds.of(admin.describeTopics(List.of("ends")).allTopicNames().get().get("ends"));
       Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrapServers());
-      try (var opened = new LogEndClient(settings, LIMIT, Thread::new);
+      try (var opened = new LogEndClient(new ClientFactory(settings), LIMIT, Thread::new);
           var producer =
               KafkaProducers.create(settings, new StringSerializer(), new StringSerializer())) {
         client = opened;

@@ -1,11 +1,11 @@
-package io.whence.kafka.protocol.fetch;
+package io.whence.kafka.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.kafka.KafkaFault;
-import io.whence.kafka.protocol.fetch.FetcherMetadata.Leader;
-import io.whence.kafka.protocol.fetch.FetcherMetadata.Missing;
-import io.whence.kafka.protocol.fetch.FetcherMetadata.Unknown;
+import io.whence.kafka.client.LeaderMetadata.Leader;
+import io.whence.kafka.client.LeaderMetadata.Missing;
+import io.whence.kafka.client.LeaderMetadata.Unknown;
 import io.whence.model.ErrorReason;
 import java.util.List;
 import java.util.Map;
@@ -30,14 +30,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FetcherMetadataTest {
+class LeaderMetadataTest {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
   private static final Uuid ID = new Uuid(1, 2);
 
-  private final FetcherMetadata metadata =
-      new FetcherMetadata(100, 1_000, 30_000, new LogContext(), () -> {});
+  private final LeaderMetadata metadata =
+      new LeaderMetadata(
+          new ClientFactory(Map.of()),
+          ClientFactory.parse(Map.of("bootstrap.servers", "127.0.0.1:9000")),
+          new LogContext(),
+          () -> {});
 
-  private void answer(MetadataResponseTopic... topics) {
+  private void update(MetadataResponseTopic... topics) {
     MetadataResponseBrokerCollection brokers = new MetadataResponseBrokerCollection();
     brokers.add(new MetadataResponseBroker().setNodeId(1).setHost("one").setPort(9001));
     brokers.add(new MetadataResponseBroker().setNodeId(2).setHost("two").setPort(9002));
@@ -48,7 +52,7 @@ class FetcherMetadataTest {
     MetadataResponseData data =
         new MetadataResponseData().setClusterId("c").setBrokers(brokers).setTopics(all);
     short version = ApiKeys.METADATA.latestVersion();
-    metadata.follow(List.of("t"));
+    metadata.track(List.of("t"));
     metadata.updateWithCurrentRequestVersion(new MetadataResponse(data, version), false, 1);
   }
 
@@ -70,19 +74,19 @@ class FetcherMetadataTest {
   }
 
   @Test
-  void beforeAnAnswer_nothingIsKnown() {
-    assertThat(metadata.place(T0, ID)).isInstanceOf(Unknown.class);
+  void topicMissingFromTheResponse_isUnknown() {
+    assertThat(metadata.locate(T0, ID)).isInstanceOf(Unknown.class);
 
-    answer();
+    update();
 
-    assertThat(metadata.place(T0, ID)).isInstanceOf(Unknown.class);
+    assertThat(metadata.locate(T0, ID)).isInstanceOf(Unknown.class);
   }
 
   @Test
   void leader_isFound() {
-    answer(topic(Errors.NONE, ID, 2, 7));
+    update(topic(Errors.NONE, ID, 2, 7));
 
-    assertThat(metadata.place(T0, ID))
+    assertThat(metadata.locate(T0, ID))
         .isInstanceOfSatisfying(
             Leader.class,
             leader -> {
@@ -93,7 +97,7 @@ class FetcherMetadataTest {
 
   @Test
   void leaderless_otherIdAndUnknownPartition_areFaults() {
-    answer(topic(Errors.NONE, ID, -1, 7));
+    update(topic(Errors.NONE, ID, -1, 7));
 
     assertThat(fault(T0, ID).reason()).isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
     assertThat(fault(T0, new Uuid(1, 3)).reason()).isEqualTo(ErrorReason.STALE_TOPIC);
@@ -107,26 +111,26 @@ class FetcherMetadataTest {
     "TOPIC_AUTHORIZATION_FAILED,NOT_AUTHORIZED",
     "LEADER_NOT_AVAILABLE,LEADER_UNAVAILABLE"
   })
-  void errorOfTheTopic_isAFault(Errors error, ErrorReason reason) {
-    answer(topic(error, Uuid.ZERO_UUID, -1, -1));
+  void topicError_isAFault(Errors error, ErrorReason reason) {
+    update(topic(error, Uuid.ZERO_UUID, -1, -1));
 
     assertThat(fault(T0, ID).reason()).isEqualTo(reason);
   }
 
   @Test
-  void newerLeader_isTakenFromABroker_andOlderIsNot() {
-    answer(topic(Errors.NONE, ID, 1, 7));
+  void leaderHint_appliesOnlyWithANewerEpoch() {
+    update(topic(Errors.NONE, ID, 1, 7));
     NodeEndpointCollection addresses = new NodeEndpointCollection();
     addresses.add(new NodeEndpoint().setNodeId(5).setHost("five").setPort(9005));
     long version = metadata.version();
 
-    metadata.take(Map.of(T0, leader(5, 8)), addresses);
+    metadata.applyHints(Map.of(T0, leader(5, 8)), addresses);
     assertThat(metadata.version()).isGreaterThan(version);
-    assertThat(metadata.place(T0, ID))
+    assertThat(metadata.locate(T0, ID))
         .isEqualTo(new Leader(new Node(5, "five", 9005), Optional.of(8)));
 
-    metadata.take(Map.of(T0, leader(2, 7)), new NodeEndpointCollection());
-    assertThat(metadata.place(T0, ID))
+    metadata.applyHints(Map.of(T0, leader(2, 7)), new NodeEndpointCollection());
+    assertThat(metadata.locate(T0, ID))
         .isEqualTo(new Leader(new Node(5, "five", 9005), Optional.of(8)));
     assertThat(metadata.updateRequested()).isTrue();
   }
@@ -136,6 +140,6 @@ class FetcherMetadataTest {
   }
 
   private KafkaFault fault(TopicPartition partition, Uuid id) {
-    return ((Missing) metadata.place(partition, id)).fault();
+    return ((Missing) metadata.locate(partition, id)).fault();
   }
 }

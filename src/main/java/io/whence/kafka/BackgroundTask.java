@@ -1,0 +1,94 @@
+package io.whence.kafka;
+
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A thread that runs until it is stopped. Stopping is cooperative, because an interrupt closes any
+ * file channel that the thread is using. Thread-safe.
+ */
+public final class BackgroundTask {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+  private final Thread thread;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private volatile boolean stopped;
+
+  /** The work, usually a loop that ends when {@link #pause} returns false. */
+  @FunctionalInterface
+  public interface Body {
+    void run() throws InterruptedException;
+  }
+
+  public BackgroundTask(ThreadFactory threads, Body body) {
+    thread =
+        threads.newThread(
+            () -> {
+              try {
+                body.run();
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              }
+            });
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  /**
+   * Sleeps until the time has passed, or until {@link #wakeUp} or {@link #stop}. Returns whether
+   * the task should continue. Only the body may call this.
+   */
+  public boolean pause(Duration time) throws InterruptedException {
+    if (!stopped && wakeUps.tryAcquire(time.toMillis(), TimeUnit.MILLISECONDS)) {
+      wakeUps.drainPermits();
+    }
+    return !stopped;
+  }
+
+  /** Ends the current pause, or the next one. */
+  public void wakeUp() {
+    wakeUps.release();
+  }
+
+  public boolean isStopped() {
+    return stopped;
+  }
+
+  /** Begins to stop, without waiting. */
+  public void stop() {
+    stopped = true;
+    wakeUp();
+  }
+
+  /** Like {@link #stop}, but also interrupts a blocking call. */
+  public void interrupt() {
+    stop();
+    thread.interrupt();
+  }
+
+  /** Waits up to five seconds for the thread to end, and returns whether it has. */
+  public boolean awaitStop() {
+    return awaitStop(Deadline.in(STOP_TIMEOUT));
+  }
+
+  /** Waits for the thread to end, unless called from it, and returns whether it has. */
+  public boolean awaitStop(Deadline deadline) {
+    try {
+      if (!thread.equals(Thread.currentThread())) {
+        thread.join(deadline.remainingMs());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return hasEnded();
+  }
+
+  /** Also true before {@link #start}. */
+  public boolean hasEnded() {
+    return !thread.isAlive();
+  }
+}

@@ -1,0 +1,256 @@
+package io.whence.kafka.client;
+
+import static org.apache.kafka.clients.CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.CLIENT_ID_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.METADATA_CLUSTER_CHECK_ENABLE_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.METADATA_RECOVERY_REBOOTSTRAP_TRIGGER_MS_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.RECEIVE_BUFFER_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.RECONNECT_BACKOFF_MS_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.SEND_BUFFER_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG;
+import static org.apache.kafka.clients.CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.MetadataRecoveryStrategy;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.NodeApiVersions;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/**
+ * One set of broker connections. Kafka's {@link NetworkClient} underneath refreshes metadata,
+ * reconnects with backoff, honours throttling and times out requests. Response handlers run only
+ * inside {@link #poll}, which propagates their exceptions. Used by one thread at a time, except
+ * where noted.
+ */
+public final class BrokerClient implements AutoCloseable {
+  private static final int MAX_IN_FLIGHT = 5;
+  private static final long MAX_POLL_MS = 1_000;
+
+  private final Connector connector;
+  private final Time time;
+  private final long maxIdleMs;
+  private final Metrics metrics = new Metrics();
+  private final ApiVersions versions = new ApiVersions();
+  private final List<Runnable> arrived = new ArrayList<>();
+  private final Map<String, Long> lastUsedMs = new HashMap<>();
+  private final LeaderMetadata metadata;
+  private final NetworkClient client;
+  private final long openedMs;
+  private long polledMs;
+
+  BrokerClient(Connector connector, ClientFactory factory, Runnable onMetadataRequest) {
+    this.connector = connector;
+    AbstractConfig config = connector.config();
+    time = connector.time();
+    openedMs = time.milliseconds();
+    polledMs = openedMs;
+    maxIdleMs = config.getLong(CONNECTIONS_MAX_IDLE_MS_CONFIG);
+    String clientId = config.getString(CLIENT_ID_CONFIG);
+    LogContext log = new LogContext("[" + clientId + "] ");
+    List<String> bootstrap = factory.bootstrapServers(config.getList(BOOTSTRAP_SERVERS_CONFIG));
+    metadata = new LeaderMetadata(factory, config, log, onMetadataRequest);
+    ClientUtils.maybeBootstrapMetadataSynchronously(config, bootstrap, metadata);
+    client =
+        new NetworkClient(
+            factory.network().open(config, metrics, log),
+            metadata,
+            clientId,
+            MAX_IN_FLIGHT,
+            config.getLong(RECONNECT_BACKOFF_MS_CONFIG),
+            config.getLong(RECONNECT_BACKOFF_MAX_MS_CONFIG),
+            config.getInt(SEND_BUFFER_CONFIG),
+            config.getInt(RECEIVE_BUFFER_CONFIG),
+            config.getInt(REQUEST_TIMEOUT_MS_CONFIG),
+            config.getLong(SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG),
+            config.getLong(SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG),
+            time,
+            true,
+            versions,
+            log,
+            config.getLong(METADATA_RECOVERY_REBOOTSTRAP_TRIGGER_MS_CONFIG),
+            MetadataRecoveryStrategy.forName(config.getString(METADATA_RECOVERY_STRATEGY_CONFIG)),
+            ClientUtils.bootstrapConfiguration(config, bootstrap),
+            config.getBoolean(METADATA_CLUSTER_CHECK_ENABLE_CONFIG));
+  }
+
+  /** Names a broker in an error message. */
+  public static String describe(Node broker) {
+    return "broker " + broker.id() + " at " + broker.host() + ":" + broker.port();
+  }
+
+  public LeaderMetadata metadata() {
+    return metadata;
+  }
+
+  public long nowMs() {
+    return time.milliseconds();
+  }
+
+  /** Returns the API versions and features of a connected broker. Safe to call from any thread. */
+  public Optional<NodeApiVersions> versions(Node broker) {
+    return Optional.ofNullable(versions.get(broker.idString()));
+  }
+
+  /** Returns a broker for a request that any can serve, or none while all are in backoff. */
+  public Optional<Node> anyBroker() {
+    closeExpiredConnections();
+    return metadata.fetch().nodes().isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(client.leastLoadedNode(nowMs()).node());
+  }
+
+  /** Returns whether a request can be sent to a broker now, and starts to connect if necessary. */
+  public boolean ready(Node broker) {
+    closeExpiredConnections();
+    return client.ready(broker, nowMs());
+  }
+
+  /**
+   * Kafka closes idle connections only while it is polled. After a longer gap, a load balancer may
+   * have dropped one silently, and a request on it would wait for its whole timeout.
+   */
+  private void closeExpiredConnections() {
+    long nowMs = nowMs();
+    if (maxIdleMs < 0 || nowMs - polledMs <= Math.min(maxIdleMs, MAX_POLL_MS)) {
+      return;
+    }
+    polledMs = nowMs;
+    metadata.fetch().nodes().forEach(broker -> lastUsedMs.putIfAbsent(broker.idString(), openedMs));
+    for (Map.Entry<String, Long> used : lastUsedMs.entrySet()) {
+      if (nowMs - used.getValue() > maxIdleMs) {
+        if (client.hasInFlightRequests(used.getKey())) {
+          client.disconnect(used.getKey()); // Unlike close, this completes the requests.
+        } else {
+          client.close(used.getKey());
+        }
+        used.setValue(nowMs);
+      }
+    }
+  }
+
+  /** Returns whether the last connection to a broker failed or was lost. */
+  public boolean hasFailed(Node broker) {
+    return client.connectionFailed(broker);
+  }
+
+  /** Returns the milliseconds until a reconnect backoff or throttle time ends. */
+  public long delayMs(Node broker) {
+    return client.pollDelayMs(broker, nowMs());
+  }
+
+  /**
+   * Sends a request to a {@link #ready} broker, in at most its {@link ProtocolVersions} version.
+   */
+  public void send(
+      Node broker,
+      AbstractRequest.Builder<?> request,
+      int timeoutMs,
+      Consumer<ClientResponse> handler) {
+    long nowMs = nowMs();
+    lastUsedMs.put(broker.idString(), nowMs);
+    client.send(
+        client.newClientRequest(
+            broker.idString(),
+            ProtocolVersions.capped(request),
+            nowMs,
+            true,
+            timeoutMs,
+            // NetworkClient would swallow the handler's exceptions.
+            response -> arrived.add(() -> handle(response, handler))),
+        nowMs);
+  }
+
+  private void handle(ClientResponse response, Consumer<ClientResponse> handler) {
+    if (response.hasResponse()) {
+      connector.loginAccepted();
+    }
+    handler.accept(response);
+  }
+
+  /** Waits for responses and runs their handlers. */
+  public void poll(long timeoutMs) {
+    closeExpiredConnections();
+    client.poll(Math.min(MAX_POLL_MS, timeoutMs), nowMs());
+    polledMs = nowMs();
+    List<Runnable> handlers = List.copyOf(arrived);
+    arrived.clear();
+    handlers.forEach(Runnable::run);
+  }
+
+  /** Drops the connection to a broker, so that an abandoned request cannot be sent later. */
+  public void disconnect(Node broker) {
+    // The delay is zero for a broker that was never contacted, which NetworkClient rejects.
+    if (client.connectionDelay(broker, nowMs()) > 0) {
+      client.disconnect(broker.idString());
+    }
+  }
+
+  /** Returns why a broker rejected the last login, if it did. */
+  public Optional<AuthenticationException> loginFailure(Node broker) {
+    return Optional.ofNullable(client.authenticationException(broker));
+  }
+
+  /** Returns and clears the rejection of any login since the last call. */
+  public Optional<AuthenticationException> takeLoginFailure() {
+    try {
+      metadata.maybeThrowAnyException();
+    } catch (AuthenticationException e) {
+      return Optional.of(e);
+    } catch (TopicAuthorizationException | InvalidTopicException e) {
+      // LeaderMetadata reports these for each partition.
+      return Optional.empty();
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Throws if any login was rejected since the last call, and starts the {@link Connector}'s
+   * backoff. The caller must then close this client, which would keep trying.
+   */
+  public void requireLogin() {
+    Optional<AuthenticationException> failure = takeLoginFailure();
+    if (failure.isPresent()) {
+      throw connector.loginRejected(failure.get());
+    }
+  }
+
+  /** Like {@link #requireLogin()}, for the last login to one broker. */
+  public void requireLogin(Node broker) {
+    AuthenticationException failure = client.authenticationException(broker);
+    if (failure != null) {
+      throw connector.loginRejected(failure);
+    }
+  }
+
+  /** Ends the current {@link #poll}, or the next one. Safe to call from any thread. */
+  public void wakeup() {
+    client.wakeup();
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    metadata.close();
+    metrics.close();
+  }
+}

@@ -1,0 +1,188 @@
+package io.whence.kafka.client;
+
+import io.whence.kafka.KafkaErrors;
+import io.whence.kafka.KafkaFault;
+import io.whence.model.ErrorReason;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.Metadata;
+import org.apache.kafka.clients.Metadata.LeaderIdAndEpoch;
+import org.apache.kafka.clients.MetadataRecoveryStrategy;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.internals.ClusterResourceListeners;
+import org.apache.kafka.common.message.FetchResponseData.NodeEndpointCollection;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/**
+ * The partition leaders of the topics that one client uses. Kafka's client refreshes it when it is
+ * old, and with backoff while a topic or leader is missing. Confined to the client's thread.
+ */
+public final class LeaderMetadata extends Metadata {
+  private final ClientFactory factory;
+  private final boolean rebootstraps;
+  private final Runnable onRequest;
+  private List<InetSocketAddress> bootstrapAddresses = List.of();
+  private Set<String> topics = Set.of();
+  private Map<String, Errors> topicErrors = Map.of();
+  private long leaderHints;
+
+  /** Where to send a partition's requests. */
+  public sealed interface Location {}
+
+  /** No Metadata response has mentioned the topic yet. */
+  public record Unknown() implements Location {}
+
+  /** The client lost all connections and discarded its metadata to bootstrap again. */
+  public record Disconnected() implements Location {}
+
+  /** The partition does not exist or has no leader. */
+  public record Missing(KafkaFault fault) implements Location {}
+
+  /** The partition's leader. */
+  public record Leader(Node node, Optional<Integer> epoch) implements Location {}
+
+  LeaderMetadata(ClientFactory factory, AbstractConfig config, LogContext log, Runnable onRequest) {
+    super(
+        config.getLong(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG),
+        config.getLong(CommonClientConfigs.RETRY_BACKOFF_MAX_MS_CONFIG),
+        config.getLong(CommonClientConfigs.METADATA_MAX_AGE_CONFIG),
+        log,
+        new ClusterResourceListeners());
+    this.factory = factory;
+    this.onRequest = onRequest;
+    String recovery = config.getString(CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG);
+    rebootstraps =
+        MetadataRecoveryStrategy.forName(recovery) == MetadataRecoveryStrategy.REBOOTSTRAP;
+  }
+
+  /** Starts from the known brokers alone, provided that the client can fall back to the others. */
+  @Override
+  public synchronized void bootstrap(List<InetSocketAddress> addresses) {
+    bootstrapAddresses = addresses;
+    List<InetSocketAddress> known = factory.knownBrokers();
+    super.bootstrap(rebootstraps && !known.isEmpty() ? known : addresses);
+  }
+
+  /** Kafka would try only the original addresses, which may have been retired since. */
+  @Override
+  public synchronized void rebootstrap() {
+    super.bootstrap(
+        Stream.concat(bootstrapAddresses.stream(), factory.knownBrokers().stream())
+            .map(at -> InetSocketAddress.createUnresolved(at.getHostString(), at.getPort()))
+            .distinct()
+            .toList());
+  }
+
+  /** Replaces the tracked topics, and requests an update if any is new. */
+  public void track(Collection<String> wanted) {
+    boolean more = !topics.containsAll(wanted);
+    topics = Set.copyOf(wanted);
+    if (more) {
+      requestUpdateForNewTopics();
+    }
+  }
+
+  @Override
+  protected MetadataRequest.Builder newMetadataRequestBuilder() {
+    onRequest.run();
+    return new MetadataRequest.Builder(
+        new ArrayList<>(topics),
+        false,
+        ApiKeys.METADATA.oldestVersion(),
+        ProtocolVersions.newest(ApiKeys.METADATA));
+  }
+
+  @Override
+  protected boolean retainTopic(String topic, boolean isInternal, long nowMs) {
+    return topics.contains(topic);
+  }
+
+  @Override
+  public synchronized void update(
+      int requestVersion, MetadataResponse response, boolean isPartialUpdate, long nowMs) {
+    super.update(requestVersion, response, isPartialUpdate, nowMs);
+    factory.rememberBrokers(response.brokers());
+    Map<String, Errors> errors = new HashMap<>();
+    for (var topic : response.data().topics()) {
+      errors.put(topic.name(), Errors.forCode(topic.errorCode()));
+    }
+    topicErrors = errors;
+  }
+
+  /** Applies the leader hints of a Fetch response (KIP-951). */
+  public void applyHints(
+      Map<TopicPartition, LeaderIdAndEpoch> leaders, NodeEndpointCollection addresses) {
+    if (leaders.isEmpty()) {
+      return;
+    }
+    List<Node> nodes = new ArrayList<>();
+    for (var address : addresses) {
+      nodes.add(new Node(address.nodeId(), address.host(), address.port(), address.rack()));
+    }
+    if (updatePartitionLeadership(leaders, nodes).size() < leaders.size()) {
+      requestUpdate(false);
+    }
+    leaderHints++;
+  }
+
+  /** Returns a number that changes whenever a location may have changed. */
+  public long version() {
+    return updateVersion() + leaderHints;
+  }
+
+  /** Locates a partition. A topic with the same name but another ID counts as missing. */
+  public Location locate(TopicPartition partition, Uuid topicId) {
+    Errors error = topicErrors.get(partition.topic());
+    if (error == null) {
+      return new Unknown();
+    }
+    if (error != Errors.NONE) {
+      return new Missing(fault("the cluster", error));
+    }
+    Uuid found = topicIds().get(partition.topic());
+    if (found != null && !found.equals(topicId)) {
+      String message =
+          "topic '%s' was recreated: its ID changed from %s to %s"
+              .formatted(partition.topic(), topicId, found);
+      return new Missing(new KafkaFault(ErrorReason.STALE_TOPIC, message));
+    }
+    return leader(partition);
+  }
+
+  private Location leader(TopicPartition partition) {
+    Integer count = fetch().partitionCountForTopic(partition.topic());
+    if (count == null) {
+      return new Disconnected();
+    }
+    if (partition.partition() >= count) {
+      String message = "topic '" + partition.topic() + "' has " + count + " partitions";
+      return new Missing(new KafkaFault(ErrorReason.UNKNOWN_PARTITION, message));
+    }
+    LeaderAndEpoch leader = currentLeader(partition);
+    if (leader.leader.isEmpty()) {
+      return new Missing(KafkaFault.unavailable("partition " + partition + " has no leader"));
+    }
+    return new Leader(leader.leader.get(), leader.epoch);
+  }
+
+  /** Describes the error code of a topic or partition. {@code error} must not be {@code NONE}. */
+  public static KafkaFault fault(String sender, Errors error) {
+    return new KafkaFault(
+        KafkaErrors.FETCH.reason(error.exception()), sender + " returned " + error.name());
+  }
+}

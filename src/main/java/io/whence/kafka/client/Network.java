@@ -1,0 +1,46 @@
+package io.whence.kafka.client;
+
+import java.util.Map;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/**
+ * The sockets and the clock under Kafka's {@code NetworkClient}. Tests substitute both, and so
+ * still exercise its version negotiation, timeouts, throttling and reconnects.
+ */
+interface Network {
+  Network TCP =
+      new Network() {
+        /** Above any batch, and below the size that the text "HTTP" decodes to. */
+        private static final int MAX_RESPONSE_BYTES = 256 << 20;
+
+        @Override
+        public Time time() {
+          return Time.SYSTEM;
+        }
+
+        @Override
+        public Selectable open(AbstractConfig config, Metrics metrics, LogContext log) {
+          return new Selector(
+              MAX_RESPONSE_BYTES,
+              config.getLong(CommonClientConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG),
+              metrics,
+              Time.SYSTEM,
+              "whence",
+              Map.of(),
+              false,
+              ClientUtils.createChannelBuilder(config, Time.SYSTEM, log),
+              log);
+        }
+      };
+
+  Time time();
+
+  Selectable open(AbstractConfig config, Metrics metrics, LogContext log);
+}

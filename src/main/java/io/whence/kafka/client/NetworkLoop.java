@@ -1,0 +1,175 @@
+package io.whence.kafka.client;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.whence.kafka.BackgroundTask;
+import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.KafkaText;
+import io.whence.model.ErrorReason;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An I/O thread with its own connections, which passes work of type {@code T} to a {@link Session}
+ * in submission order. It starts on demand and ends when idle. If the client fails as a whole, as
+ * after a rejected login, all pending work fails and new work is rejected for a while. Thread-safe.
+ */
+public final class NetworkLoop<T> implements AutoCloseable {
+  private static final Logger LOG = Logger.getLogger(NetworkLoop.class);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+  private static final long FAILURE_BACKOFF_MS = 5_000;
+  private static final KafkaFault CLOSED =
+      new KafkaFault(ErrorReason.DRAINING, "the server is shutting down");
+
+  private final Connector connector;
+  private final int timeoutMs;
+  private final ThreadFactory threads;
+  private final Function<LeaderRouter, Session<T>> sessions;
+  private final BiConsumer<T, KafkaFault> reject;
+  private final Queue<T> queued = new ConcurrentLinkedQueue<>();
+
+  /**
+   * While this is set, the I/O thread will look at the queue again, so submitting needs no lock.
+   */
+  private volatile @Nullable BrokerClient client;
+
+  private volatile boolean closed;
+
+  @GuardedBy("this")
+  private @Nullable BackgroundTask task;
+
+  @GuardedBy("this")
+  private KafkaFault lastFailure = CLOSED;
+
+  @GuardedBy("this")
+  private long rejectUntilMs;
+
+  /** The protocol state of one run of the loop. Confined to the I/O thread. */
+  public interface Session<T> {
+    void add(T work);
+
+    /** Sends what it can, and returns the longest time until it must be called again. */
+    long send(long nowMs);
+
+    /** Fails all work that is waiting or in flight. */
+    void failAll(KafkaFault cause);
+  }
+
+  /**
+   * {@code reject} fails work that reached no session. It can run on any thread and must not block.
+   */
+  public NetworkLoop(
+      Connector connector,
+      Duration requestTimeout,
+      ThreadFactory threads,
+      Function<LeaderRouter, Session<T>> sessions,
+      BiConsumer<T, KafkaFault> reject) {
+    this.connector = connector;
+    this.timeoutMs = Math.toIntExact(requestTimeout.toMillis());
+    this.threads = threads;
+    this.sessions = sessions;
+    this.reject = reject;
+  }
+
+  public long nowMs() {
+    return connector.time().milliseconds();
+  }
+
+  /** Returns false while the thread is not running or is still creating its client. */
+  public boolean isOpen() {
+    return client != null;
+  }
+
+  /** Queues or rejects work. Does not block. */
+  public void submit(T work) {
+    queued.add(work);
+    BrokerClient current = client;
+    if (current == null) {
+      startOrReject();
+    } else {
+      current.wakeup();
+    }
+  }
+
+  private void startOrReject() {
+    KafkaFault rejection;
+    synchronized (this) {
+      if (task != null || queued.isEmpty()) {
+        return;
+      }
+      if (!closed && nowMs() >= rejectUntilMs) {
+        task = new BackgroundTask(threads, this::run);
+        task.start();
+        return;
+      }
+      rejection = closed ? CLOSED : lastFailure;
+    }
+    drain(work -> reject.accept(work, rejection));
+  }
+
+  private void drain(Consumer<T> action) {
+    for (T work = queued.poll(); work != null; work = queued.poll()) {
+      action.accept(work);
+    }
+  }
+
+  private void run() {
+    Session<T> session = null;
+    KafkaFault failure = null;
+    try (BrokerClient opened = connector.open()) {
+      LeaderRouter router = new LeaderRouter(opened, timeoutMs);
+      session = sessions.apply(router);
+      client = opened;
+      while (!closed && !router.expire()) {
+        drain(session::add);
+        router.poll(session.send(opened.nowMs()));
+      }
+    } catch (RuntimeException e) {
+      LOG.debug("the Kafka client failed", e);
+      failure = describe(e);
+    }
+    synchronized (this) {
+      client = null;
+      task = null;
+      if (failure != null) {
+        lastFailure = failure;
+        rejectUntilMs = nowMs() + FAILURE_BACKOFF_MS;
+      }
+    }
+    if (session != null) {
+      session.failAll(closed || failure == null ? CLOSED : failure);
+    }
+    startOrReject();
+  }
+
+  private static KafkaFault describe(RuntimeException failure) {
+    return failure instanceof AuthenticationException
+        ? new KafkaFault(
+            ErrorReason.NOT_AUTHORIZED,
+            "authentication with the cluster failed: " + failure.getMessage())
+        : KafkaFault.unavailable("the connection failed: " + KafkaText.of(failure));
+  }
+
+  /** Fails all pending work, and waits briefly for the thread. */
+  @Override
+  public void close() {
+    BackgroundTask running;
+    synchronized (this) {
+      closed = true;
+      running = task;
+    }
+    Optional.ofNullable(client).ifPresent(BrokerClient::wakeup);
+    if (running != null) {
+      running.awaitStop(Deadline.in(CLOSE_TIMEOUT));
+    }
+  }
+}

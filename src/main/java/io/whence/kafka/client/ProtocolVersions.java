@@ -1,0 +1,55 @@
+package io.whence.kafka.client;
+
+import java.util.Map;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractRequest;
+
+/**
+ * The newest version of each request that Whence sends. Kafka's builders default to the library's
+ * newest, so an upgrade could otherwise change the meaning of a request without a compile error.
+ * Raise a version only after reading what changed in it.
+ */
+public final class ProtocolVersions {
+  /** The first Fetch version that reports divergence, and the last that names its topics. */
+  public static final short FETCH_BY_NAME = 12;
+
+  private static final Map<ApiKeys, Integer> NEWEST =
+      Map.ofEntries(
+          Map.entry(ApiKeys.ADD_OFFSETS_TO_TXN, 4),
+          Map.entry(ApiKeys.ADD_PARTITIONS_TO_TXN, 3),
+          Map.entry(ApiKeys.END_TXN, 5),
+          Map.entry(ApiKeys.FETCH, 18),
+          Map.entry(ApiKeys.FIND_COORDINATOR, 6),
+          Map.entry(ApiKeys.INIT_PRODUCER_ID, 5),
+          Map.entry(ApiKeys.LIST_OFFSETS, 11),
+          Map.entry(ApiKeys.METADATA, 13),
+          Map.entry(ApiKeys.OFFSET_COMMIT, 9),
+          Map.entry(ApiKeys.OFFSET_FETCH, 9),
+          Map.entry(ApiKeys.PRODUCE, 13),
+          Map.entry(ApiKeys.TXN_OFFSET_COMMIT, 5));
+
+  private ProtocolVersions() {}
+
+  /** Throws {@link IllegalArgumentException} for a request that is not in the table. */
+  public static short newest(ApiKeys api) {
+    Integer version = NEWEST.get(api);
+    if (version == null) {
+      throw new IllegalArgumentException("ProtocolVersions has no entry for " + api);
+    }
+    return version.shortValue();
+  }
+
+  static AbstractRequest.Builder<?> capped(AbstractRequest.Builder<?> request) {
+    short newest = newest(request.apiKey());
+    if (request.latestAllowedVersion() <= newest) {
+      return request;
+    }
+    return new AbstractRequest.Builder<AbstractRequest>(
+        request.apiKey(), request.oldestAllowedVersion(), newest) {
+      @Override
+      public AbstractRequest build(short version) {
+        return request.build(version);
+      }
+    };
+  }
+}

@@ -1,0 +1,161 @@
+package io.whence.kafka.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.junit.jupiter.api.Test;
+
+class BrokerClientTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final ScriptedCluster cluster = new ScriptedCluster(1);
+  private final ScriptedBroker broker = cluster.broker(1);
+  private final ClientFactory clients = cluster.clients();
+  private final Connector connector = clients.connector("test", TIMEOUT);
+
+  /** Its builder allows the library's newest version, including an unstable one. */
+  private static AbstractRequest.Builder<?> request() {
+    return new AbstractRequest.Builder<>(ApiKeys.INIT_PRODUCER_ID, true) {
+      @Override
+      public AbstractRequest build(short version) {
+        return new InitProducerIdRequest.Builder(
+                new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(1))
+            .build(version);
+      }
+    };
+  }
+
+  /** Sends a request to the broker that the metadata names, and waits for its outcome. */
+  private ClientResponse call(BrokerClient client) {
+    long endMs = cluster.nowMs() + 60_000;
+    while (client.metadata().fetch().nodeById(1) == null || !client.ready(broker.node())) {
+      assertThat(cluster.nowMs()).as("connected in time").isLessThan(endMs);
+      client.poll(20);
+      client.requireLogin();
+    }
+    List<ClientResponse> responses = new ArrayList<>();
+    client.send(broker.node(), request(), (int) TIMEOUT.toMillis(), responses::add);
+    while (responses.isEmpty()) {
+      client.poll(20);
+    }
+    return responses.get(0);
+  }
+
+  private ClientResponse callOnNewClient() {
+    try (BrokerClient client = connector.open()) {
+      return call(client);
+    }
+  }
+
+  @Test
+  void brokerWithANewerVersion_getsTheCappedOne() {
+    assertThat(request().latestAllowedVersion()).isGreaterThan((short) 5);
+
+    assertThat(callOnNewClient().requestHeader().apiVersion()).isEqualTo((short) 5);
+  }
+
+  @Test
+  void requestWithoutACap_isRejected() {
+    assertThatThrownBy(() -> ProtocolVersions.newest(ApiKeys.DELETE_TOPICS))
+        .hasMessageContaining("DELETE_TOPICS");
+  }
+
+  @Test
+  void clientId_isTheOperatorsFollowedByTheRole() {
+    assertThat(callOnNewClient().requestHeader().clientId()).isEqualTo("whence-test");
+    Connector named = cluster.clients(Map.of("client.id", "audit")).connector("lookups", TIMEOUT);
+    assertThat(named.config().getString("client.id")).isEqualTo("audit-lookups");
+  }
+
+  @Test
+  void retiredBootstrapAddress_newClientStartsFromKnownBrokers() {
+    callOnNewClient();
+    cluster.retireBootstrapAddress();
+
+    assertThat(callOnNewClient().hasResponse()).isTrue();
+    assertThat(clients.settings())
+        .containsEntry("bootstrap.servers", "127.0.0.1:9000,127.0.0.1:9001");
+  }
+
+  @Test
+  void retiredBootstrapAddress_clientReconnectsAfterAFullOutage() {
+    try (BrokerClient client = connector.open()) {
+      call(client);
+      cluster.retireBootstrapAddress();
+      broker.stop();
+      for (int i = 0; i < 100; i++) {
+        client.poll(100);
+      }
+      assertThat(client.metadata().fetch().isBootstrapConfigured()).isTrue();
+      broker.recover();
+
+      assertThat(call(client).hasResponse()).isTrue();
+    }
+  }
+
+  @Test
+  void knownBrokersThatAreGone_fallBackToTheBootstrapAddress() {
+    ScriptedCluster two = new ScriptedCluster(2);
+    ClientFactory factory = two.clients();
+    factory.rememberBrokers(List.of(two.broker(2).node()));
+    two.broker(2).stop();
+
+    try (BrokerClient client = factory.connector("test", TIMEOUT).open()) {
+      for (int i = 0; i < 100; i++) {
+        client.poll(100);
+      }
+      assertThat(client.metadata().fetch().nodeById(1)).isEqualTo(two.broker(1).node());
+    }
+  }
+
+  @Test
+  void connectionIdleBeyondTheLimit_isNotReused() {
+    try (BrokerClient client =
+        cluster
+            .clients(Map.of("connections.max.idle.ms", "10000"))
+            .connector("test", TIMEOUT)
+            .open()) {
+      call(client);
+      int logins = broker.logins();
+      cluster.advance(Duration.ofSeconds(9));
+      call(client);
+      assertThat(broker.logins()).as("logins within the limit").isEqualTo(logins);
+
+      cluster.advance(Duration.ofSeconds(11));
+      cluster.dropConnectionsSilently();
+
+      assertThat(call(client).hasResponse()).isTrue();
+    }
+  }
+
+  @Test
+  void rejectedLogins_backOffExponentiallyUntilOneSucceeds() {
+    broker.rejectLogins();
+    for (int seconds : new int[] {1, 2, 4, 8, 16, 32, 60, 60}) {
+      int logins = broker.logins();
+      assertThatThrownBy(this::callOnNewClient).isInstanceOf(AuthenticationException.class);
+      cluster.advance(Duration.ofSeconds(seconds).minusMillis(1));
+      assertThatThrownBy(this::callOnNewClient).isInstanceOf(AuthenticationException.class);
+      assertThat(broker.logins()).isEqualTo(logins + 1);
+      cluster.advance(Duration.ofMillis(1));
+    }
+    broker.recover();
+    callOnNewClient();
+
+    broker.rejectLogins();
+    assertThatThrownBy(this::callOnNewClient).isInstanceOf(AuthenticationException.class);
+    broker.recover();
+    cluster.advance(Duration.ofSeconds(1));
+    assertThat(callOnNewClient().hasResponse()).isTrue();
+  }
+}

@@ -1,0 +1,144 @@
+package io.whence.kafka.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/** A broker of a {@link ScriptedCluster}, and the faults that a test can give it. */
+public final class ScriptedBroker {
+  private final Node node;
+  private final Map<ApiKeys, Function<ScriptedRequest, @Nullable ApiMessage>> handlers =
+      new ConcurrentHashMap<>();
+  private final Map<ApiKeys, Short> newestVersions = new ConcurrentHashMap<>();
+  private final List<ScriptedRequest> requests = new CopyOnWriteArrayList<>();
+  private final AtomicInteger logins = new AtomicInteger();
+  private volatile boolean stopped;
+  private volatile boolean silent;
+  private volatile boolean rejectsLogins;
+  private volatile long latencyMs;
+  private volatile int throttleMs;
+  private volatile int maxRequestBytes = Integer.MAX_VALUE;
+
+  ScriptedBroker(Node node) {
+    this.node = node;
+    on(ApiKeys.API_VERSIONS, request -> apiVersions());
+  }
+
+  public Node node() {
+    return node;
+  }
+
+  /** Sets the handler of an API. It returns the response's data, or null to hold the request. */
+  public void on(ApiKeys api, Function<ScriptedRequest, @Nullable ApiMessage> handler) {
+    handlers.put(api, handler);
+  }
+
+  /** Closes its connections and refuses new ones. */
+  public void stop() {
+    stopped = true;
+  }
+
+  /** Accepts connections but handles no request, like a paused process. */
+  public void silence() {
+    silent = true;
+  }
+
+  public void rejectLogins() {
+    rejectsLogins = true;
+  }
+
+  /** Handles requests immediately, but delays each response. */
+  public void delayResponses(Duration latency) {
+    latencyMs = latency.toMillis();
+  }
+
+  /** Returns empty Fetch responses with a throttle time, as Kafka does over a quota. */
+  public void throttleFetches(Duration time) {
+    throttleMs = Math.toIntExact(time.toMillis());
+  }
+
+  /** Closes the connection that carries a larger request. */
+  public void limitRequests(int bytes) {
+    maxRequestBytes = bytes;
+  }
+
+  /** Lowers the version that new connections are offered. */
+  public void limitVersion(ApiKeys api, int newest) {
+    newestVersions.put(api, (short) newest);
+  }
+
+  /** Ends a stop, silence, login rejection, delay or throttling. */
+  public void recover() {
+    stopped = false;
+    silent = false;
+    rejectsLogins = false;
+    latencyMs = 0;
+    throttleMs = 0;
+  }
+
+  public List<ScriptedRequest> requests(ApiKeys api) {
+    return requests.stream().filter(request -> request.header().apiKey() == api).toList();
+  }
+
+  /** Returns the number of connections that tried to log in. */
+  public int logins() {
+    return logins.get();
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  boolean logIn() {
+    logins.incrementAndGet();
+    return !rejectsLogins;
+  }
+
+  long latencyMs() {
+    return latencyMs;
+  }
+
+  int throttleMs() {
+    return throttleMs;
+  }
+
+  void record(ScriptedRequest request) {
+    requests.add(request);
+  }
+
+  boolean rejectsSize(ScriptedRequest request) {
+    return request.bytes() > maxRequestBytes;
+  }
+
+  @Nullable ApiMessage handle(ScriptedRequest request) {
+    ApiKeys api = request.header().apiKey();
+    return silent
+        ? null
+        : Objects.requireNonNull(handlers.get(api), "no handler for " + api).apply(request);
+  }
+
+  private ApiMessage apiVersions() {
+    ApiVersionsResponseData response = new ApiVersionsResponseData();
+    for (ApiKeys api : handlers.keySet()) {
+      response
+          .apiKeys()
+          .add(
+              new ApiVersion()
+                  .setApiKey(api.id)
+                  .setMinVersion(api.oldestVersion())
+                  .setMaxVersion(newestVersions.getOrDefault(api, api.latestVersion(true))));
+    }
+    return response;
+  }
+}

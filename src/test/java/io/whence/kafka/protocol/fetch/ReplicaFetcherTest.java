@@ -1,0 +1,228 @@
+package io.whence.kafka.protocol.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.kafka.Bandwidth;
+import io.whence.kafka.KafkaFault;
+import io.whence.kafka.client.ScriptedBroker;
+import io.whence.kafka.client.ScriptedCluster;
+import io.whence.kafka.client.ScriptedPartition;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicId;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The fetcher against scripted brokers. The outage and bandwidth ITs repeat these on real ones. */
+class ReplicaFetcherTest {
+  private final ScriptedCluster cluster = new ScriptedCluster(2);
+  private final ScriptedBroker first = cluster.broker(1);
+  private final TopicId id = cluster.createTopic("t", 2);
+  private final ScriptedPartition log = cluster.partition("t", 0);
+  private final RecordingEvents events = new RecordingEvents();
+  private final RecordingFeed feed = new RecordingFeed("t", 0, id);
+  private ReplicaFetcher fetcher;
+
+  private void start(PartitionFeed... feeds) {
+    // The first thread polls the network. The second is the worker, which the barrier waits for.
+    Iterator<ThreadFactory> threads =
+        List.<ThreadFactory>of(cluster.threads(), Thread::new).iterator();
+    fetcher =
+        ReplicaFetcher.start(
+            "test",
+            cluster.clients(),
+            FetchLimits.DEFAULT,
+            task -> threads.next().newThread(task),
+            events);
+    cluster.addBarrier(() -> fetcher.delivered().toCompletableFuture().join());
+    Stream.of(feeds).forEach(fetcher::follow);
+  }
+
+  private void replicate(int records) {
+    log.append(records);
+    start(feed);
+    cluster.runUntil(() -> feed.nextOffset() == records && feed.unchangedCount() > 0);
+  }
+
+  @AfterEach
+  void stop() {
+    fetcher.stop();
+    cluster.runUntil(() -> cluster.runningThreads() == 0);
+    fetcher.close();
+    assertThat(events.laneFailures).isEmpty();
+    assertThat(events.feedFailures).isEmpty();
+  }
+
+  @Test
+  void idlePartition_isConfirmedAsOfTheRequestNotTheResponse() {
+    replicate(3);
+    int confirmations = feed.unchangedCount();
+
+    cluster.runUntil(() -> feed.unchangedCount() > confirmations);
+
+    assertThat(feed.bounds().highWatermark()).isEqualTo(3);
+    assertThat(Duration.ofNanos(cluster.nanos() - feed.bounds().asOfNanos()))
+        .isEqualTo(FetchLimits.DEFAULT.maxWait());
+  }
+
+  @Test
+  void throttledFetch_doesNotConfirmFreshness() {
+    feed.limit(new Bandwidth(64 << 20, cluster::nanos));
+    replicate(10);
+    FetchedBounds confirmed = feed.bounds();
+    first.throttleFetches(Duration.ofSeconds(2));
+    log.append(1);
+
+    Duration throttled = cluster.runUntil(() -> events.throttled.get() == 4);
+
+    assertThat(feed.bounds()).isEqualTo(confirmed);
+    assertThat(throttled)
+        .as("the throttle time is honoured")
+        .isGreaterThanOrEqualTo(Duration.ofSeconds(6));
+    assertThat(feed.bandwidth().bytesPerSecond()).isLessThan(64 << 20);
+
+    first.recover();
+    cluster.runUntil(() -> feed.nextOffset() == 11);
+    assertThat(feed.bounds().highWatermark()).isEqualTo(11);
+    assertThat(feed.faults()).isEmpty();
+  }
+
+  @Test
+  void leaderChanges_neitherSkipNorRepeatRecords_andReportNoFault() {
+    replicate(5);
+
+    for (int change = 1; change <= 6; change++) {
+      log.append(2);
+      log.elect(1 + change % 2);
+      log.append(3);
+      cluster.runUntil(() -> feed.nextOffset() == log.endOffset());
+      assertThat(feed.bounds().leaderEpoch()).isEqualTo(change);
+    }
+
+    assertThat(feed.bytes()).isEqualTo(log.read(0).array());
+    assertThat(feed.faults()).isEmpty();
+    assertThat(feed.events()).containsOnly("position");
+  }
+
+  /** The new leader's log may be shorter than the replica, equally long, or longer. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2, 5, 20})
+  void uncleanElection_truncatesBeforeReadingTheNewHistory(int newRecords) {
+    replicate(15);
+    int oldBytes = feed.bytes().length;
+
+    first.stop();
+    log.electUnclean(2, 10);
+    log.append(newRecords);
+    cluster.runUntil(
+        () -> feed.bounds().leaderEpoch() == 1 && feed.nextOffset() == log.endOffset());
+
+    assertThat(feed.events()).containsExactly("position", "diverged 0 10", "position");
+    assertThat(Arrays.copyOfRange(feed.bytes(), oldBytes, feed.bytes().length))
+        .isEqualTo(log.read(10).array());
+    assertThat(feed.bounds().highWatermark()).isEqualTo(10 + newRecords);
+  }
+
+  @Test
+  void silentBroker_failsOnlyItsPartitions_andRecovers() {
+    RecordingFeed other = new RecordingFeed("t", 1, id);
+    cluster.partition("t", 1).elect(2);
+    replicate(1);
+    fetcher.follow(other);
+    cluster.runUntil(() -> other.unchangedCount() > 0);
+    FetchedBounds confirmed = feed.bounds();
+
+    first.silence();
+    cluster.partition("t", 1).append(4);
+
+    assertThat(cluster.runUntil(() -> other.nextOffset() == 4)).isLessThan(Duration.ofSeconds(1));
+    assertThat(cluster.runUntil(feed::isFailing)).isLessThan(Duration.ofSeconds(7));
+    assertThat(feed.faults().get(0).message()).contains("timed out");
+    assertThat(feed.bounds()).isEqualTo(confirmed);
+    assertThat(other.faults()).isEmpty();
+
+    first.recover();
+    log.append(1);
+    cluster.runUntil(() -> feed.nextOffset() == 2 && !feed.isFailing());
+  }
+
+  @Test
+  void silentLeaderThatIsReplaced_isLeftForTheNewOne() {
+    replicate(1);
+
+    first.silence();
+    log.elect(2);
+    log.append(1);
+
+    cluster.runUntil(() -> feed.nextOffset() == 2 && !feed.isFailing());
+  }
+
+  @Test
+  void clusterThatNeverResponds_isReported() {
+    first.silence();
+    start(feed);
+
+    assertThat(cluster.runUntil(feed::isFailing)).isLessThan(Duration.ofSeconds(7));
+    assertThat(feed.faults())
+        .containsExactly(KafkaFault.unavailable("the cluster is not responding"));
+  }
+
+  @Test
+  void fullOutage_isSurvivedWithoutTheBootstrapAddress() {
+    replicate(1);
+    cluster.retireBootstrapAddress();
+    first.stop();
+    cluster.broker(2).stop();
+    cluster.advance(Duration.ofSeconds(20));
+    assertThat(feed.isFailing()).isTrue();
+
+    first.recover();
+    log.append(1);
+
+    cluster.runUntil(() -> feed.nextOffset() == 2 && !feed.isFailing());
+  }
+
+  @Test
+  void rejectedLogin_isReportedOnceAndRetriedWithBackoff() {
+    first.rejectLogins();
+    log.append(1);
+    start(feed);
+
+    cluster.advance(Duration.ofMinutes(5));
+
+    assertThat(feed.faults()).map(KafkaFault::reason).containsExactly(ErrorReason.NOT_AUTHORIZED);
+    assertThat(first.logins()).isBetween(5, 12);
+    first.recover();
+    assertThat(cluster.runUntil(() -> feed.nextOffset() == 1)).isLessThan(Duration.ofSeconds(65));
+  }
+
+  @Test
+  void recreatedTopic_isNeverDelivered() {
+    replicate(2);
+
+    cluster.createTopic("t", 2);
+    cluster.partition("t", 0).append(9);
+    cluster.runUntil(
+        () -> feed.faults().stream().anyMatch(fault -> fault.reason() == ErrorReason.STALE_TOPIC));
+
+    assertThat(feed.nextOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void brokerWithoutFetchVersion12_isReportedAsUnsupported() {
+    first.limitVersion(ApiKeys.FETCH, 11);
+    start(feed);
+
+    cluster.runUntil(feed::isFailing);
+
+    assertThat(feed.faults()).map(KafkaFault::reason).containsExactly(ErrorReason.UNSUPPORTED);
+  }
+}

@@ -1,0 +1,163 @@
+package io.whence.kafka.protocol.lookup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whence.kafka.client.ScriptedBroker;
+import io.whence.kafka.client.ScriptedCluster;
+import io.whence.model.ErrorReason;
+import io.whence.model.IsolationLevel;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.remote.Brokers;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class LeaderClientTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final ScriptedCluster cluster = new ScriptedCluster(2);
+  private final ScriptedBroker first = cluster.broker(1);
+  private final TopicId id = cluster.createTopic("t", 3);
+  private final LeaderClient client =
+      new LeaderClient(cluster.clients(), TIMEOUT, 1 << 20, cluster.threads(), bytes -> {});
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  private Brokers.Target target(int partition) {
+    return new Brokers.Target(
+        new TopicPartition("t", partition), id, IsolationLevel.READ_UNCOMMITTED);
+  }
+
+  private CompletableFuture<Long> queueEnd(int partition) {
+    return client
+        .listOffset(target(partition), Brokers.LATEST, TIMEOUT)
+        .thenApply(Brokers.Listed::offset);
+  }
+
+  private CompletableFuture<Long> end(int partition) {
+    CompletableFuture<Long> end = queueEnd(partition);
+    client.flush();
+    return cluster.finish(end);
+  }
+
+  private static void assertFails(CompletableFuture<?> result, ErrorReason reason, String message) {
+    assertThatThrownBy(result::join)
+        .cause()
+        .hasMessageContaining(message)
+        .isInstanceOfSatisfying(
+            WhenceException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+  }
+
+  @Test
+  void partitionsOfOneLeader_shareARequest() {
+    cluster.partition("t", 0).append(3);
+    cluster.partition("t", 2).elect(2);
+    cluster.partition("t", 2).append(5);
+    List<CompletableFuture<Long>> ends = List.of(queueEnd(0), queueEnd(1), queueEnd(2));
+
+    client.flush();
+
+    assertThat(ends).map(end -> cluster.finish(end).join()).containsExactly(3L, 0L, 5L);
+    assertThat(first.requests(ApiKeys.LIST_OFFSETS)).hasSize(1);
+    assertThat(cluster.broker(2).requests(ApiKeys.LIST_OFFSETS)).hasSize(1);
+  }
+
+  @Test
+  void leaderChange_isRetriedAtTheNewLeader() {
+    end(0).join();
+    cluster.partition("t", 0).elect(2);
+    cluster.partition("t", 0).append(4);
+
+    assertThat(end(0)).isCompletedWithValue(4L);
+    assertThat(cluster.broker(2).requests(ApiKeys.LIST_OFFSETS)).hasSize(1);
+  }
+
+  @Test
+  void partitionWithoutALeader_failsBeforeTheDeadline() {
+    cluster.partition("t", 0).elect(-1);
+    long startMs = cluster.nowMs();
+
+    assertFails(end(0), ErrorReason.LEADER_UNAVAILABLE, "has no leader");
+    assertThat(cluster.nowMs() - startMs).isBetween(2_000L, 2_500L);
+  }
+
+  @Test
+  void silentBroker_failsOnlyItsOwnPartitions() {
+    cluster.partition("t", 1).elect(2);
+    end(0).join();
+    end(1).join();
+    first.silence();
+    CompletableFuture<Long> stuck = queueEnd(0);
+
+    assertThat(end(1)).isCompletedWithValue(0L);
+    assertThat(stuck).isNotDone();
+    assertThat(cluster.runUntil(stuck::isDone)).isBetween(TIMEOUT, TIMEOUT.plusSeconds(1));
+    assertFails(stuck, ErrorReason.LEADER_UNAVAILABLE, "broker 1 at 127.0.0.1:9001 timed out");
+  }
+
+  @Test
+  void throttledFetch_waitsAndNamesTheQuotaAtTheDeadline() {
+    cluster.partition("t", 0).append(2);
+    first.throttleFetches(Duration.ofSeconds(2));
+    var fetched = client.fetch(target(0), 0, 1 << 10, TIMEOUT);
+    client.flush();
+
+    assertFails(
+        cluster.finish(fetched), ErrorReason.LEADER_UNAVAILABLE, "raise this client's quota");
+    assertThat(first.requests(ApiKeys.FETCH)).hasSize(3);
+  }
+
+  @Test
+  void recreatedTopic_isNotRead() {
+    cluster.createTopic("t", 3);
+
+    assertFails(end(0), ErrorReason.STALE_TOPIC, "was recreated");
+  }
+
+  @Test
+  void rejectedLogin_failsRequestsWithoutFurtherAttempts() {
+    first.rejectLogins();
+    for (int second = 0; second < 120; second++) {
+      assertFails(end(0), ErrorReason.NOT_AUTHORIZED, "invalid credentials");
+      cluster.advance(Duration.ofSeconds(1));
+    }
+    assertThat(first.logins()).isBetween(2, 7);
+
+    first.recover();
+    cluster.advance(Duration.ofMinutes(1));
+    assertThat(end(0)).isCompletedWithValue(0L);
+  }
+
+  @Test
+  void idleClient_endsItsThreadAndRestartsFromKnownBrokers() {
+    end(0).join();
+    cluster.advance(Duration.ofMinutes(5));
+    assertThat(cluster.runningThreads()).isZero();
+    cluster.retireBootstrapAddress();
+
+    assertThat(end(0)).isCompletedWithValue(0L);
+  }
+
+  @Test
+  void close_failsPendingAndLaterRequests() {
+    end(0).join();
+    first.silence();
+    CompletableFuture<Long> pending = queueEnd(0);
+    client.flush();
+    cluster.advance(Duration.ofSeconds(1));
+
+    client.close();
+
+    assertFails(cluster.finish(pending), ErrorReason.DRAINING, "shutting down");
+    assertFails(end(0), ErrorReason.DRAINING, "shutting down");
+  }
+}

@@ -1,0 +1,148 @@
+package io.whence.kafka.protocol.produce;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whence.kafka.client.ScriptedBroker;
+import io.whence.kafka.client.ScriptedCluster;
+import io.whence.model.ErrorReason;
+import io.whence.model.OffsetRange;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.record.CompressionCodec;
+import io.whence.record.SourceRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class BatchProducerTest {
+  private static final int MAX_REQUEST_BYTES = 100_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final ScriptedCluster cluster = new ScriptedCluster(2);
+  private final ScriptedBroker first = cluster.broker(1);
+  private final TopicId id = cluster.createTopic("t", 6);
+  private final BatchProducer producer =
+      new BatchProducer(
+          "test",
+          cluster.clients(Map.of("max.request.size", String.valueOf(MAX_REQUEST_BYTES))),
+          TIMEOUT,
+          TIMEOUT.multipliedBy(3),
+          cluster.threads());
+
+  @AfterEach
+  void close() {
+    producer.close();
+  }
+
+  private CompletableFuture<Long> send(int partition, int bytes) {
+    List<SourceRecord> records = List.of(new SourceRecord(1, null, new byte[bytes], List.of()));
+    return producer
+        .send(id, new TopicPartition("t", partition), records, CompressionCodec.NONE, 0)
+        .thenApply(OffsetRange::startOffset);
+  }
+
+  private long offset(CompletableFuture<Long> sent) {
+    return cluster.finish(sent).join();
+  }
+
+  /** Keeps a request in flight, so that the batches sent next are all waiting when it returns. */
+  private void occupyTheLeader() {
+    offset(send(5, 1));
+    first.delayResponses(Duration.ofMillis(100));
+    CompletableFuture<Long> unused = send(5, 1);
+    cluster.advance(Duration.ofMillis(10));
+  }
+
+  @Test
+  void leaderChange_keepsTheOrderOfBatches() {
+    first.delayResponses(Duration.ofMillis(10));
+    List<CompletableFuture<Long>> sent = IntStream.range(0, 10).mapToObj(i -> send(0, 1)).toList();
+    offset(sent.get(3));
+
+    cluster.partition("t", 0).elect(2);
+
+    assertThat(sent)
+        .map(this::offset)
+        .containsExactlyElementsOf(LongStream.range(0, 10).boxed().toList());
+    assertThat(cluster.broker(2).requests(ApiKeys.PRODUCE)).isNotEmpty();
+  }
+
+  @Test
+  void lostResponse_isRetriedWithoutADuplicate() {
+    offset(send(0, 1));
+    first.delayResponses(Duration.ofHours(1));
+    CompletableFuture<Long> sent = send(0, 1);
+    cluster.runUntil(() -> cluster.partition("t", 0).endOffset() == 2);
+    first.recover();
+
+    assertThat(offset(sent)).isEqualTo(1);
+    assertThat(first.requests(ApiKeys.PRODUCE)).hasSize(3);
+    assertThat(cluster.partition("t", 0).endOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void silentBroker_reportsAnUnknownOutcome_andTheNextBatchIsNotTakenForARetry() {
+    offset(send(0, 1));
+    first.delayResponses(Duration.ofHours(1));
+
+    assertThatThrownBy(() -> offset(send(0, 1))).hasMessageContaining("may have been written");
+
+    first.recover();
+    assertThat(offset(send(0, 1))).isEqualTo(2);
+  }
+
+  @Test
+  void requests_stopFillingAtMaxRequestSize() {
+    first.limitRequests(MAX_REQUEST_BYTES);
+    occupyTheLeader();
+
+    List<CompletableFuture<Long>> sent =
+        IntStream.range(0, 5).mapToObj(partition -> send(partition, 40_000)).toList();
+
+    assertThat(sent).map(this::offset).containsOnly(0L);
+    assertThat(first.requests(ApiKeys.PRODUCE))
+        .map(request -> request.bytes() / 40_000)
+        .containsExactly(0, 0, 2, 2, 1);
+  }
+
+  @Test
+  void backlogThatFillsRequests_doesNotStarveOtherPartitions() {
+    occupyTheLeader();
+    List<CompletableFuture<Long>> backlog =
+        IntStream.range(0, 5).mapToObj(i -> send(0, 60_000)).toList();
+
+    offset(send(1, 60_000));
+
+    assertThat(backlog).filteredOn(CompletableFuture::isDone).hasSize(1);
+  }
+
+  @Test
+  void batchAboveMaxRequestSize_isSentAlone_andNamedIfTheBrokerDisconnects() {
+    assertThat(offset(send(0, 2 * MAX_REQUEST_BYTES))).isZero();
+
+    first.limitRequests(MAX_REQUEST_BYTES);
+
+    assertThatThrownBy(() -> offset(send(0, 2 * MAX_REQUEST_BYTES)))
+        .hasMessageContaining("larger than max.request.size");
+  }
+
+  @Test
+  void rejectedLogin_failsWithAKnownOutcome() {
+    first.rejectLogins();
+
+    assertThatThrownBy(() -> offset(send(0, 1)))
+        .cause()
+        .hasMessageNotContaining("may have been written")
+        .isInstanceOfSatisfying(
+            WhenceException.class,
+            e -> assertThat(e.reason()).isEqualTo(ErrorReason.NOT_AUTHORIZED));
+  }
+}
