@@ -1,6 +1,6 @@
 package io.whence.kafka.client;
 
-import org.apache.kafka.clients.FetchSessionHandler.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
 

@@ -93,7 +93,7 @@ final class FetchAssignment {
       placedVersion = version;
     }
     if (!unknown.isEmpty() && nowMs - unknownSinceMs > parts.limits().requestTimeoutMillis()) {
-      unknown.forEach(one -> one.report(NO_ANSWER));
+      unknown.forEach(one -> one.reportUnlessFailing(NO_ANSWER));
       unknown.clear();
     }
   }

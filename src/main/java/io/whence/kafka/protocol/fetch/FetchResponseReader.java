@@ -75,12 +75,7 @@ final class FetchResponseReader {
       }
       return;
     }
-    if (FetchResponse.isDivergingEpoch(data)) {
-      if (ticket.isCurrent()) {
-        diverged(ticket.followed(), data);
-      }
-      return;
-    }
+
     FetchedBounds bounds =
         new FetchedBounds(
             data.logStartOffset(),
@@ -88,8 +83,14 @@ final class FetchResponseReader {
             data.lastStableOffset(),
             ticket.leaderEpoch(),
             sentNanos);
+    // The broker caches these even with a divergence, and does not repeat them after the
+    // truncation.
     sessionBounds.put(ticket.followed().partition(), bounds);
-    if (FetchResponse.isPreferredReplica(data)) {
+    if (FetchResponse.isDivergingEpoch(data)) {
+      if (ticket.isCurrent()) {
+        diverged(ticket.followed(), data);
+      }
+    } else if (FetchResponse.isPreferredReplica(data)) {
       redirects.add(new Redirect(ticket.followed(), data.preferredReadReplica(), bounds));
     } else if (ticket.isCurrent()) {
       fetched(ticket, buffer(data), leaderBounds(ticket, bounds));

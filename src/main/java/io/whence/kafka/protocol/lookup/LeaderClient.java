@@ -8,6 +8,7 @@ import io.whence.remote.FetchedBatches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
@@ -41,6 +42,15 @@ public final class LeaderClient implements Brokers, AutoCloseable {
             threads,
             router -> new LeaderSession(router, onBytes),
             (requests, cause) -> requests.forEach(request -> request.fail(cause)));
+  }
+
+  public LeaderClient(
+      Map<String, ?> settings,
+      Duration requestTimeout,
+      long scanBytes,
+      ThreadFactory threads,
+      LongConsumer onBytes) {
+    this(new ClientFactory(settings), requestTimeout, scanBytes, threads, onBytes);
   }
 
   @Override
