@@ -13,6 +13,7 @@ import io.whence.commit.kafka.cluster.SharingOptions;
 import io.whence.commit.lag.LagReader;
 import io.whence.commit.lag.LagSurvey;
 import io.whence.kafka.ClientProperties;
+import io.whence.kafka.ClientSecurity;
 import io.whence.ops.KafkaMetrics;
 import io.whence.service.group.PeerCommits;
 import io.whence.service.peer.Peers;
@@ -204,16 +205,21 @@ final class KafkaLifecycle implements SourceLifecycle {
       client.putAll(ClientProperties.read(config.clientProperties().get()));
     }
     client.putAll(config.client());
+    ClientSecurity.normalize(
+        client, warning -> LOG.warnf("Kafka client settings: %s: source=%s", warning, name));
+    if (client.remove("isolation.level") != null) {
+      LOG.warnf(
+          "ignoring isolation.level, because each request chooses its level: source=%s", name);
+    }
     List<String> unknown = ClientProperties.unknownKeys(client.keySet());
     if (!unknown.isEmpty()) {
       LOG.warnf(
           "unknown Kafka client settings; check their spelling: source=%s settings=%s",
           name, unknown);
     }
-    List<String> ignored =
-        client.keySet().stream().filter(ClientProperties.IGNORED::contains).sorted().toList();
+    List<String> ignored = ClientProperties.unusedKeys(client.keySet());
+    client.keySet().removeAll(ClientProperties.IGNORED);
     if (!ignored.isEmpty()) {
-      ignored.forEach(client::remove);
       LOG.infof("ignoring Kafka client settings: source=%s settings=%s", name, ignored);
     }
     client.put("bootstrap.servers", String.join(",", config.bootstrap()));
