@@ -45,8 +45,6 @@ final class CommittedTimelines {
         TimelineScan.of(log, IsolationLevel.READ_COMMITTED, index.baseOffset(), index.nextOffset());
     SegmentTimeline timeline = scan.timeline().compacted();
     return new SegmentView(
-        view.file(),
-        index.withTimestamps(scan.figures()),
-        budget.reserve(timeline.sizeInBytes()) ? Optional.of(timeline) : Optional.empty());
+        view.file(), index.withTimestamps(scan.figures()), budget.reserve(timeline));
   }
 }

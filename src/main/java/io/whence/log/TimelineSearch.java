@@ -77,22 +77,18 @@ public final class TimelineSearch {
     return segment(at).index().nextOffset();
   }
 
-  /** Returns a segment's timeline if it is in memory and ordered, and otherwise null. */
-  public @Nullable SegmentTimeline ordered(int at) {
-    TimelineSlot slot = slot(at);
-    SegmentTimeline timeline = slot.timeline();
-    if (timeline == null && timestamps(at).maxDisorderMs() == 0) {
-      slot.want();
-    }
-    return timeline != null && timeline.isOrdered() ? timeline : null;
+  /** Returns a segment's timeline if it is in memory and complete, and otherwise null. */
+  public @Nullable SegmentTimeline complete(int at) {
+    SegmentTimeline timeline = loaded(at);
+    return timeline != null && timeline.isComplete() ? timeline : null;
   }
 
-  /** Returns whether every segment that a window may touch has an {@link #ordered} timeline. */
-  public boolean isOrdered(long fromMs, long toMs) {
+  /** Applies {@link SegmentTimeline#isCheapWindow} to every segment that a window may touch. */
+  public boolean isCheapWindow(long fromMs, long toMs) {
     int end = lastSegmentReaching(toMs - 1);
     for (int at = firstSegmentReaching(fromMs); at <= end; at++) {
       SegmentTimeline timeline = slot(at).timeline();
-      if (timeline == null || !timeline.isOrdered()) {
+      if (timeline == null || !timeline.isCheapWindow(fromMs, toMs)) {
         return false;
       }
     }

@@ -2,6 +2,7 @@ package io.whence.resolve;
 
 import io.whence.log.LogSnapshot;
 import io.whence.log.TimelineSearch;
+import io.whence.log.UnfollowedHead;
 import io.whence.model.Cancellation;
 import io.whence.model.IsolationLevel;
 import io.whence.model.LogBounds;
@@ -16,13 +17,14 @@ import io.whence.model.TimeWindow;
 import io.whence.model.TimestampSurvey;
 import io.whence.model.UnreadRecords;
 import io.whence.model.WindowResolution;
+import io.whence.timeline.RecordTally;
 
 /**
  * Resolves lookups against one log snapshot. Every result equals that of a brute-force scan of the
  * visible records (I5), or fails with {@code DAMAGED_LOG}, {@code STORAGE_ERROR} or, on
  * cancellation, {@code DEADLINE_EXCEEDED}. All methods except {@link #resolveFromMemory} may read
  * files and must not run on an event loop. Except for {@link #resolveFromLog} and the survey, they
- * read only segments whose timeline is disordered or not loaded. Thread safety: thread-safe.
+ * read only segments whose complete timeline is not in memory. Thread safety: thread-safe.
  */
 public final class LogResolver implements PartitionResolver {
   /** Resolves from memory if possible, and otherwise from the log. */
@@ -58,11 +60,11 @@ public final class LogResolver implements PartitionResolver {
     return new WindowResolver(search(log, isolation, cancellation), window).resolve();
   }
 
-  /** Returns whether all segments in a window are ordered and in memory, so that it is cheap. */
+  /** Returns whether a window can be resolved from memory, quickly enough for an event loop. */
   public static boolean isInMemory(LogSnapshot log, TimeWindow window, IsolationLevel isolation) {
     TimelineSearch timelines = log.timelines(isolation);
     return timelines != null
-        && timelines.isOrdered(Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
+        && timelines.isCheapWindow(Math.max(window.fromMs(), 0), Math.max(window.toMs(), 0));
   }
 
   @Override
@@ -74,9 +76,7 @@ public final class LogResolver implements PartitionResolver {
   /** Counts records in the visible part of a range. */
   public long countRecords(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
-    RecordCounter counter = new RecordCounter();
-    count(log, range.startOffset(), range.endOffset(), isolation, cancellation, counter);
-    return counter.recordCount();
+    return times(log, range, isolation, cancellation).recordCount();
   }
 
   /** Summarizes visible records from a non-negative offset, clamped to the log start. */
@@ -90,9 +90,11 @@ public final class LogResolver implements PartitionResolver {
   /** Summarizes timestamps in the visible part of a range. */
   public RecordTimes times(
       LogSnapshot log, OffsetRange range, IsolationLevel isolation, Cancellation cancellation) {
-    TimesCounter counter = new TimesCounter();
+    RecordTally tally = new RecordTally();
+    TallyCounter counter = new TallyCounter(tally);
     count(log, range.startOffset(), range.endOffset(), isolation, cancellation, counter);
-    return counter.sum();
+    return new RecordTimes(
+        tally.recordCount(), tally.timedCount(), tally.timedCount() == 0 ? -1 : tally.minMs());
   }
 
   /**
@@ -112,21 +114,45 @@ public final class LogResolver implements PartitionResolver {
   /** Counts the local records per bucket. An unindexed head marks buckets instead of failing. */
   public Histogram histogram(
       LogSnapshot log, TimeBuckets buckets, IsolationLevel isolation, Cancellation cancellation) {
-    HistogramCounter counter = new HistogramCounter(buckets);
+    long[] counts = new long[buckets.count()];
+    RecordTally tally =
+        new RecordTally(buckets.fromMs(), buckets.toMs(), buckets.widthMs(), counts);
+    Origin origin = countBuckets(log, buckets, isolation, cancellation, new TallyCounter(tally));
     LogBounds bounds = log.bounds(isolation);
-    if (log.firstOffset() >= bounds.endOffset()) {
-      return counter.result(log.head(), bounds, Origin.MEMORY);
+    UnfollowedHead head = log.head();
+    if (head == null
+        || head.startOffset() >= bounds.endOffset()
+        || !head.mayHave(Math.max(0, buckets.fromMs()))) {
+      return new Histogram(counts, 0, null, bounds, origin);
     }
-    log.requireReadable(log.firstOffset(), bounds.endOffset(), isolation);
+    return new Histogram(
+        counts,
+        buckets.indexOf(Math.min(head.belowMs(), buckets.toMs()) - 1) + 1,
+        new OffsetRange(head.startOffset(), Math.min(head.endOffset(), bounds.endOffset())),
+        bounds,
+        origin);
+  }
+
+  private static Origin countBuckets(
+      LogSnapshot log,
+      TimeBuckets buckets,
+      IsolationLevel isolation,
+      Cancellation cancellation,
+      RangeCounter counter) {
+    long endOffset = log.endOffset(isolation);
+    if (log.firstOffset() >= endOffset) {
+      return Origin.MEMORY;
+    }
+    log.requireReadable(log.firstOffset(), endOffset, isolation);
     TimelineSearch timelines = log.timelines(isolation);
     if (timelines == null) {
       IndexSearch search = new IndexSearch(log, isolation, cancellation);
-      search.visit(new OffsetRange(log.firstOffset(), bounds.endOffset()), counter);
-      return counter.result(log.head(), bounds, search.origin());
+      search.visit(new OffsetRange(log.firstOffset(), endOffset), counter);
+      return search.origin();
     }
     SegmentSearch search = new SegmentSearch(log, timelines, isolation, cancellation);
     search.visit(new TimeWindow(buckets.fromMs(), buckets.toMs()), counter);
-    return counter.result(log.head(), bounds, search.origin());
+    return search.origin();
   }
 
   private static RangeSearch search(

@@ -3,7 +3,7 @@ package io.whence.resolve;
 import io.whence.log.BlockCursor;
 import io.whence.timeline.SegmentTimeline;
 
-/** A visitor that can also take whole segments and ordered timelines, without any block index. */
+/** A visitor that can also take whole segments and complete timelines, without any block index. */
 interface RangeCounter extends RangeVisitor {
   /**
    * Takes the summary of a block or segment whose records are all visible and in the range. The
@@ -13,8 +13,8 @@ interface RangeCounter extends RangeVisitor {
    */
   boolean visitSummary(long records, long timed, long minMs, long maxMs);
 
-  /** Takes the records in {@code [startOffset, endOffset)} of an ordered timeline. */
-  void visitOrdered(SegmentTimeline timeline, long startOffset, long endOffset);
+  /** Takes the records in {@code [startOffset, endOffset)} of a complete timeline. */
+  void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset);
 
   @Override
   default boolean visitBlock(BlockCursor block) {

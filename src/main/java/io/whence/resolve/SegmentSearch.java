@@ -17,9 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a snapshot segment by segment. Summaries and ordered timelines need no file and no lock.
- * Only the remaining segments go through an {@link IndexSearch}. Thread safety: one thread at a
- * time.
+ * Searches a snapshot segment by segment. Summaries and complete timelines need no file and no
+ * lock. Only the remaining segments go through an {@link IndexSearch}. Thread safety: one thread at
+ * a time.
  */
 final class SegmentSearch implements RangeSearch {
   private final LogSnapshot log;
@@ -77,7 +77,7 @@ final class SegmentSearch implements RangeSearch {
   public Optional<RecordStamp> firstFrom(long startOffset) {
     long from = Math.max(startOffset, log.firstOffset());
     for (int at = timelines.segmentOf(from); at < timelines.segmentCount(); at++) {
-      SegmentTimeline timeline = timelines.ordered(at);
+      SegmentTimeline timeline = timelines.complete(at);
       Optional<RecordStamp> first =
           timeline == null ? fallback(at).firstFrom(from) : found(timeline.firstFrom(from, hit));
       if (first.isPresent()) {
@@ -100,14 +100,11 @@ final class SegmentSearch implements RangeSearch {
   }
 
   private Optional<RecordStamp> firstIn(int at, TimeWindow window) {
-    SegmentTimeline timeline = timelines.ordered(at);
+    SegmentTimeline timeline = timelines.complete(at);
     if (timeline == null) {
       return fallback(at).firstIn(window);
     }
-    return found(
-        timeline.firstAtOrAfter(window.fromMs(), hit)
-            && (hit.offset() >= log.firstOffset() || timeline.firstFrom(log.firstOffset(), hit))
-            && window.contains(hit.timestampMs()));
+    return found(timeline.firstIn(log.firstOffset(), window.fromMs(), window.toMs(), hit));
   }
 
   @Override
@@ -122,14 +119,12 @@ final class SegmentSearch implements RangeSearch {
   }
 
   private Optional<RecordStamp> lastIn(int at, TimeWindow window) {
-    SegmentTimeline timeline = timelines.ordered(at);
+    SegmentTimeline timeline = timelines.complete(at);
     if (timeline == null) {
       return fallback(at).lastIn(window);
     }
     return found(
-        timeline.lastAtOrBefore(window.toMs() - 1, hit, next)
-            && hit.offset() >= log.firstOffset()
-            && window.contains(hit.timestampMs()));
+        timeline.lastIn(window.fromMs(), window.toMs(), hit) && hit.offset() >= log.firstOffset());
   }
 
   @Override
@@ -150,11 +145,11 @@ final class SegmentSearch implements RangeSearch {
       if (covered && visitSummary(timelines.timestamps(at), counter)) {
         continue;
       }
-      SegmentTimeline timeline = timelines.ordered(at);
+      SegmentTimeline timeline = timelines.complete(at);
       if (timeline == null) {
         fallback(at).visit(new OffsetRange(startOffset, endOffset), counter);
       } else {
-        counter.visitOrdered(timeline, startOffset, endOffset);
+        counter.visitTimeline(timeline, startOffset, endOffset);
       }
     }
   }

@@ -5,13 +5,14 @@ import io.whence.model.RecordStamp;
 import io.whence.model.UnreadRecords;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
+import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.TimelineHit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums up the visible records from an offset to the log end. Of the blocks whose figures would do,
- * only the one with the first record is read. Thread safety: single-writer; one a question.
+ * Summarizes the visible records from an offset to the log end. Of the blocks whose summaries
+ * suffice, it reads only the one with the first record. Thread safety: one thread at a time.
  */
 final class UnreadCounter implements RangeCounter {
   private long recordCount;
@@ -38,15 +39,16 @@ final class UnreadCounter implements RangeCounter {
   }
 
   @Override
-  public void visitOrdered(SegmentTimeline timeline, long startOffset, long endOffset) {
-    long records = timeline.countBelow(endOffset) - timeline.countBelow(startOffset);
-    if (records > 0 && first == null) {
+  public void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset) {
+    RecordTally tally = new RecordTally();
+    timeline.tally(startOffset, endOffset, tally);
+    if (tally.recordCount() > 0 && first == null) {
       TimelineHit hit = new TimelineHit();
       timeline.firstFrom(startOffset, hit);
       first = SegmentSearch.stamp(hit);
     }
-    // The range extends to the log end, so it includes the timeline's last record.
-    visitSummary(records, records, 0, timeline.maxMs());
+    // The range extends to the log end, so the tally's largest timestamp is exact.
+    visitSummary(tally.recordCount(), tally.timedCount(), tally.minMs(), tally.maxMs());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.whence.resolve;
 import io.whence.model.TimeWindow;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
+import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
 
 /** Counts records, and those outside a window. Thread safety: one thread at a time. */
@@ -41,13 +42,12 @@ final class WindowCounter implements RangeCounter {
   }
 
   @Override
-  public void visitOrdered(SegmentTimeline timeline, long startOffset, long endOffset) {
-    long start = timeline.countBelow(startOffset);
-    long end = timeline.countBelow(endOffset);
-    long inside =
-        Math.min(end, timeline.countBefore(window.toMs()))
-            - Math.max(start, timeline.countBefore(window.fromMs()));
-    add(end - start, end - start - Math.max(0, inside));
+  public void visitTimeline(SegmentTimeline timeline, long startOffset, long endOffset) {
+    long[] inside = new long[1];
+    long widthMs = Math.max(1, window.toMs() - window.fromMs());
+    RecordTally tally = new RecordTally(window.fromMs(), window.toMs(), widthMs, inside);
+    timeline.tally(startOffset, endOffset, tally);
+    add(tally.recordCount(), tally.recordCount() - inside[0]);
   }
 
   @Override

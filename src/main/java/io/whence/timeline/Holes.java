@@ -34,6 +34,12 @@ final class Holes {
     return row < rows.rowCount() && start(row) <= offset ? end(row) : offset;
   }
 
+  /** Returns the start of the first hole after a used offset, or the largest long for none. */
+  long nextStart(long offset) {
+    int row = rows.firstAtOrAfter(offset + 1);
+    return row < rows.rowCount() ? start(row) : Long.MAX_VALUE;
+  }
+
   private long start(int row) {
     return end(row) - (totalBefore(row + 1) - totalBefore(row));
   }

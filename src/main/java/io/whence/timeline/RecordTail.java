@@ -1,6 +1,5 @@
 package io.whence.timeline;
 
-import io.whence.timeline.Timeline.Columns;
 import io.whence.timeline.Timeline.Figures;
 import java.util.Arrays;
 
@@ -13,17 +12,19 @@ import java.util.Arrays;
  * @param count how many of the arrays are records
  * @param marks of these records, and perhaps of earlier ones
  * @param ordered whether all have timestamps and these never decrease
+ * @param minMs a lower bound of their timestamps
  */
 @SuppressWarnings("ArrayRecordComponent")
 record RecordTail(
-    long[] offsets, long[] timestampMs, int count, RecordMarks marks, boolean ordered) {
+    long[] offsets, long[] timestampMs, int count, RecordMarks marks, boolean ordered, long minMs)
+    implements OrderedRecords {
   static final RecordTail EMPTY =
-      new RecordTail(new long[0], new long[0], 0, RecordMarks.NONE, true);
+      new RecordTail(new long[0], new long[0], 0, RecordMarks.NONE, true, Long.MAX_VALUE);
 
   /** Returns the first record at or after a time; the count if there is none. */
   int firstAtOrAfter(long ms) {
     if (ordered) {
-      return countBelow(timestampMs, ms);
+      return rank(timestampMs, ms);
     }
     int record = 0;
     while (record < count && timestampMs[record] < ms) {
@@ -32,18 +33,13 @@ record RecordTail(
     return record;
   }
 
-  /** Returns a time that no record precedes. */
-  long lowerBoundMs() {
-    if (count == 0) {
-      return Long.MAX_VALUE;
-    }
-    return ordered ? timestampMs[0] : Long.MIN_VALUE;
-  }
-
   /** Returns the last record at or before a time; -1 if there is none. */
   int lastAtOrBefore(long ms) {
+    if (ms < minMs) {
+      return -1;
+    }
     if (ordered && ms < Long.MAX_VALUE) {
-      return countBelow(timestampMs, ms + 1) - 1;
+      return rank(timestampMs, ms + 1) - 1;
     }
     int record = count - 1;
     while (record >= 0 && (timestampMs[record] > ms || timestampMs[record] < 0)) {
@@ -55,7 +51,7 @@ record RecordTail(
   /** Returns the first of the records with the largest timestamp; -1 if none has one. */
   int firstOfLargest() {
     if (ordered && count > 0) {
-      return countBelow(timestampMs, timestampMs[count - 1]);
+      return rank(timestampMs, timestampMs[count - 1]);
     }
     long maxMs = -1;
     int largest = -1;
@@ -70,10 +66,63 @@ record RecordTail(
 
   /** Returns the first record at or above an offset; the count if there is none. */
   int firstFrom(long offset) {
-    return countBelow(offsets, offset);
+    return rank(offsets, offset);
   }
 
-  private int countBelow(long[] sorted, long value) {
+  /** Returns the first record from an offset in an inclusive time range; the count for none. */
+  int firstIn(long startOffset, long fromMs, long lastMs) {
+    if (lastMs < minMs) {
+      return count;
+    }
+    int record = Math.max(firstFrom(startOffset), firstAtOrAfter(fromMs));
+    while (record < count && (timestampMs[record] < fromMs || timestampMs[record] > lastMs)) {
+      record++;
+    }
+    return record;
+  }
+
+  /** Returns the last record in an inclusive time range; -1 if there is none. */
+  int lastIn(long fromMs, long lastMs) {
+    int record = lastAtOrBefore(lastMs);
+    while (record >= 0 && (timestampMs[record] < fromMs || timestampMs[record] > lastMs)) {
+      record--;
+    }
+    return record;
+  }
+
+  void tally(long startOffset, long endOffset, RecordTally tally) {
+    if (ordered) {
+      tally.addOrdered(this, startOffset, endOffset);
+      return;
+    }
+    int end = firstFrom(endOffset);
+    for (int record = firstFrom(startOffset); record < end; record++) {
+      tally.add(timestampMs[record], 1);
+    }
+  }
+
+  @Override
+  public long countBefore(long ms) {
+    return firstAtOrAfter(ms);
+  }
+
+  @Override
+  public long countBelow(long offset) {
+    return firstFrom(offset);
+  }
+
+  @Override
+  public long firstMsFrom(long offset) {
+    return timestampMs[firstFrom(offset)];
+  }
+
+  @Override
+  public long maxMs() {
+    return timestampMs[count - 1];
+  }
+
+  /** Counts the elements below a value. */
+  private int rank(long[] sorted, long value) {
     if (count == 0 || sorted[0] >= value) {
       return 0;
     }
@@ -91,25 +140,31 @@ record RecordTail(
   }
 
   RecordTail startingAt(long offset) {
-    int gone = firstFrom(offset);
-    return gone == 0
+    int deleted = firstFrom(offset);
+    return deleted == 0
         ? this
         : new RecordTail(
-            Arrays.copyOfRange(offsets, gone, count),
-            Arrays.copyOfRange(timestampMs, gone, count),
-            count - gone,
+            Arrays.copyOfRange(offsets, deleted, count),
+            Arrays.copyOfRange(timestampMs, deleted, count),
+            count - deleted,
             marks,
-            isOrderedFrom(gone));
+            isOrderedFrom(deleted),
+            minMs);
   }
 
-  Timeline pack() {
+  Part pack() {
     if (count == 0) {
       return Timeline.EMPTY;
     }
     Figures figures = new Figures(offsets[0], timestampMs[0], offsets[count - 1], ordered);
-    return ordered
-        ? runs().toTimeline(figures, marks)
-        : new Timeline(figures, ascending(), descending(), null, marks);
+    if (ordered) {
+      return runs().toTimeline(figures, marks);
+    }
+    FramesWriter frames = new FramesWriter(count);
+    for (int record = 0; record < count; record++) {
+      frames.add(timestampMs[record], offsets[record], 1);
+    }
+    return frames.toFrames(figures, marks);
   }
 
   private boolean isOrderedFrom(int first) {
@@ -129,46 +184,5 @@ record RecordTail(
       runs.add(timestampMs[record], offsets[record], offsets[record]);
     }
     return runs;
-  }
-
-  private Steps ascending() {
-    StepsWriter steps = new StepsWriter(Columns.ASCENDING);
-    long maxMs = -1;
-    for (int record = 0; record < count; record++) {
-      if (timestampMs[record] > maxMs) {
-        maxMs = timestampMs[record];
-        steps.add(maxMs, offsets[record]);
-      }
-    }
-    return steps.toSteps();
-  }
-
-  private Steps descending() {
-    int[] rows = new int[count];
-    int rowCount = 0;
-    for (int record = count - 1; record >= 0; record--) {
-      long ms = timestampMs[record];
-      if (ms >= 0 && (rowCount == 0 || ms < timestampMs[rows[rowCount - 1]])) {
-        rows[rowCount++] = record;
-      }
-    }
-    StepsWriter steps = new StepsWriter(Columns.DESCENDING);
-    while (rowCount > 0) {
-      addDescending(steps, rows[--rowCount]);
-    }
-    return steps.toSteps();
-  }
-
-  private void addDescending(StepsWriter steps, int record) {
-    long ms = timestampMs[record];
-    if (record + 1 == count) {
-      steps.add(ms, offsets[record], 0, 0);
-    } else {
-      steps.add(
-          ms,
-          offsets[record],
-          offsets[record + 1] - offsets[record] - 1,
-          timestampMs[record + 1] - ms);
-    }
   }
 }

@@ -1,16 +1,19 @@
 package io.whence.timeline;
 
 import io.whence.model.TimestampType;
+import io.whence.timeline.Timeline.Figures;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exact time index of the data records of one segment, in memory: answers from it equal those
- * of a scan of the records, and take no lock, no file and no garbage. Consists of packed parts and,
- * for a segment that grows, a tail of records; a segment that doesn't has one part. Thread safety:
+ * The exact in-memory time index of a segment's data records. Its results equal those of a scan,
+ * and a search takes no lock, reads no file and allocates nothing. An active segment has several
+ * packed parts and a tail of unpacked records; a sealed one has a single part. Thread safety:
  * immutable.
  */
 public final class SegmentTimeline {
@@ -19,49 +22,63 @@ public final class SegmentTimeline {
 
   private static final int OVERHEAD_BYTES = 80;
 
-  private final Timeline[] parts;
+  /** Decoding this many frames takes about as long as a few lookups. */
+  private static final int CHEAP_FRAMES = 32;
+
+  private static final int FIRST_OFFSET = 0;
+  private static final int LAST_OFFSET = 1;
+  private static final int RECORDS = 2;
+  private static final int TIMED = 3;
+  private static final int EXTENT_FIELDS = 4;
+
+  private final Part[] parts;
   private final RecordTail tail;
 
-  /** Beside the parts, so that a search looks into none in vain. */
+  // The remaining fields repeat values of the parts and the tail, to save a search cache misses.
   private final long[] minMs;
-
   private final long[] maxMs;
 
-  /** Each part's ascending staircase. With the next two fields, a search skips the part itself. */
-  private final Steps[] ascending;
+  /** Each part's ascending staircase; null if lookups search its frames. */
+  private final @Nullable Steps[] ascending;
 
   /** The marks of all packed records; the type is null if they differ. */
   private final @Nullable TimestampType commonType;
 
   private final int commonEpoch;
 
-  /** The number of records before each part and before the tail; empty if that is unknown. */
-  private final long[] countsBefore;
+  /** Each part's offsets and record counts; null unless all parts are complete. */
+  private final long @Nullable [] extents;
 
+  /** Whether each part is ordered within itself. */
   private final boolean ordered;
 
-  /** No record of the tail is earlier, so that most searches need not touch it. */
+  private final int frameCount;
   private final long tailFromMs;
 
-  SegmentTimeline(List<Timeline> parts, RecordTail tail) {
-    this.parts = parts.stream().filter(part -> !part.isEmpty()).toArray(Timeline[]::new);
+  SegmentTimeline(List<Part> parts, RecordTail tail) {
+    this.parts = parts.stream().filter(part -> !part.isEmpty()).toArray(Part[]::new);
     this.tail = tail;
     this.minMs = new long[this.parts.length];
     this.maxMs = new long[this.parts.length];
+    this.ascending = new Steps[this.parts.length];
+    int frames = 0;
     for (int i = 0; i < this.parts.length; i++) {
       minMs[i] = this.parts[i].minMs();
       maxMs[i] = this.parts[i].maxMs();
+      Timeline staircases = this.parts[i].staircases();
+      ascending[i] = staircases == null ? null : staircases.ascending();
+      frames += this.parts[i] instanceof RecordFrames framed ? framed.frameCount() : 0;
     }
-    this.ascending = Arrays.stream(this.parts).map(Timeline::ascending).toArray(Steps[]::new);
     RecordMarks first = this.parts.length == 0 ? RecordMarks.NONE : this.parts[0].marks();
     boolean uniform =
         this.parts.length > 0
             && Arrays.stream(this.parts).allMatch(part -> part.marks().isUniformWith(first));
     this.commonType = uniform ? first.timestampType(0) : null;
     this.commonEpoch = uniform ? first.leaderEpoch(0) : -1;
-    this.countsBefore = countParts();
-    this.ordered = tailContinuesOrder();
-    this.tailFromMs = tail.lowerBoundMs();
+    this.extents = extentsOf(this.parts);
+    this.ordered = Arrays.stream(this.parts).allMatch(part -> part.figures().ordered());
+    this.frameCount = frames;
+    this.tailFromMs = tail.minMs();
   }
 
   private SegmentTimeline(SegmentTimeline grown, RecordTail tail) {
@@ -72,35 +89,35 @@ public final class SegmentTimeline {
     this.ascending = grown.ascending;
     this.commonType = grown.commonType;
     this.commonEpoch = grown.commonEpoch;
-    this.countsBefore = grown.countsBefore;
-    this.ordered = tailContinuesOrder();
-    this.tailFromMs = tail.lowerBoundMs();
+    this.extents = grown.extents;
+    this.ordered = grown.ordered;
+    this.frameCount = grown.frameCount;
+    this.tailFromMs = tail.minMs();
   }
 
-  private long[] countParts() {
-    long[] counts = new long[parts.length + 1];
+  private static long @Nullable [] extentsOf(Part[] parts) {
+    long[] extents = new long[parts.length * EXTENT_FIELDS];
     for (int i = 0; i < parts.length; i++) {
-      if (parts[i].holes() == null || (i > 0 && minMs[i] < maxMs[i - 1])) {
-        return Steps.NO_SUMS;
+      if (!parts[i].isComplete()) {
+        return null;
       }
-      counts[i + 1] = counts[i] + parts[i].countBelow(parts[i].figures().lastOffset() + 1);
+      extents[i * EXTENT_FIELDS + FIRST_OFFSET] = parts[i].figures().firstOffset();
+      extents[i * EXTENT_FIELDS + LAST_OFFSET] = parts[i].figures().lastOffset();
+      extents[i * EXTENT_FIELDS + RECORDS] = parts[i].recordCount();
+      extents[i * EXTENT_FIELDS + TIMED] = parts[i].timedCount();
     }
-    return counts;
+    return extents;
   }
 
-  private boolean tailContinuesOrder() {
-    return countsBefore.length > 0
-        && tail.ordered()
-        && (parts.length == 0
-            || tail.count() == 0
-            || tail.timestampMs()[0] >= maxMs[parts.length - 1]);
+  private long extent(int part, int field) {
+    return Objects.requireNonNull(extents, "incomplete timeline")[part * EXTENT_FIELDS + field];
   }
 
   SegmentTimeline withTail(RecordTail newTail) {
     return new SegmentTimeline(this, newTail);
   }
 
-  List<Timeline> parts() {
+  List<Part> parts() {
     return List.of(parts);
   }
 
@@ -113,51 +130,95 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Returns whether the timestamps never decrease and this timeline describes every record. Only
-   * then may {@link #countBefore}, {@link #countBelow} and {@link #firstFrom} be called.
+   * Returns whether this timeline describes every record. Only then may {@link #tally}, {@link
+   * #firstFrom}, {@link #firstIn} and {@link #lastIn} be called. A timeline is incomplete after
+   * {@link #forLookups}, or if it comes from the file of an earlier release.
    */
-  public boolean isOrdered() {
-    return ordered;
+  public boolean isComplete() {
+    return extents != null;
   }
 
-  /** Counts the records before a time. */
-  public long countBefore(long timestampMs) {
+  /** Adds the records in {@code [startOffset, endOffset)} to a tally. */
+  public void tally(long startOffset, long endOffset, RecordTally tally) {
     for (int i = 0; i < parts.length; i++) {
-      if (maxMs[i] >= timestampMs) {
-        return countsBefore[i] + parts[i].countBefore(timestampMs);
+      long first = extent(i, FIRST_OFFSET);
+      long last = extent(i, LAST_OFFSET);
+      if (first >= endOffset) {
+        return;
+      }
+      boolean summarized =
+          first >= startOffset
+              && last < endOffset
+              && tally.addSummary(extent(i, RECORDS), extent(i, TIMED), minMs[i], maxMs[i]);
+      if (!summarized && last >= startOffset) {
+        parts[i].tally(startOffset, endOffset, tally);
       }
     }
-    return countsBefore[parts.length] + tail.firstAtOrAfter(timestampMs);
-  }
-
-  /** Counts the records below an offset. */
-  public long countBelow(long offset) {
-    int i = partOf(offset);
-    return countsBefore[i]
-        + (i < parts.length ? parts[i].countBelow(offset) : tail.firstFrom(offset));
+    tail.tally(startOffset, endOffset, tally);
   }
 
   /** Finds the first record at or above an offset. */
   public boolean firstFrom(long offset, TimelineHit hit) {
-    int i = partOf(offset);
-    return i < parts.length
-        ? parts[i].firstFrom(offset, hit)
-        : setTail(tail.firstFrom(offset), hit);
+    for (int i = 0; i < parts.length; i++) {
+      if (extent(i, LAST_OFFSET) >= offset) {
+        return parts[i].firstFrom(offset, hit);
+      }
+    }
+    return setTail(tail.firstFrom(offset), hit);
   }
 
-  /** Returns the first part with a record at or above an offset, or else the number of parts. */
-  private int partOf(long offset) {
-    // Each record uses an offset, so the counts rule out later parts without touching them. The
-    // second loop only moves if offsets are unused.
-    long span = parts.length == 0 ? 0 : offset - parts[0].figures().firstOffset();
-    int i = 0;
-    while (i < parts.length && countsBefore[i + 1] <= span) {
-      i++;
+  /** Finds the first record from an offset in a non-negative time range {@code [fromMs, toMs)}. */
+  public boolean firstIn(long startOffset, long fromMs, long toMs, TimelineHit hit) {
+    for (int i = 0; i < parts.length; i++) {
+      if (overlaps(i, fromMs, toMs)
+          && extent(i, LAST_OFFSET) >= startOffset
+          && parts[i].firstIn(startOffset, fromMs, toMs - 1, hit)) {
+        return true;
+      }
     }
-    while (i > 0 && parts[i - 1].figures().lastOffset() >= offset) {
-      i--;
+    return setTail(tail.firstIn(startOffset, fromMs, toMs - 1), hit);
+  }
+
+  /** Finds the last record in a non-negative time range {@code [fromMs, toMs)}. */
+  public boolean lastIn(long fromMs, long toMs, TimelineHit hit) {
+    int record = toMs > tailFromMs ? tail.lastIn(fromMs, toMs - 1) : -1;
+    if (record >= 0) {
+      return setTail(record, hit);
     }
-    return i;
+    for (int i = parts.length - 1; i >= 0; i--) {
+      if (overlaps(i, fromMs, toMs) && parts[i].lastIn(fromMs, toMs - 1, hit)) {
+        return true;
+      }
+    }
+    return hit.clear();
+  }
+
+  private boolean overlaps(int part, long fromMs, long toMs) {
+    return maxMs[part] >= fromMs && minMs[part] < toMs;
+  }
+
+  /**
+   * Returns whether a non-negative window can be resolved by decoding a few frames. If timestamps
+   * are shuffled widely, it can take every frame, which is too slow for an event loop.
+   */
+  public boolean isCheapWindow(long fromMs, long toMs) {
+    int remaining = CHEAP_FRAMES + 1;
+    for (int i = 0; i < parts.length && frameCount > CHEAP_FRAMES; i++) {
+      if (overlaps(i, fromMs, toMs) && parts[i] instanceof RecordFrames frames) {
+        remaining -= frames.countFramesSpanning(fromMs, remaining);
+        remaining -= frames.countFramesSpanning(toMs, remaining);
+      }
+    }
+    return isComplete() && remaining > 0;
+  }
+
+  /** Returns the smallest timeline that serves the same timestamp lookups. */
+  public SegmentTimeline forLookups() {
+    if (lookupSizeInBytes() == sizeInBytes()) {
+      return this;
+    }
+    return withParts(
+        part -> part.lookupSizeInBytes() < part.sizeInBytes() ? part.toStaircases() : part);
   }
 
   /**
@@ -165,15 +226,15 @@ public final class SegmentTimeline {
    * offsets. The result counts too many records exactly if that is false.
    */
   public SegmentTimeline assumingNoHoles() {
-    return new SegmentTimeline(
-        parts().stream()
-            .map(
-                part ->
-                    part.figures().ordered() && part.holes() == null
-                        ? part.withHoles(Holes.NONE)
-                        : part)
-            .toList(),
-        tail);
+    return withParts(
+        part ->
+            part.figures().ordered() && !part.isComplete()
+                ? part.toStaircases().withHoles(Holes.NONE)
+                : part);
+  }
+
+  private SegmentTimeline withParts(UnaryOperator<Part> change) {
+    return new SegmentTimeline(parts().stream().map(change).toList(), tail);
   }
 
   /** Returns the part that holds the first record at or after a time, or -1 if no part does. */
@@ -196,30 +257,38 @@ public final class SegmentTimeline {
     return i;
   }
 
-  Steps ascending(int part) {
+  /** Returns null if lookups in the part search its {@link #frames}. */
+  @Nullable Steps ascending(int part) {
     return ascending[part];
   }
 
-  Steps descending(int part) {
-    return ordered ? ascending[part] : parts[part].descending();
+  @Nullable Steps descending(int part) {
+    return ordered || ascending[part] == null ? ascending[part] : staircases(part).descending();
+  }
+
+  RecordFrames frames(int part) {
+    return (RecordFrames) parts[part];
+  }
+
+  private Timeline staircases(int part) {
+    return Objects.requireNonNull(parts[part].staircases());
   }
 
   /** Reads a row of a part's ascending staircase. */
-  boolean readAscending(int part, int row, TimelineHit hit) {
-    ascending[part].read(row, hit);
+  boolean readAscending(int part, Steps steps, int row, TimelineHit hit) {
+    steps.read(row, hit);
     return setMarks(part, hit);
   }
 
-  boolean readDescending(int part, int row, TimelineHit hit) {
-    Steps steps = descending(part);
+  boolean readDescending(int part, Steps steps, int row, TimelineHit hit) {
     boolean isInnerRun = ordered && row + 1 < steps.rowCount();
     hit.set(
-        isInnerRun ? Timeline.lastOffsetOfRun(steps, row) : parts[part].descendingOffset(row),
+        isInnerRun ? Timeline.lastOffsetOfRun(steps, row) : staircases(part).descendingOffset(row),
         steps.value(row, Steps.TIMESTAMP));
     return setMarks(part, hit);
   }
 
-  private boolean setMarks(int part, TimelineHit hit) {
+  boolean setMarks(int part, TimelineHit hit) {
     return commonType == null
         ? hit.setMarks(parts[part].marks())
         : hit.setMarks(commonType, commonEpoch);
@@ -228,9 +297,17 @@ public final class SegmentTimeline {
   /** Finds the first record at or after a time of 0 or above. */
   public boolean firstAtOrAfter(long timestampMs, TimelineHit hit) {
     int part = firstPartReaching(timestampMs);
-    return part < 0
-        ? firstInTail(timestampMs, hit)
-        : readAscending(part, ascending[part].firstAtOrAfter(timestampMs), hit);
+    return part < 0 ? firstInTail(timestampMs, hit) : firstInPart(part, timestampMs, hit);
+  }
+
+  private boolean firstInPart(int part, long timestampMs, TimelineHit hit) {
+    Steps steps = ascending[part];
+    if (steps != null) {
+      return readAscending(part, steps, steps.firstAtOrAfter(timestampMs), hit);
+    }
+    RecordFrames frames = frames(part);
+    frames.readFirstAtOrAfter(frames.firstFrame(0, timestampMs, Long.MAX_VALUE), timestampMs, hit);
+    return setMarks(part, hit);
   }
 
   boolean firstInTail(long timestampMs, TimelineHit hit) {
@@ -255,23 +332,35 @@ public final class SegmentTimeline {
       return setTail(record, hit);
     }
     for (int i = parts.length - 1; i >= 0; i--) {
-      if (minMs[i] <= timestampMs && parts[i].descendingCount() > 0) {
-        return setDescending(i, parts[i].lastAtOrBefore(timestampMs), hit, next);
+      if (minMs[i] <= timestampMs && maxMs[i] >= 0) {
+        lastInPart(i, timestampMs, hit, next);
+        return true;
       }
     }
     return hit.clear();
   }
 
-  private boolean setDescending(int i, int row, TimelineHit hit, TimelineHit next) {
-    Timeline part = parts[i];
-    if (part.hasNext(row)) {
-      next.set(part.nextOffset(row), part.nextMs(row), part.marks());
-    } else if (i + 1 < parts.length) {
+  private void lastInPart(int i, long timestampMs, TimelineHit hit, TimelineHit next) {
+    Timeline part = parts[i].staircases();
+    if (part == null) {
+      parts[i].lastIn(0, timestampMs, hit);
+      if (hit.offset() < parts[i].figures().lastOffset()) {
+        parts[i].firstFrom(hit.offset() + 1, next);
+        return;
+      }
+    } else {
+      int row = part.lastAtOrBefore(timestampMs);
+      readDescending(i, part.descending(), row, hit);
+      if (part.hasNext(row)) {
+        next.set(part.nextOffset(row), part.nextMs(row), part.marks());
+        return;
+      }
+    }
+    if (i + 1 < parts.length) {
       setFirst(parts[i + 1], next);
     } else {
       setTail(0, next);
     }
-    return readDescending(i, row, hit);
   }
 
   /** Finds the first record, with a timestamp or without. */
@@ -291,11 +380,11 @@ public final class SegmentTimeline {
       }
     }
     return best >= 0
-        ? readAscending(best, parts[best].ascendingCount() - 1, hit)
+        ? firstInPart(best, largestMs, hit)
         : record >= 0 ? setTail(record, hit) : hit.clear();
   }
 
-  private static boolean setFirst(Timeline part, TimelineHit hit) {
+  private static boolean setFirst(Part part, TimelineHit hit) {
     return hit.set(part.figures().firstOffset(), part.figures().firstMs(), part.marks());
   }
 
@@ -321,7 +410,7 @@ public final class SegmentTimeline {
       return this;
     }
     SegmentTimelineBuilder all = new SegmentTimelineBuilder(this);
-    return new SegmentTimeline(List.of(Timeline.merge(all.packedParts())), RecordTail.EMPTY);
+    return new SegmentTimeline(List.of(TimelineMerger.merge(all.packedParts())), RecordTail.EMPTY);
   }
 
   /**
@@ -332,14 +421,11 @@ public final class SegmentTimeline {
    * @return the end of what has to be read, exclusive; not below the start
    */
   public long knownFrom(long startOffset) {
-    for (Timeline part : parts) {
+    for (Part part : parts) {
       if (part.figures().lastOffset() >= startOffset) {
-        int row = part.firstAscendingFrom(startOffset);
         return part.figures().firstOffset() >= startOffset
             ? startOffset
-            : row < part.ascendingCount()
-                ? part.ascendingOffset(row)
-                : part.figures().lastOffset() + 1;
+            : part.knownFrom(startOffset);
       }
     }
     return startOffset;
@@ -353,9 +439,9 @@ public final class SegmentTimeline {
    * @param head the records between
    */
   public SegmentTimeline startingAt(long startOffset, long knownFrom, SegmentTimeline head) {
-    List<Timeline> rest = new ArrayList<>();
-    List<Timeline> first = new ArrayList<>(new SegmentTimelineBuilder(head).packedParts());
-    for (Timeline part : parts) {
+    List<Part> rest = new ArrayList<>();
+    List<Part> first = new ArrayList<>(new SegmentTimelineBuilder(head).packedParts());
+    for (Part part : parts) {
       if (part.figures().firstOffset() >= knownFrom) {
         rest.add(part);
       } else if (part.figures().lastOffset() >= knownFrom) {
@@ -363,23 +449,36 @@ public final class SegmentTimeline {
       }
     }
     // One part comes from the one that was cut: however often that happens, there are no more.
-    rest.add(0, Timeline.merge(first));
+    rest.add(0, TimelineMerger.merge(first));
     return new SegmentTimeline(rest, tail.startingAt(startOffset));
   }
 
   public long sizeInBytes() {
     long bytes = OVERHEAD_BYTES + tail.offsets().length * 2L * Long.BYTES;
-    for (Timeline part : parts) {
+    for (Part part : parts) {
       bytes += part.sizeInBytes();
     }
     return bytes;
   }
 
+  /** Returns the size of {@link #forLookups}. The first call may read every frame. */
+  public long lookupSizeInBytes() {
+    long bytes = sizeInBytes();
+    for (Part part : parts) {
+      bytes -= part.sizeInBytes() - part.lookupSizeInBytes();
+    }
+    return bytes;
+  }
+
+  private static @Nullable Holes holesOf(Part part) {
+    return part instanceof Timeline runs ? runs.holes() : null;
+  }
+
   /** Returns how many bytes {@link #writeTo} writes. */
   public long writtenBytes() {
     long bytes = Integer.BYTES;
-    for (Timeline part : writtenParts()) {
-      Holes holes = part.holes();
+    for (Part part : writtenParts()) {
+      Holes holes = holesOf(part);
       bytes += part.writtenBytes() + (holes == null ? 0 : Integer.BYTES + holes.writtenBytes());
     }
     return bytes;
@@ -387,21 +486,21 @@ public final class SegmentTimeline {
 
   /**
    * Writes the number of parts and the parts. The int32 index and the holes of each part that knows
-   * them follow; earlier releases neither write nor read those.
+   * them follow; the first release did not write those.
    */
   public void writeTo(ByteBuffer out) {
-    List<Timeline> all = writtenParts();
+    List<Part> all = writtenParts();
     out.putInt(all.size());
     all.forEach(part -> part.writeTo(out));
     for (int i = 0; i < all.size(); i++) {
-      Holes holes = all.get(i).holes();
+      Holes holes = holesOf(all.get(i));
       if (holes != null) {
         holes.writeTo(out.putInt(i));
       }
     }
   }
 
-  private List<Timeline> writtenParts() {
+  private List<Part> writtenParts() {
     return new SegmentTimelineBuilder(this).packedParts();
   }
 
@@ -415,13 +514,17 @@ public final class SegmentTimeline {
     if (count < 0 || count > in.remaining()) {
       throw new IllegalArgumentException("part count " + count);
     }
-    Timeline[] read = new Timeline[count];
+    Part[] read = new Part[count];
     for (int i = 0; i < count; i++) {
-      read[i] = Timeline.readFrom(in);
+      boolean framed = in.get(in.position() + Figures.BYTES - 1) == RecordFrames.KIND;
+      read[i] = framed ? RecordFrames.readFrom(in) : Timeline.readFrom(in);
     }
     while (in.hasRemaining()) {
       int i = in.getInt();
-      read[i] = read[i].withHoles(Holes.readFrom(in));
+      if (!read[i].figures().ordered()) {
+        throw new IllegalArgumentException("holes in disordered part " + i);
+      }
+      read[i] = read[i].toStaircases().withHoles(Holes.readFrom(in));
     }
     return new SegmentTimeline(List.of(read), RecordTail.EMPTY);
   }

@@ -20,7 +20,7 @@ public final class SegmentTimelineBuilder {
   /** How many parts of one level become one of the next. */
   private static final int PARTS_OF_LEVEL = 8;
 
-  private final List<Timeline> parts = new ArrayList<>();
+  private final List<Part> parts = new ArrayList<>();
   private final List<Integer> levels = new ArrayList<>();
 
   /** They grow from nothing: most logs of many are idle and empty. */
@@ -29,6 +29,7 @@ public final class SegmentTimelineBuilder {
   private long[] timestampMs = new long[0];
   private int count;
   private boolean tailOrdered = true;
+  private long tailMinMs = Long.MAX_VALUE;
   private RecordMarks marks = RecordMarks.NONE;
   private SegmentTimeline packed = SegmentTimeline.EMPTY;
   private boolean packedIsOld;
@@ -37,7 +38,7 @@ public final class SegmentTimelineBuilder {
 
   /** Goes on behind the records of a timeline. */
   public SegmentTimelineBuilder(SegmentTimeline timeline) {
-    for (Timeline part : timeline.parts()) {
+    for (Part part : timeline.parts()) {
       parts.add(part);
       levels.add(levelOf(part));
     }
@@ -68,13 +69,14 @@ public final class SegmentTimelineBuilder {
       timestampMs = Arrays.copyOf(timestampMs, capacity);
     }
     tailOrdered = count == 0 ? recordMs >= 0 : tailOrdered && recordMs >= timestampMs[count - 1];
+    tailMinMs = recordMs < 0 ? tailMinMs : Math.min(tailMinMs, recordMs);
     offsets[count] = offset;
     timestampMs[count] = recordMs;
     count++;
   }
 
   private RecordTail tail() {
-    return new RecordTail(offsets, timestampMs, count, marks, tailOrdered);
+    return new RecordTail(offsets, timestampMs, count, marks, tailOrdered, tailMinMs);
   }
 
   private void packTail() {
@@ -82,20 +84,21 @@ public final class SegmentTimelineBuilder {
     offsets = new long[TAIL_RECORDS];
     timestampMs = new long[TAIL_RECORDS];
     count = 0;
+    tailMinMs = Long.MAX_VALUE;
     marks = marks.last();
   }
 
   /** Parts of which nobody knows how often they were merged have a level by their size. */
-  private static int levelOf(Timeline part) {
+  private static int levelOf(Part part) {
     int level = 0;
-    long rows = Math.max(part.ascendingCount(), part.descendingCount());
+    long rows = part.rowCount();
     for (long full = TAIL_RECORDS; full < rows; full *= PARTS_OF_LEVEL) {
       level++;
     }
     return level;
   }
 
-  private void addPart(Timeline part, int level) {
+  private void addPart(Part part, int level) {
     parts.add(part);
     levels.add(level);
     packedIsOld = true;
@@ -104,8 +107,8 @@ public final class SegmentTimelineBuilder {
       from--;
     }
     if (parts.size() - from >= PARTS_OF_LEVEL) {
-      List<Timeline> lowest = parts.subList(from, parts.size());
-      Timeline merged = Timeline.merge(List.copyOf(lowest));
+      List<Part> lowest = parts.subList(from, parts.size());
+      Part merged = TimelineMerger.merge(List.copyOf(lowest));
       lowest.clear();
       levels.subList(from, levels.size()).clear();
       addPart(merged, level + 1);
@@ -113,8 +116,8 @@ public final class SegmentTimelineBuilder {
   }
 
   /** Returns all parts, what is in the tail packed as well. */
-  List<Timeline> packedParts() {
-    List<Timeline> all = new ArrayList<>(parts);
+  List<Part> packedParts() {
+    List<Part> all = new ArrayList<>(parts);
     if (count > 0) {
       all.add(tail().pack());
     }

@@ -335,6 +335,10 @@ final class Steps {
   }
 
   private long bits(long firstBit, int width) {
+    return bits(words, firstBit, width);
+  }
+
+  static long bits(long[] words, long firstBit, int width) {
     if (width == 0) {
       return 0;
     }
@@ -366,12 +370,17 @@ final class Steps {
   static Steps readFrom(ByteBuffer in) {
     int rowCount = in.getInt();
     int columnCount = in.getInt();
+    return new Steps(rowCount, columnCount, readWords(in));
+  }
+
+  /** Reads an int32 count and returns a view of that many words. */
+  static LongBuffer readWords(ByteBuffer in) {
     int wordCount = in.getInt();
     if (wordCount < 0 || (long) wordCount * Long.BYTES > in.remaining()) {
       throw new IllegalArgumentException("word count " + wordCount);
     }
     LongBuffer words = in.asLongBuffer().limit(wordCount);
     in.position(in.position() + wordCount * Long.BYTES);
-    return new Steps(rowCount, columnCount, words);
+    return words;
   }
 }

@@ -60,8 +60,8 @@ final class StepsWriter {
     long[] begins = new long[columnCount];
     for (int column = 0; column < columnCount; column++) {
       int slope = column > Steps.OFFSET ? 0 : slopeOf(rows[column]);
-      begins[column] = subtractLine(rows[column], slope);
-      widths |= (long) widthOf(rows[column]) << (column * Byte.SIZE);
+      begins[column] = subtractLine(rows[column], pending, slope);
+      widths |= (long) widthOf(rows[column], pending) << (column * Byte.SIZE);
       slopes |= column > Steps.OFFSET ? 0 : (slope & 0xffffffffL) << (column * Integer.SIZE);
     }
     int at = wordCount;
@@ -69,7 +69,7 @@ final class StepsWriter {
     words[at] = widths;
     words[at + 1] = slopes;
     System.arraycopy(begins, 0, words, at + 2, columnCount);
-    writeDistances(widths, (long) (at + Steps.headerWords(columnCount)) * Long.SIZE);
+    writeDistances(rows, pending, widths, words, at + Steps.headerWords(columnCount));
     pending = 0;
   }
 
@@ -85,22 +85,22 @@ final class StepsWriter {
   }
 
   /** Leaves the distances above the line, and returns where it begins. */
-  private long subtractLine(long[] column, int slope) {
+  static long subtractLine(long[] column, int rowCount, int slope) {
     long lowest = Long.MAX_VALUE;
-    for (int row = 0; row < pending; row++) {
+    for (int row = 0; row < rowCount; row++) {
       column[row] -= Steps.line(slope, row);
       lowest = Math.min(lowest, column[row]);
     }
-    for (int row = 0; row < pending; row++) {
+    for (int row = 0; row < rowCount; row++) {
       column[row] -= lowest;
     }
     return lowest;
   }
 
   /** Distances are unsigned: between the smallest and the largest long lie more than a long has. */
-  private int widthOf(long[] distances) {
+  static int widthOf(long[] distances, int rowCount) {
     long all = 0;
-    for (int row = 0; row < pending; row++) {
+    for (int row = 0; row < rowCount; row++) {
       all |= distances[row];
     }
     return Long.SIZE - Long.numberOfLeadingZeros(all);
@@ -115,11 +115,12 @@ final class StepsWriter {
     wordCount = needed;
   }
 
-  private void writeDistances(long widths, long firstBit) {
-    long bit = firstBit;
-    for (int column = 0; column < columnCount; column++) {
+  /** Packs columns into zeroed words. Each byte of {@code widths} is a column's bits per row. */
+  static void writeDistances(long[][] rows, int rowCount, long widths, long[] words, int at) {
+    long bit = (long) at * Long.SIZE;
+    for (int column = 0; column < rows.length; column++) {
       int width = (int) (widths >>> (column * Byte.SIZE)) & 0xff;
-      for (int row = 0; row < pending && width > 0; row++) {
+      for (int row = 0; row < rowCount && width > 0; row++) {
         int word = (int) (bit >>> 6);
         int shift = (int) bit & (Long.SIZE - 1);
         words[word] |= rows[column][row] << shift;

@@ -1,7 +1,6 @@
 package io.whence.timeline;
 
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Holes}, the runs describe every record, so an ordered timeline can also count records and find
  * them by offset.
  */
-final class Timeline {
+final class Timeline implements Part, OrderedRecords {
   /** A timeline of no records. */
   static final Timeline EMPTY =
       new Timeline(
@@ -65,7 +64,18 @@ final class Timeline {
    * @param lastOffset the offset of the last one, inclusive; below the first where there are none
    * @param ordered whether all have timestamps and these never go back
    */
-  record Figures(long firstOffset, long firstMs, long lastOffset, boolean ordered) {}
+  record Figures(long firstOffset, long firstMs, long lastOffset, boolean ordered) {
+    /** Three int64 and an int8 kind: 0 for two staircases, 1 for runs and 2 for frames. */
+    static final int BYTES = 3 * Long.BYTES + 1;
+
+    void writeTo(ByteBuffer out, byte kind) {
+      out.putLong(firstOffset).putLong(firstMs).putLong(lastOffset).put(kind);
+    }
+
+    static Figures readFrom(ByteBuffer in) {
+      return new Figures(in.getLong(), in.getLong(), in.getLong(), in.get() == 1);
+    }
+  }
 
   /** {@code descending} is null if the records are ordered. */
   Timeline(
@@ -93,22 +103,48 @@ final class Timeline {
     return new Timeline(figures, ascending, descending, known, marks);
   }
 
-  /** Counts the records before a time that is at most {@link #maxMs}. Requires the holes. */
-  long countBefore(long timestampMs) {
-    int row = firstAtOrAfter(timestampMs);
-    return countBelow(ascendingOffset(row), row);
+  @Override
+  public boolean isComplete() {
+    return holes != null;
   }
 
-  /** Counts the records below an offset, up to one past the last record. Requires the holes. */
-  long countBelow(long offset) {
+  @Override
+  public Timeline staircases() {
+    return this;
+  }
+
+  @Override
+  public Timeline toStaircases() {
+    return this;
+  }
+
+  @Override
+  public long recordCount() {
+    return countBelow(Long.MAX_VALUE);
+  }
+
+  @Override
+  public long timedCount() {
+    return recordCount();
+  }
+
+  @Override
+  public long countBefore(long timestampMs) {
+    int row = firstAtOrAfter(timestampMs);
+    return row == ascendingCount() ? recordCount() : countBelow(ascendingOffset(row), row);
+  }
+
+  @Override
+  public long countBelow(long offset) {
     if (offset <= figures.firstOffset()) {
       return 0;
     }
+    long end = Math.min(offset, figures.lastOffset() + 1);
     if (gapsBeforeFrames.length == 0) {
-      return countBelow(offset, 0);
+      return countBelow(end, 0);
     }
-    int row = firstAscendingFrom(offset) - 1;
-    return countBelow(Math.min(offset, descendingOffset(row) + 1), row);
+    int row = firstAscendingFrom(end) - 1;
+    return countBelow(Math.min(end, descendingOffset(row) + 1), row);
   }
 
   private long countBelow(long offset, int row) {
@@ -120,21 +156,66 @@ final class Timeline {
     return offset - figures.firstOffset() - unused;
   }
 
-  /** Finds the first record from an offset that is at most the last one. Requires the holes. */
-  boolean firstFrom(long offset, TimelineHit hit) {
+  @Override
+  public boolean firstFrom(long offset, TimelineHit hit) {
     int row = firstAscendingFrom(offset);
     return (row > 0 && offset <= descendingOffset(row - 1))
         ? hit.set(Objects.requireNonNull(holes).skip(offset), ascendingMs(row - 1), marks)
         : hit.set(ascendingOffset(row), ascendingMs(row), marks);
   }
 
-  /** Returns the timeline of the records of several, each behind the one before. */
-  static Timeline merge(List<Timeline> parts) {
-    return new TimelineMerger(parts).merge();
+  @Override
+  public long firstMsFrom(long offset) {
+    int row = firstAscendingFrom(offset);
+    return ascendingMs(row > 0 && offset <= descendingOffset(row - 1) ? row - 1 : row);
   }
 
-  /** Returns the timeline of the records from an offset on, which is one of an ascending row. */
-  Timeline from(long offset) {
+  @Override
+  public boolean firstIn(long startOffset, long fromMs, long lastMs, TimelineHit hit) {
+    int row = firstAtOrAfter(fromMs);
+    if (row == ascendingCount()) {
+      return hit.clear();
+    }
+    ascending.read(row, hit);
+    boolean found = hit.offset() < startOffset ? firstFrom(startOffset, hit) : hit.setMarks(marks);
+    return (found && hit.timestampMs() <= lastMs) || hit.clear();
+  }
+
+  @Override
+  public boolean lastIn(long fromMs, long lastMs, TimelineHit hit) {
+    int row = lastAtOrBefore(lastMs);
+    return (row >= 0 && descendingMs(row) >= fromMs)
+        ? hit.set(descendingOffset(row), descendingMs(row), marks)
+        : hit.clear();
+  }
+
+  @Override
+  public void tally(long startOffset, long endOffset, RecordTally tally) {
+    tally.addOrdered(this, startOffset, endOffset);
+  }
+
+  @Override
+  public void copyTo(FramesWriter writer) {
+    Holes unused = Objects.requireNonNull(holes);
+    for (int row = 0; row < ascendingCount(); row++) {
+      long runEnd = descendingOffset(row) + 1;
+      long offset = ascendingOffset(row);
+      while (offset < runEnd) {
+        long end = Math.min(runEnd, unused.nextStart(offset));
+        writer.add(ascendingMs(row), offset, end - offset);
+        offset = unused.skip(end);
+      }
+    }
+  }
+
+  @Override
+  public long knownFrom(long startOffset) {
+    int row = firstAscendingFrom(startOffset);
+    return row < ascendingCount() ? ascendingOffset(row) : figures.lastOffset() + 1;
+  }
+
+  @Override
+  public Timeline from(long offset) {
     int row = firstAscendingFrom(offset);
     if (row == ascendingCount()) {
       return EMPTY;
@@ -168,26 +249,29 @@ final class Timeline {
     return descending == null ? ascending : descending;
   }
 
-  Figures figures() {
+  @Override
+  public Figures figures() {
     return figures;
   }
 
-  RecordMarks marks() {
+  @Override
+  public RecordMarks marks() {
     return marks;
   }
 
-  boolean isEmpty() {
-    return figures.lastOffset() < figures.firstOffset();
+  @Override
+  public int rowCount() {
+    return Math.max(ascendingCount(), descendingCount());
   }
 
-  /** Returns the largest timestamp; below all others when no record has one. */
-  long maxMs() {
+  @Override
+  public long maxMs() {
     int rows = ascending.rowCount();
     return rows == 0 ? Long.MIN_VALUE : ascending.value(rows - 1, Steps.TIMESTAMP);
   }
 
-  /** Returns the smallest timestamp; above all others when no record has one. */
-  long minMs() {
+  @Override
+  public long minMs() {
     return descendingCount() == 0 ? Long.MAX_VALUE : descendingMs(0);
   }
 
@@ -278,7 +362,13 @@ final class Timeline {
             + descending.value(descendingRow, Columns.NEXT_MS);
   }
 
-  int sizeInBytes() {
+  @Override
+  public int lookupSizeInBytes() {
+    return sizeInBytes();
+  }
+
+  @Override
+  public int sizeInBytes() {
     return OVERHEAD_BYTES
         + ascending.sizeInBytes()
         + (descending == null ? 0 : descending.sizeInBytes())
@@ -287,19 +377,18 @@ final class Timeline {
         + marks.sizeInBytes();
   }
 
-  /** Returns how many bytes {@link #writeTo} writes. */
-  int writtenBytes() {
-    return 3 * Long.BYTES
-        + 1
+  @Override
+  public int writtenBytes() {
+    return Figures.BYTES
         + ascending.writtenBytes()
         + (descending == null ? 0 : descending.writtenBytes())
         + marks.writtenBytes();
   }
 
-  /** Writes it: 3 int64 and an int8 of figures, the staircases, the marks. */
-  void writeTo(ByteBuffer out) {
-    out.putLong(figures.firstOffset()).putLong(figures.firstMs()).putLong(figures.lastOffset());
-    out.put((byte) (figures.ordered() ? 1 : 0));
+  /** Writes the figures, the staircases and the marks. */
+  @Override
+  public void writeTo(ByteBuffer out) {
+    figures.writeTo(out, (byte) (figures.ordered() ? 1 : 0));
     ascending.writeTo(out);
     if (descending != null) {
       descending.writeTo(out);
@@ -309,7 +398,7 @@ final class Timeline {
 
   /** Reads what {@link #writeTo} wrote. */
   static Timeline readFrom(ByteBuffer in) {
-    Figures figures = new Figures(in.getLong(), in.getLong(), in.getLong(), in.get() == 1);
+    Figures figures = Figures.readFrom(in);
     Steps ascending = Steps.readFrom(in);
     Steps descending = figures.ordered() ? null : Steps.readFrom(in);
     return new Timeline(figures, ascending, descending, null, RecordMarks.readFrom(in));

@@ -1,6 +1,7 @@
 package io.whence.timeline;
 
 import io.whence.model.TimestampType;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,25 +45,33 @@ public final class TimelineBatch {
    * Searches for the first record at or after a time of 0 or above, and returns where it found one.
    */
   public long firstAtOrAfter(int count, long timestampMs) {
+    long withoutStaircase = 0;
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
       int part = timeline == null ? -1 : timeline.firstPartReaching(timestampMs);
       parts[i] = part;
-      steps[i] = timeline == null || part < 0 ? null : timeline.ascending(part);
+      Steps staircase = timeline == null || part < 0 ? null : timeline.ascending(part);
+      steps[i] = staircase;
+      withoutStaircase |= part >= 0 && staircase == null ? 1L << i : 0;
     }
     search(count, timestampMs);
+    locateFrames(withoutStaircase, timestampMs, true);
     return readResults(count, timestampMs, true);
   }
 
   /** Like {@link #firstAtOrAfter}, for the last record at or before a time below the maximum. */
   public long lastAtOrBefore(int count, long timestampMs) {
+    long withoutStaircase = 0;
     for (int i = 0; i < count; i++) {
       SegmentTimeline timeline = timelines[i];
       int part = timeline == null ? -1 : timeline.lastPartReaching(timestampMs);
       parts[i] = part;
-      steps[i] = timeline == null || part < 0 ? null : timeline.descending(part);
+      Steps staircase = timeline == null || part < 0 ? null : timeline.descending(part);
+      steps[i] = staircase;
+      withoutStaircase |= part >= 0 && staircase == null ? 1L << i : 0;
     }
     search(count, timestampMs + 1);
+    locateFrames(withoutStaircase, timestampMs, false);
     return readResults(count, timestampMs, false);
   }
 
@@ -90,6 +99,32 @@ public final class TimelineBatch {
     }
   }
 
+  /** Finds and prefetches the frame that holds the result, in the parts without staircases. */
+  private void locateFrames(long indexes, long timestampMs, boolean ascending) {
+    long sum = 0;
+    for (long rest = indexes; rest != 0; rest &= rest - 1) {
+      sum += framesAt(Long.numberOfTrailingZeros(rest)).prefetchSummaries();
+    }
+    for (long rest = indexes; rest != 0; rest &= rest - 1) {
+      int i = Long.numberOfTrailingZeros(rest);
+      RecordFrames part = framesAt(i);
+      frames[i] =
+          ascending
+              ? part.firstFrame(0, timestampMs, Long.MAX_VALUE)
+              : part.lastFrame(Integer.MAX_VALUE, 0, timestampMs);
+    }
+    for (long rest = indexes; rest != 0; rest &= rest - 1) {
+      int i = Long.numberOfTrailingZeros(rest);
+      RecordFrames part = framesAt(i);
+      sum += Frame.prefetch(part.words(), part.position(frames[i]));
+    }
+    prefetched += sum;
+  }
+
+  private RecordFrames framesAt(int index) {
+    return Objects.requireNonNull(timelines[index]).frames(parts[index]);
+  }
+
   private long readResults(int count, long timestampMs, boolean ascending) {
     long found = 0;
     appendTimes = 0;
@@ -112,9 +147,19 @@ public final class TimelineBatch {
           ? timeline.firstInTail(timestampMs, hit)
           : timeline.lastInTail(timestampMs, hit);
     }
-    return ascending
-        ? timeline.readAscending(parts[index], rows[index], hit)
-        : timeline.readDescending(parts[index], rows[index] - 1, hit);
+    int part = parts[index];
+    Steps staircase = steps[index];
+    if (staircase != null) {
+      return ascending
+          ? timeline.readAscending(part, staircase, rows[index], hit)
+          : timeline.readDescending(part, staircase, rows[index] - 1, hit);
+    }
+    if (ascending) {
+      timeline.frames(part).readFirstAtOrAfter(frames[index], timestampMs, hit);
+    } else {
+      timeline.frames(part).readLastAtOrBefore(frames[index], timestampMs, hit);
+    }
+    return timeline.setMarks(part, hit);
   }
 
   /** Returns whether an earlier record precedes the one that {@link #firstAtOrAfter} found. */

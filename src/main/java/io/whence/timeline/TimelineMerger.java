@@ -4,31 +4,42 @@ import io.whence.timeline.Timeline.Columns;
 import io.whence.timeline.Timeline.Figures;
 import java.util.List;
 
-/** Makes one timeline of several that follow each other. Thread safety: single-writer. */
+/** Merges consecutive parts into one. Thread safety: single-writer. */
 final class TimelineMerger {
   private final List<Timeline> parts;
 
-  TimelineMerger(List<Timeline> parts) {
-    this.parts = parts.stream().filter(part -> !part.isEmpty()).toList();
+  private TimelineMerger(List<Part> parts) {
+    this.parts = parts.stream().map(Part::toStaircases).toList();
   }
 
-  Timeline merge() {
-    if (parts.isEmpty()) {
-      return Timeline.EMPTY;
+  /** The result is complete if all parts are. */
+  static Part merge(List<Part> all) {
+    List<Part> parts = all.stream().filter(part -> !part.isEmpty()).toList();
+    if (parts.size() < 2) {
+      return parts.isEmpty() ? Timeline.EMPTY : parts.get(0);
     }
-    RecordMarks marks =
-        parts.stream().map(Timeline::marks).reduce(RecordMarks.NONE, RecordMarks::plus);
-    if (!isOrdered()) {
-      return new Timeline(figures(false), ascending(), descending(), null, marks);
+    RecordMarks marks = parts.stream().map(Part::marks).reduce(RecordMarks.NONE, RecordMarks::plus);
+    Figures first = parts.get(0).figures();
+    long lastOffset = parts.get(parts.size() - 1).figures().lastOffset();
+    Figures figures =
+        new Figures(first.firstOffset(), first.firstMs(), lastOffset, isOrdered(parts));
+    if (figures.ordered()) {
+      RunsWriter runs = new RunsWriter();
+      parts.forEach(part -> runs.add(part.toStaircases()));
+      return runs.toTimeline(figures, marks);
     }
-    RunsWriter runs = new RunsWriter();
-    parts.forEach(runs::add);
-    return runs.toTimeline(figures(true), marks);
+    if (parts.stream().allMatch(Part::isComplete)) {
+      FramesWriter frames = new FramesWriter(Frame.MAX_ROWS);
+      parts.forEach(part -> part.copyTo(frames));
+      return frames.toFrames(figures, marks);
+    }
+    TimelineMerger merger = new TimelineMerger(parts);
+    return new Timeline(figures, merger.ascending(), merger.descending(), null, marks);
   }
 
-  private boolean isOrdered() {
+  private static boolean isOrdered(List<Part> parts) {
     long lastMs = 0;
-    for (Timeline part : parts) {
+    for (Part part : parts) {
       if (!part.figures().ordered() || part.minMs() < lastMs) {
         return false;
       }
@@ -37,16 +48,7 @@ final class TimelineMerger {
     return true;
   }
 
-  private Figures figures(boolean ordered) {
-    Figures first = parts.get(0).figures();
-    return new Figures(
-        first.firstOffset(),
-        first.firstMs(),
-        parts.get(parts.size() - 1).figures().lastOffset(),
-        ordered);
-  }
-
-  /** Of each part, what is later than all parts before. */
+  /** Keeps each part's rows that are later than all preceding parts. */
   private Steps ascending() {
     StepsWriter steps = new StepsWriter(Columns.ASCENDING);
     long maxMs = -1;
@@ -60,16 +62,16 @@ final class TimelineMerger {
     return steps.toSteps();
   }
 
-  /** Of each part, what is earlier than all parts behind. */
+  /** Keeps each part's rows that are earlier than all following parts. */
   private Steps descending() {
     int[] ends = new int[parts.size()];
     long minMs = Long.MAX_VALUE;
-    boolean timedBehind = false;
+    boolean timedAfter = false;
     for (int i = parts.size() - 1; i >= 0; i--) {
       Timeline part = parts.get(i);
-      ends[i] = timedBehind ? part.lastAtOrBefore(minMs - 1) + 1 : part.descendingCount();
+      ends[i] = timedAfter ? part.lastAtOrBefore(minMs - 1) + 1 : part.descendingCount();
       minMs = Math.min(minMs, part.minMs());
-      timedBehind |= part.descendingCount() > 0;
+      timedAfter |= part.descendingCount() > 0;
     }
     StepsWriter steps = new StepsWriter(Columns.DESCENDING);
     for (int i = 0; i < parts.size(); i++) {

@@ -1,7 +1,7 @@
 /**
  * The compressed in-memory time index of a segment.
  *
- * <p>Entry point: {@link io.whence.timeline.Timeline}.
+ * <p>Entry point: {@link io.whence.timeline.SegmentTimeline}.
  */
 @NullMarked
 package io.whence.timeline;

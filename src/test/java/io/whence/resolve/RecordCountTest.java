@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Counts come from memory: files that are gone matter only where a block must be read. */
+/** Without timelines, counts come from the block index and read only partly covered blocks. */
 class RecordCountTest {
   private final LogResolver resolver = new LogResolver();
   @TempDir Path directory;
@@ -28,6 +28,7 @@ class RecordCountTest {
   @BeforeEach
   void load() {
     log = new WrittenLog(directory).write("0:10 1:20 | 2:90 3:40 || 4:50 6:-1 | 7:80").load();
+    log.log().views().forEach(view -> view.slot().drop());
   }
 
   @AfterEach

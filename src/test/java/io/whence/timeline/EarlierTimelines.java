@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 public final class EarlierTimelines {
   private EarlierTimelines() {}
 
-  /** Drops everything that follows the parts. */
-  public static SegmentTimeline withoutHoles(SegmentTimeline timeline) {
-    Timeline part = timeline.compacted().parts().get(0);
+  /** Keeps only the staircases, without record frames or holes. */
+  public static SegmentTimeline staircasesOnly(SegmentTimeline timeline) {
+    Timeline part = timeline.compacted().parts().get(0).toStaircases();
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + part.writtenBytes());
     part.writeTo(bytes.putInt(1));
     return SegmentTimeline.readFrom(bytes.flip());

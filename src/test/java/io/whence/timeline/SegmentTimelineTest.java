@@ -3,22 +3,29 @@ package io.whence.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.model.TimeBuckets;
 import io.whence.model.TimestampType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Timelines against a scan of the records, over many shapes of logs. */
 class SegmentTimelineTest {
   private static final long SEED = Long.getLong("whence.seed", 20261130);
   private static final int LOGS = 400;
+  private static final int RECORDS = 1_000_000;
+  private static final long START_MS = 1_700_000_000_000L;
 
   /** A record, as the oracle keeps it. */
   record Rec(long offset, long ms, TimestampType type, int epoch) {}
@@ -51,6 +58,14 @@ class SegmentTimelineTest {
       check(resumed.build(), records, random);
       checkCut(all, records, random);
       checkCut(all.compacted(), records, random);
+      assertThat(List.of(all, all.compacted(), copy(all), resumed.build()))
+          .allMatch(SegmentTimeline::isComplete);
+      SegmentTimeline reduced = all.forLookups();
+      assertThat(reduced.sizeInBytes()).isEqualTo(all.lookupSizeInBytes());
+      assertThat(copy(all.compacted()).lookupSizeInBytes())
+          .isEqualTo(all.compacted().forLookups().sizeInBytes());
+      check(reduced.compacted(), records, random);
+      checkCut(reduced, records, random);
     }
   }
 
@@ -182,26 +197,53 @@ class SegmentTimelineTest {
   }
 
   private static void checkCounts(SegmentTimeline timeline, List<Rec> records, Random random) {
-    boolean ordered =
-        IntStream.range(0, records.size())
-            .allMatch(i -> records.get(i).ms() >= (i == 0 ? 0 : records.get(i - 1).ms()));
-    if (!timeline.isOrdered() || records.isEmpty()) {
+    if (!timeline.isComplete() || records.isEmpty()) {
       return;
     }
-    assertThat(ordered).isTrue();
     TimelineHit hit = new TimelineHit();
-    for (int i = 0; i < 40; i++) {
-      long ms = time(records, random);
-      assertThat(timeline.countBefore(ms))
-          .isEqualTo(records.stream().filter(r -> r.ms() < ms).count());
-      long offset =
-          Math.max(0, records.get(random.nextInt(records.size())).offset() + random.nextInt(-9, 9));
-      int below = (int) records.stream().filter(r -> r.offset() < offset).count();
-      assertThat(timeline.countBelow(offset)).isEqualTo(below);
-      assertHit(
-          timeline.firstFrom(offset, hit), hit, below < records.size() ? records.get(below) : null);
+    for (int i = 0; i < 20; i++) {
+      long start = i % 4 == 0 ? 0 : offset(records, random);
+      long end = i % 2 == 0 ? Long.MAX_VALUE : start + random.nextLong(1L << random.nextInt(14));
+      List<Rec> range = records.stream().filter(r -> r.offset() >= start).toList();
+      assertHit(timeline.firstFrom(start, hit), hit, range.isEmpty() ? null : range.get(0));
+      long fromMs = Math.min(time(records, random), Long.MAX_VALUE - 1);
+      long toMs =
+          fromMs + Math.min(Long.MAX_VALUE - fromMs, 1 + random.nextInt(1 << random.nextInt(17)));
+      Predicate<Rec> inWindow = r -> r.ms() >= fromMs && r.ms() < toMs;
+      Rec first = range.stream().filter(inWindow).findFirst().orElse(null);
+      assertHit(timeline.firstIn(start, fromMs, toMs, hit), hit, first);
+      Rec last = records.stream().filter(inWindow).reduce((a, b) -> b).orElse(null);
+      assertHit(timeline.lastIn(fromMs, toMs, hit), hit, last);
+      long[] times = range.stream().filter(r -> r.offset() < end).mapToLong(Rec::ms).toArray();
+      long widthMs = 1 + (toMs - fromMs) / (1 + random.nextInt(200));
+      checkTallies(timeline, start, end, times, new TimeBuckets(fromMs, toMs, widthMs));
     }
-    assertThat(timeline.countBelow(Long.MAX_VALUE)).isEqualTo(records.size());
+  }
+
+  private static void checkTallies(
+      SegmentTimeline timeline, long start, long end, long[] times, TimeBuckets buckets) {
+    long[] expected = new long[buckets.count()];
+    LongStream.of(times).filter(buckets::contains).forEach(ms -> expected[buckets.indexOf(ms)]++);
+    long[] counts = new long[buckets.count()];
+    RecordTally bucketed =
+        new RecordTally(buckets.fromMs(), buckets.toMs(), buckets.widthMs(), counts);
+    timeline.tally(start, end, bucketed);
+    assertThat(counts).isEqualTo(expected);
+    assertThat(bucketed.recordCount()).isEqualTo(times.length);
+    RecordTally plain = new RecordTally();
+    timeline.tally(start, end, plain);
+    LongSummaryStatistics timed = LongStream.of(times).filter(ms -> ms >= 0).summaryStatistics();
+    assertThat(plain.recordCount()).isEqualTo(times.length);
+    assertThat(plain.timedCount()).isEqualTo(timed.getCount());
+    assertThat(plain.minMs()).isEqualTo(timed.getMin());
+    if (end == Long.MAX_VALUE) {
+      assertThat(plain.maxMs()).isEqualTo(Math.max(-1, timed.getMax()));
+    }
+  }
+
+  private static long offset(List<Rec> records, Random random) {
+    return Math.max(
+        0, records.get(random.nextInt(records.size())).offset() + random.nextInt(-9, 9));
   }
 
   private static long time(List<Rec> records, Random random) {
@@ -295,7 +337,55 @@ class SegmentTimelineTest {
     long[] ms = new long[1];
     assertThat(bytesPerRecord(i -> ms[0] += 1 + random.nextInt(20))).isLessThan(1.6);
     assertThat(bytesPerRecord(i -> i / 10)).isLessThan(0.3);
-    assertThat(bytesPerRecord(i -> i + random.nextInt(5000))).isLessThan(0.2);
+    SegmentTimeline disordered = timeline(i -> i + random.nextInt(5000), i -> i);
+    assertThat((double) disordered.forLookups().sizeInBytes() / RECORDS).isLessThan(0.2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(doubles = {0.1, 1, 3, 10, 100})
+  void jitterUpToOneSecond_takesAtMostTwoBytesPerRecord(double spacingMs) {
+    Random random = new Random(SEED);
+    for (int jitterMs : new int[] {2, 20, 100, 600, 1000}) {
+      LongUnaryOperator time = i -> (long) (i * spacingMs) + random.nextInt(jitterMs + 1);
+      System.out.printf("%s ms apart, %d ms of jitter: ", spacingMs, jitterMs);
+      assertThat(bytesPerRecord(time)).as("jitter %d ms", jitterMs).isLessThanOrEqualTo(2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10, 100})
+  void rareOutliers_costOnlyTheirOwnFrames(int recordsPerTimestamp) {
+    long dayMs = 86_400_000;
+    double ordered = bytesPerRecord(i -> i / recordsPerTimestamp * 10);
+    for (long errorMs : new long[] {-dayMs, dayMs, -2 * START_MS}) {
+      double withOutliers =
+          bytesPerRecord(i -> i / recordsPerTimestamp * 10 + (i % 200_000 == 777 ? errorMs : 0));
+      assertThat((withOutliers - ordered) * RECORDS).isLessThan(5 * 3_000);
+    }
+  }
+
+  @Test
+  void deepFrameTree_equalsAScan() {
+    Random random = new Random(SEED);
+    SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
+    List<Rec> records = new ArrayList<>();
+    for (int i = 0; i < 150_000; i++) {
+      long ms = random.nextInt(20_000) == 0 ? random.nextInt(-500_000, 2_000_000) : i * 10L;
+      records.add(new Rec(i + i / 900, ms + random.nextInt(100), TimestampType.CREATE_TIME, 0));
+      add(builder, records, i);
+    }
+    check(builder.build(), records, random);
+    check(copy(builder.build().compacted()), records, random);
+  }
+
+  @Test
+  void window_isCheapUnlessTimestampsAreShuffled() {
+    Random random = new Random(SEED);
+    long fromMs = START_MS + 400_000;
+    assertThat(timeline(i -> i + random.nextInt(1000), i -> i).isCheapWindow(fromMs, fromMs + 9999))
+        .isTrue();
+    assertThat(timeline(i -> random.nextInt(RECORDS), i -> i).isCheapWindow(fromMs, fromMs + 9999))
+        .isFalse();
   }
 
   @Test
@@ -313,14 +403,17 @@ class SegmentTimelineTest {
   }
 
   private static double bytesPerRecord(LongUnaryOperator time, LongUnaryOperator offset) {
-    int count = 1_000_000;
+    double bytes = (double) timeline(time, offset).sizeInBytes() / RECORDS;
+    System.out.printf("SegmentTimelineTest %.3f bytes per record%n", bytes);
+    return bytes;
+  }
+
+  private static SegmentTimeline timeline(LongUnaryOperator time, LongUnaryOperator offset) {
     SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
     builder.beginBatch(0, TimestampType.CREATE_TIME, 0);
-    for (int i = 0; i < count; i++) {
-      builder.addRecord(offset.applyAsLong(i), 1_700_000_000_000L + time.applyAsLong(i));
+    for (int i = 0; i < RECORDS; i++) {
+      builder.addRecord(offset.applyAsLong(i), START_MS + time.applyAsLong(i));
     }
-    double bytes = (double) builder.build().compacted().sizeInBytes() / count;
-    System.out.printf("SegmentTimelineTest %.3f bytes a record%n", bytes);
-    return bytes;
+    return builder.build().compacted();
   }
 }

@@ -74,10 +74,7 @@ final class ArchivedIndexCache {
     if (known.isEmpty()) {
       return file.read().map(contents -> withoutTimeline(log, contents, file));
     }
-    TimelineFile.Summary summary = known.get().summary();
-    IndexFiles files =
-        IndexFiles.withTimeline(
-            log, summary.index(), summary.blocks(), file, summary.memoryBytes(), rules.memory());
+    IndexFiles files = IndexFiles.of(log, known.get().summary(), file, rules.memory());
     return Optional.of(view(log, files, known.get().timeline()));
   }
 
@@ -135,7 +132,12 @@ final class ArchivedIndexCache {
   SegmentView withinBudget(SegmentView view) {
     return takesAtStart(view.slot().sizeInBytes())
         ? view
-        : new SegmentView(view.file(), view.index(), Optional.empty());
+        : new SegmentView(
+            view.file(),
+            view.index(),
+            view.timeline()
+                .filter(timeline -> takesAtStart(timeline.lookupSizeInBytes()))
+                .map(SegmentTimeline::forLookups));
   }
 
   private SegmentView write(SegmentView view, BlockIndexFile file) throws IOException {
@@ -149,8 +151,8 @@ final class ArchivedIndexCache {
     SegmentTimeline timeline = view.timeline().get();
     timelineFile(file).write(index, blocks, timeline, index.baseOffset());
     IndexFiles files =
-        IndexFiles.withTimeline(
-            view.file(), index, blocks, file, timeline.sizeInBytes(), rules.memory());
+        IndexFiles.withBlocks(view.file(), index, blocks, file, rules.memory())
+            .withTimeline(timeline.sizeInBytes(), timeline.lookupSizeInBytes());
     boolean kept = takesAtStart(timeline.sizeInBytes());
     return view(view.file(), files, kept ? view.timeline() : Optional.empty());
   }

@@ -48,7 +48,7 @@ final class CommittedFile {
         .read(summary -> true)
         .filter(contents -> contents.summary().blocks().equals(blocks.get()))
         .filter(contents -> contents.summary().timelineStart() <= startOf(log, all))
-        .filter(contents -> contents.timeline().isPresent())
+        .filter(contents -> contents.timeline().filter(SegmentTimeline::isComplete).isPresent())
         .map(contents -> seen(all, contents));
   }
 

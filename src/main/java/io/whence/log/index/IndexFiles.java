@@ -45,6 +45,12 @@ public final class IndexFiles {
   private boolean ended;
 
   private volatile long timelineMemoryBytes;
+  private volatile long lookupMemoryBytes;
+
+  /** Whether {@link #timelineMemoryBytes} is known to be the size of the complete timeline. */
+  private volatile boolean measuredComplete;
+
+  private volatile boolean upgradeFailed;
   private volatile boolean hasTimelineFile;
   private volatile boolean timelineUnreadable;
   private volatile long pausedUntilLook;
@@ -62,8 +68,12 @@ public final class IndexFiles {
     this.memory = memory;
     this.blockIndexPath = file.path();
     this.timelinePath = timelinePath(file.path());
-    this.timelineMemoryBytes =
-        GUESSED_BYTES + GUESSED_RECORD_BYTES * summary.timestamps().recordCount();
+    this.timelineMemoryBytes = estimatedBytes();
+    this.lookupMemoryBytes = estimatedBytes();
+  }
+
+  private long estimatedBytes() {
+    return GUESSED_BYTES + GUESSED_RECORD_BYTES * summary.timestamps().recordCount();
   }
 
   /**
@@ -81,18 +91,19 @@ public final class IndexFiles {
     return new IndexFiles(log, whole, blocks, file, memory);
   }
 
-  /** Takes over files that were written. */
-  public static IndexFiles withTimeline(
-      SegmentFile log,
-      SegmentIndex whole,
-      BlocksSummary blocks,
-      BlockIndexFile file,
-      long timelineMemoryBytes,
-      LogMemory memory) {
-    IndexFiles files = new IndexFiles(log, whole, blocks, file, memory);
-    files.timelineMemoryBytes = timelineMemoryBytes;
-    files.hasTimelineFile = true;
-    return files;
+  /** Records that the timeline file exists, and the memory sizes of its timeline. */
+  public IndexFiles withTimeline(long memoryBytes, long lookupBytes) {
+    timelineMemoryBytes = memoryBytes;
+    lookupMemoryBytes = lookupBytes;
+    hasTimelineFile = true;
+    return this;
+  }
+
+  /** Takes over both index files. */
+  public static IndexFiles of(
+      SegmentFile log, TimelineFile.Summary stored, BlockIndexFile file, LogMemory memory) {
+    return withBlocks(log, stored.index(), stored.blocks(), file, memory)
+        .withTimeline(stored.memoryBytes(), stored.lookupBytes());
   }
 
   /** Returns where the timeline is that belongs to a block index file. */
@@ -114,6 +125,27 @@ public final class IndexFiles {
   /** Returns how much memory the timeline takes, or would take; a guess where nothing says. */
   public long timelineMemoryBytes() {
     return timelineMemoryBytes;
+  }
+
+  /** Returns the size of {@link SegmentTimeline#forLookups}, or an estimate. */
+  public long lookupMemoryBytes() {
+    return lookupMemoryBytes;
+  }
+
+  /** Returns the size of {@link #readCompleteTimeline}, or an estimate. */
+  public long completeMemoryBytes() {
+    return measuredComplete || timelineMemoryBytes > lookupMemoryBytes
+        ? timelineMemoryBytes
+        : estimatedBytes();
+  }
+
+  /** Returns whether corruption prevents completing the timeline, so that it is not retried. */
+  public boolean hasUpgradeFailed() {
+    return upgradeFailed;
+  }
+
+  public void setUpgradeFailed() {
+    upgradeFailed = true;
   }
 
   /**
@@ -155,9 +187,35 @@ public final class IndexFiles {
         .map(c -> c.index().blocks().load());
   }
 
+  /** Reads the stored timeline, which may be incomplete, or else rebuilds it from the log. */
   public SegmentTimeline readTimeline() {
-    SegmentTimeline timeline = readTimelineFile().orElseGet(this::timelineOfLog);
+    return measured(readTimelineFile().orElseGet(() -> timelineOf(readLog())));
+  }
+
+  /** Reads the complete timeline. If the file has none, scans the log and upgrades the file. */
+  public SegmentTimeline readCompleteTimeline() {
+    return measured(
+        readTimelineFile().filter(SegmentTimeline::isComplete).orElseGet(this::upgrade));
+  }
+
+  private SegmentTimeline measured(SegmentTimeline timeline) {
     timelineMemoryBytes = timeline.sizeInBytes();
+    lookupMemoryBytes = timeline.lookupSizeInBytes();
+    measuredComplete = timeline.isComplete();
+    return timeline;
+  }
+
+  private SegmentTimeline upgrade() {
+    SegmentTimeline timeline = timelineOf(scanLog());
+    synchronized (lock) {
+      try {
+        if (!ended) {
+          new TimelineFile(timelinePath, key).upgrade(summary, blocks, timeline);
+        }
+      } catch (IOException e) {
+        // The disk may be full. The timeline is still usable, and the next load scans again.
+      }
+    }
     return timeline;
   }
 
@@ -176,14 +234,21 @@ public final class IndexFiles {
     return found.timelineStart() <= summary.baseOffset();
   }
 
-  private SegmentTimeline timelineOfLog() {
-    return readLog()
+  private SegmentTimeline timelineOf(SegmentScanner.Result scanned) {
+    return scanned
         .timeline()
         .map(SegmentTimeline::compacted)
         .orElseThrow(() -> new IllegalStateException(log.path() + ": read without its records"));
   }
 
   private SegmentScanner.Result readLog() {
+    SegmentScanner.Result found = scanLog();
+    replace(found, BlockIndexFile.encode(found.index(), key));
+    memory.timelines().events().rebuilt(log.path());
+    return found;
+  }
+
+  private SegmentScanner.Result scanLog() {
     SegmentScanner.Result found =
         new SegmentScanner(
                 log,
@@ -199,8 +264,6 @@ public final class IndexFiles {
     if (BlockIndexFile.crcOf(bytes) != blocks.crc() || !found.index().isAbout(summary)) {
       throw changed();
     }
-    replace(found, bytes);
-    memory.timelines().events().rebuilt(log.path());
     return found;
   }
 

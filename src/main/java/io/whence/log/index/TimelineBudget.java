@@ -1,5 +1,6 @@
 package io.whence.log.index;
 
+import io.whence.timeline.SegmentTimeline;
 import java.util.Optional;
 
 /** Limits the memory used by the timelines of all logs. Implementations are thread-safe. */
@@ -13,6 +14,16 @@ public interface TimelineBudget {
   /** Tries to reserve memory for a timeline that no segment owns and that is never evicted. */
   default boolean reserve(long memoryBytes) {
     return takesAtStart(memoryBytes);
+  }
+
+  /** Reserves memory for a timeline, or else for its lookup form, and returns the one that fits. */
+  default Optional<SegmentTimeline> reserve(SegmentTimeline timeline) {
+    if (reserve(timeline.sizeInBytes())) {
+      return Optional.of(timeline);
+    }
+    return reserve(timeline.lookupSizeInBytes())
+        ? Optional.of(timeline.forLookups())
+        : Optional.empty();
   }
 
   default PreloadEvents events() {

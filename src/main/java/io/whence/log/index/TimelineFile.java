@@ -2,29 +2,34 @@ package io.whence.log.index;
 
 import io.whence.log.file.AtomicFile;
 import io.whence.log.file.SegmentNames;
+import io.whence.timeline.RecordTally;
 import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.TimelineHit;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * What a start reads of a segment: {@code <base offset>.timeline}, its summary and its timeline,
- * each with a checksum of its own so that the summary can be read alone. It is only ever a copy of
- * what the .log says, so one that is missing, stale, of another version or damaged is the same as
- * none: the log is read again (I6). Thread safety: thread-safe.
+ * A segment's summary and timeline, in {@code <base offset>.timeline}. Each has its own checksum,
+ * so that startup can read the summary alone. The file is derived from the log, so one that is
+ * missing, stale, corrupt or of an unknown version is ignored and rebuilt (I6). Thread safety:
+ * thread-safe.
+ *
+ * <p>Version 1 has no record frames. Its {@link #upgrade} goes into a second file, which leaves the
+ * first one usable by the release that wrote it.
  *
  * <pre>
- * int32  magic "WHTL"            int32  version 1
+ * int32  magic "WHTL"            int32  version 2
  * int32  size of the summary in bytes, from the magic to its checksum
  * int64  fingerprint of the .log file              int32  index.interval.bytes
  * int32  size of the timeline in bytes             int32  CRC-32C of the timeline
  * int64  offset from which on the timeline has all records
- * int64  how many bytes of memory the timeline takes
+ * int64  memory size of the timeline   int64  that of its lookup form; absent in version 1
  * int32  CRC-32C of the .blockindex file           int32  block count
  * int32  position of the last block; base offset and last offset of its first batch, relative
  * figures and events, see {@link IndexBytes}
@@ -35,8 +40,14 @@ import java.util.Optional;
 public final class TimelineFile {
   public static final String SUFFIX = ".timeline";
 
+  /** Appended to the name of a version 1 file. */
+  public static final String UPGRADED = ".upgraded";
+
   private static final int MAGIC = 0x5748544c;
-  private static final int VERSION = 1;
+  private static final int FIRST_VERSION = 1;
+  private static final int VERSION = 2;
+
+  /** The fixed fields of version 1. */
   private static final int FIXED_BYTES =
       11 * Integer.BYTES + 3 * Long.BYTES + IndexBytes.FIGURES_BYTES;
 
@@ -64,30 +75,30 @@ public final class TimelineFile {
   }
 
   /**
-   * All of a segment but blocks and records.
+   * Describes a segment and its timeline.
    *
-   * @param index what is known of it; its blocks are left out
-   * @param blocks its blocks
-   * @param timelineBytes how large the timeline is in the file
-   * @param timelineCrc the checksum of the timeline
-   * @param timelineStart from where on the timeline has all records; the base offset unless the log
-   *     began behind it
-   * @param memoryBytes how much memory the timeline takes
+   * @param index the segment's index without its blocks
+   * @param timelineBytes the size of the timeline in the file
+   * @param timelineStart the offset from which the timeline has all records; the base offset unless
+   *     the log started after it
+   * @param memoryBytes the size of the timeline in memory
+   * @param lookupBytes the size of {@link SegmentTimeline#forLookups} in memory
    */
   public record Summary(
+      int version,
       SegmentIndex index,
       BlocksSummary blocks,
       int timelineBytes,
       int timelineCrc,
       long timelineStart,
-      long memoryBytes) {}
+      long memoryBytes,
+      long lookupBytes) {
+    private boolean describes(SegmentIndex otherIndex, BlocksSummary otherBlocks) {
+      return blocks.equals(otherBlocks) && index.isAbout(otherIndex);
+    }
+  }
 
-  /**
-   * What a file says.
-   *
-   * @param summary the summary
-   * @param timeline the timeline; empty if it was not asked for, or is damaged
-   */
+  /** The timeline is empty if it was not requested or is corrupt. */
   public record Contents(Summary summary, Optional<SegmentTimeline> timeline) {}
 
   /** Whether to read the timeline too. */
@@ -106,11 +117,27 @@ public final class TimelineFile {
       SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline, long timelineStart)
       throws IOException {
     new AtomicFile(path).write(encode(index, blocks, timeline, timelineStart));
+    Files.deleteIfExists(upgradedFile().path);
+  }
+
+  /** Stores the complete timeline of a whole segment, without replacing its version 1 file. */
+  public void upgrade(SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline)
+      throws IOException {
+    boolean hasFirstVersion =
+        read(summary -> false, false)
+            .map(Contents::summary)
+            .filter(found -> found.version() == FIRST_VERSION && found.describes(index, blocks))
+            .isPresent();
+    (hasFirstVersion ? upgradedFile() : this).write(index, blocks, timeline, index.baseOffset());
+  }
+
+  private TimelineFile upgradedFile() {
+    return new TimelineFile(path.resolveSibling(path.getFileName() + UPGRADED), key);
   }
 
   private byte[] encode(
       SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline, long timelineStart) {
-    int summaryBytes = FIXED_BYTES + IndexBytes.eventsBytes(index) + Integer.BYTES;
+    int summaryBytes = FIXED_BYTES + Long.BYTES + IndexBytes.eventsBytes(index) + Integer.BYTES;
     int timelineBytes = Math.toIntExact(timeline.writtenBytes());
     ByteBuffer out = ByteBuffer.allocate(Math.addExact(summaryBytes, timelineBytes));
     timeline.writeTo(out.position(summaryBytes).slice());
@@ -120,6 +147,7 @@ public final class TimelineFile {
     out.putInt(timelineBytes);
     out.putInt(IndexBytes.crcOf(out.array(), summaryBytes, timelineBytes));
     out.putLong(timelineStart).putLong(timeline.sizeInBytes());
+    out.putLong(timeline.lookupSizeInBytes());
     blocks.put(out);
     IndexBytes.putFigures(out, index);
     IndexBytes.putEvents(out, index);
@@ -127,10 +155,12 @@ public final class TimelineFile {
     return out.array();
   }
 
-  /**
-   * Reads the file, if it is there, its summary is whole, of this version and of this .log file.
-   */
+  /** Reads the file if it has a valid summary of a known version that matches the log. */
   public Optional<Contents> read(Choice choice) {
+    return read(choice, true);
+  }
+
+  private Optional<Contents> read(Choice choice, boolean prefersUpgraded) {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       ByteBuffer in = read(file, FIRST_READ_BYTES);
       if (in.remaining() < FIXED_BYTES) {
@@ -141,12 +171,23 @@ public final class TimelineFile {
         in = read(file, summaryBytes);
       }
       Optional<Summary> summary = summary(in, summaryBytes);
-      return summary.isEmpty()
-          ? Optional.empty()
+      Optional<Contents> upgraded =
+          summary
+              .filter(found -> prefersUpgraded && found.version() == FIRST_VERSION)
+              .flatMap(found -> readUpgraded(found, choice));
+      return summary.isEmpty() || upgraded.isPresent()
+          ? upgraded
           : Optional.of(new Contents(summary.get(), timeline(file, in, summary.get(), choice)));
     } catch (IOException e) {
       return Optional.empty(); // Not there, or not to be read: the log says the same.
     }
+  }
+
+  private Optional<Contents> readUpgraded(Summary original, Choice choice) {
+    Choice matches = found -> found.describes(original.index(), original.blocks());
+    return upgradedFile()
+        .read(found -> matches.isWanted(found) && choice.isWanted(found), false)
+        .filter(contents -> matches.isWanted(contents.summary()));
   }
 
   /** Reads up to a number of bytes from the beginning. */
@@ -167,7 +208,9 @@ public final class TimelineFile {
       return Optional.empty();
     }
     ByteBuffer fields = in.duplicate().limit(end);
-    if (fields.getInt() != MAGIC || fields.getInt() != VERSION) {
+    int magic = fields.getInt();
+    int version = fields.getInt();
+    if (magic != MAGIC || version < FIRST_VERSION || version > VERSION) {
       return Optional.empty();
     }
     fields.getInt();
@@ -176,22 +219,31 @@ public final class TimelineFile {
     }
     try {
       in.position(summaryBytes);
-      return Optional.of(summary(fields));
+      return Optional.of(fields(version, fields));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       // A right checksum over a wrong layout: written by something else. As good as no file.
       return Optional.empty();
     }
   }
 
-  private static Summary summary(ByteBuffer fields) {
+  private static Summary fields(int version, ByteBuffer fields) {
     int timelineBytes = fields.getInt();
     int timelineCrc = fields.getInt();
     long timelineStart = fields.getLong();
     long memoryBytes = fields.getLong();
+    long lookupBytes = version == FIRST_VERSION ? memoryBytes : fields.getLong();
     BlocksSummary blocks = BlocksSummary.get(fields);
     SegmentIndex figures = IndexBytes.getFigures(fields);
     SegmentIndex index = figures.withTransactions(IndexBytes.getEvents(fields));
-    return new Summary(index, blocks, timelineBytes, timelineCrc, timelineStart, memoryBytes);
+    return new Summary(
+        version,
+        index,
+        blocks,
+        timelineBytes,
+        timelineCrc,
+        timelineStart,
+        memoryBytes,
+        lookupBytes);
   }
 
   /**
@@ -239,10 +291,10 @@ public final class TimelineFile {
 
   /**
    * Older files do not list the unused offsets between records with equal timestamps. The record
-   * count usually proves that there are none. Otherwise, counts need the block index.
+   * count usually proves that there are none. Otherwise, the timeline stays incomplete.
    */
-  private static SegmentTimeline upgraded(SegmentTimeline timeline, Summary summary) {
-    if (timeline.isOrdered()) {
+  private static SegmentTimeline withProvenHoles(SegmentTimeline timeline, Summary summary) {
+    if (timeline.isComplete()) {
       return timeline;
     }
     SegmentIndex index = summary.index();
@@ -251,9 +303,15 @@ public final class TimelineFile {
     boolean usesEveryOffset = recordCount == index.nextOffset() - index.baseOffset();
     boolean countMatches =
         summary.timelineStart() <= index.baseOffset()
-            && assumed.isOrdered()
-            && assumed.countBelow(index.nextOffset()) == recordCount;
+            && assumed.isComplete()
+            && recordCountOf(assumed) == recordCount;
     return usesEveryOffset || countMatches ? assumed : timeline;
+  }
+
+  private static long recordCountOf(SegmentTimeline timeline) {
+    RecordTally tally = new RecordTally();
+    timeline.tally(0, Long.MAX_VALUE, tally);
+    return tally.recordCount();
   }
 
   private static Optional<SegmentTimeline> decode(ByteBuffer bytes, Summary summary) {
@@ -263,7 +321,7 @@ public final class TimelineFile {
     try {
       return Optional.of(SegmentTimeline.readFrom(bytes))
           .filter(timeline -> isOfRecords(timeline, summary))
-          .map(timeline -> upgraded(timeline, summary));
+          .map(timeline -> withProvenHoles(timeline, summary));
     } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException e) {
       return Optional.empty(); // As above.
     }

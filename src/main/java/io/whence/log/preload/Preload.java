@@ -23,36 +23,35 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Holds timelines in memory, of all sources together: the newest ones, as far as there is room for
- * them. Looks at the logs from time to time and drops and loads what has to be; appenders and
- * readers never wait for it. Invariant: after each look, what is held takes no more than the
- * budget, unless that of the active segments alone does. Thread safety: thread-safe.
+ * Keeps the newest timelines of all sources in memory, as a {@link PreloadPlan} directs. Periodic
+ * passes evict and load timelines; appends and lookups never wait for them. Invariant: after each
+ * pass, the timelines fit into the budget unless the active segments alone exceed it. Thread
+ * safety: thread-safe.
  */
 public final class Preload implements TimelineBudget {
-  /** How often a start tells how far it is, at the most. */
+  /** The most progress reports during startup. */
   private static final int PROGRESS_STEPS = 20;
 
-  /** After so many loads the logs are looked at again: they have grown meanwhile. */
-  private static final int LOADS_OF_A_LOOK = 100;
+  /** A pass ends after this many loads, because the logs have grown meanwhile. */
+  private static final int LOADS_PER_PASS = 100;
 
-  /** How many looks are let pass before a load is tried again that failed for no lasting reason. */
-  private static final int PAUSE_LOOKS = 5;
+  /** The passes to skip before retrying a load after a transient failure. */
+  private static final int BACKOFF_PASSES = 5;
 
-  /** Held while it drops and loads; no other lock is taken before, and readers never take it. */
-  private final Object turn = new Object();
+  /** Held during a pass. It is acquired before any other lock, and never by readers. */
+  private final Object passLock = new Object();
 
   private final PreloadOptions options;
   private final PreloadEvents events;
   private final List<PreloadSource> sources = new CopyOnWriteArrayList<>();
 
-  /** What timelines take that were read together with the summaries of their segments. */
+  /** The size of the timelines that were read while their segments opened. */
   private final AtomicLong readAtStartBytes = new AtomicLong();
 
-  /** What timelines take that are in no segment of a log. */
+  /** The size of the timelines that belong to no segment. */
   private final AtomicLong reservedBytes = new AtomicLong();
 
-  /** How often the logs were looked at. */
-  private final AtomicLong lookCount = new AtomicLong();
+  private final AtomicLong passCount = new AtomicLong();
 
   private volatile boolean stopped;
   private volatile PreloadStatus status;
@@ -60,7 +59,7 @@ public final class Preload implements TimelineBudget {
   public Preload(PreloadOptions options, PreloadEvents events) {
     this.options = options;
     this.events = events;
-    this.status = new PreloadStatus(false, 0, 0, 0, 0, options.memoryBytes());
+    this.status = new PreloadStatus(false, 0, 0, 0, 0, 0, options.memoryBytes());
   }
 
   @Override
@@ -68,7 +67,7 @@ public final class Preload implements TimelineBudget {
     return events;
   }
 
-  /** Returns what was in memory at the last look. */
+  /** Returns the status after the last pass. */
   public PreloadStatus status() {
     return status;
   }
@@ -76,15 +75,18 @@ public final class Preload implements TimelineBudget {
   @Override
   public Optional<String> warning() {
     PreloadStatus now = status;
-    if (!now.settled() || now.unloadedCount() == 0 || options.mode() == PreloadOptions.Mode.LAZY) {
+    int unloaded = options.mode() == PreloadOptions.Mode.LAZY ? 0 : now.unloadedCount();
+    if (!now.settled() || unloaded + now.lookupOnlyCount() == 0) {
       return Optional.empty();
     }
     return Optional.of(
-        now.unloadedCount()
+        (unloaded > 0 ? unloaded : now.lookupOnlyCount())
             + " of "
             + (now.loadedCount() + now.unloadedCount())
-            + " segments across all sources are not in memory, so lookups in them read from disk;"
-            + " "
+            + " segments across all sources are "
+            + (unloaded > 0
+                ? "not in memory, so lookups in them read from disk; "
+                : "in memory only for timestamp lookups, so other queries read from disk; ")
             + now.loadedBytes()
             + " bytes of whence.preload.memory="
             + now.budgetBytes()
@@ -113,24 +115,18 @@ public final class Preload implements TimelineBudget {
     return taken;
   }
 
-  /** Adds a source, all logs of which are open. */
+  /** Adds a source after all its logs have opened. */
   public void add(PreloadSource source) {
     sources.add(source);
   }
 
-  /**
-   * Loads what a start waits for, newest first. What is left goes on behind, with {@link #look}.
-   *
-   * @param loader runs tasks that read files
-   * @param threads how many of them run at a time
-   * @param nowMs the clock, in epoch milliseconds
-   */
+  /** Loads the timelines that startup waits for, newest first. {@link #look} loads the rest. */
   public void start(Executor loader, int threads, long nowMs) throws InterruptedException {
-    synchronized (turn) {
+    synchronized (passLock) {
       PreloadPlan plan = plan(nowMs);
-      drop(plan.unwanted());
+      evict(plan);
       new Start(plan.awaited(options, nowMs)).run(loader, threads);
-      show(plan(nowMs), true);
+      publishStatus(plan(nowMs), true);
     }
   }
 
@@ -138,7 +134,7 @@ public final class Preload implements TimelineBudget {
     return PreloadPlan.of(sources, options, reservedBytes.get(), nowMs);
   }
 
-  /** What a start waits for. */
+  /** The loads that startup waits for. */
   private final class Start {
     private final List<Candidate> awaited;
     private final AtomicInteger next = new AtomicInteger();
@@ -167,7 +163,7 @@ public final class Preload implements TimelineBudget {
             ? fault
             : new IllegalStateException(e.getCause());
       } finally {
-        next.set(awaited.size()); // If this was interrupted, no more begin.
+        next.set(awaited.size()); // After an interrupt, no further load starts.
       }
     }
 
@@ -195,33 +191,37 @@ public final class Preload implements TimelineBudget {
     }
   }
 
-  /**
-   * Drops what there is no room for, and loads some of what there is room for. Reads files.
-   *
-   * @param nowMs the clock, in epoch milliseconds
-   * @return whether there is more to load
-   */
+  /** Runs one pass, which may read files. Returns whether more timelines remain to be loaded. */
   public boolean look(long nowMs) {
-    synchronized (turn) {
-      long look = lookCount.incrementAndGet();
+    synchronized (passLock) {
+      long pass = passCount.incrementAndGet();
       cutHeads();
       PreloadPlan plan = plan(nowMs);
-      drop(plan.unwanted());
+      evict(plan);
       long usedBytes = plan.fixedBytes() + loadedBytes(plan.wanted());
       int loads = 0;
       for (Candidate candidate : plan.wanted()) {
-        boolean isDue = !candidate.isLoaded() && !candidate.files().isPaused(look);
-        if (!stopped && loads < LOADS_OF_A_LOOK && isDue) {
+        if (!candidate.isLoaded() && mayLoad(candidate, pass, loads)) {
           usedBytes += load(candidate, options.memoryBytes() - usedBytes);
           loads++;
         }
       }
-      show(plan, status.settled());
-      return loads == LOADS_OF_A_LOOK;
+      for (Candidate candidate : plan.wanted()) {
+        if (candidate.needsCompletion() && mayLoad(candidate, pass, loads)) {
+          usedBytes += complete(candidate, options.memoryBytes() - usedBytes);
+          loads++;
+        }
+      }
+      publishStatus(plan, status.settled());
+      return loads == LOADS_PER_PASS;
     }
   }
 
-  /** Those that no trim or load could cut: of segments that were appended to, for example. */
+  private boolean mayLoad(Candidate candidate, long pass, int loads) {
+    return !stopped && loads < LOADS_PER_PASS && !candidate.files().isPaused(pass);
+  }
+
+  /** Trims timelines that still start below their log, such as those of active segments. */
   private void cutHeads() {
     for (PreloadSource source : sources) {
       for (PreloadSource.Log log : source.preloadedLogs()) {
@@ -236,9 +236,15 @@ public final class Preload implements TimelineBudget {
     return candidates.stream().mapToLong(c -> c.view().slot().sizeInBytes()).sum();
   }
 
-  @GuardedBy("turn")
-  private void drop(List<Candidate> unwanted) {
-    for (Candidate candidate : unwanted) {
+  @GuardedBy("passLock")
+  private void evict(PreloadPlan plan) {
+    for (Candidate candidate : plan.wanted()) {
+      if (candidate.lookupOnly()) {
+        TimelineSlot slot = candidate.view().slot();
+        slot.set(candidate.view().timeline().map(SegmentTimeline::forLookups));
+      }
+    }
+    for (Candidate candidate : plan.unwanted()) {
       TimelineSlot slot = candidate.view().slot();
       if (slot.drop()) {
         events.dropped(candidate.log().partition(), candidate.view().index().baseOffset());
@@ -246,35 +252,53 @@ public final class Preload implements TimelineBudget {
     }
   }
 
-  /** Loads a timeline, if it doesn't take more than there is room for. Returns what it takes. */
-  private long load(Candidate candidate, long room) {
-    long baseOffset = candidate.view().index().baseOffset();
+  /** Loads a timeline unless it exceeds the free memory. Returns the bytes that it takes. */
+  private long load(Candidate candidate, long freeBytes) {
     try {
-      SegmentTimeline timeline = candidate.files().readTimeline();
-      long bytes = timeline.sizeInBytes();
-      if (bytes > room) {
-        return 0; // Its size was a guess; the next look knows better.
-      }
-      candidate.view().slot().set(Optional.of(timeline));
-      events.loaded(candidate.log().partition(), baseOffset);
-      // Whether the log begins in it now: that of the plan may have begun below.
-      candidate.log().headLoaded().run();
-      return bytes;
+      SegmentTimeline stored = candidate.files().readTimeline();
+      boolean reduced = candidate.lookupOnly() || stored.sizeInBytes() > freeBytes;
+      return install(candidate, reduced ? stored.forLookups() : stored, freeBytes);
     } catch (WhenceException e) {
-      if (!e.reason().isRetriable()) {
-        candidate.files().setTimelineUnreadable();
-      } else {
-        // Too many open files, perhaps: it passes.
-        candidate.files().pauseTimeline(lookCount.get() + PAUSE_LOOKS);
-      }
-      events.failed(candidate.log().partition(), baseOffset, e);
+      reportFailure(candidate, e, candidate.files()::setTimelineUnreadable);
       return 0;
     }
   }
 
-  @GuardedBy("turn")
-  private void show(PreloadPlan plan, boolean settled) {
+  /** Replaces an incomplete timeline, which stays in use after a failure. Returns the growth. */
+  private long complete(Candidate candidate, long freeBytes) {
+    try {
+      return install(candidate, candidate.files().readCompleteTimeline(), freeBytes);
+    } catch (WhenceException e) {
+      reportFailure(candidate, e, candidate.files()::setUpgradeFailed);
+      return 0;
+    }
+  }
+
+  private long install(Candidate candidate, SegmentTimeline timeline, long freeBytes) {
+    long growth = timeline.sizeInBytes() - candidate.view().slot().sizeInBytes();
+    if (growth > freeBytes) {
+      return 0; // The plan used an estimate. The next one has the exact size.
+    }
+    candidate.view().slot().set(Optional.of(timeline));
+    events.loaded(candidate.log().partition(), candidate.view().index().baseOffset());
+    // The log start may have moved into this segment since the plan's snapshot.
+    candidate.log().headLoaded().run();
+    return growth;
+  }
+
+  private void reportFailure(Candidate candidate, WhenceException failure, Runnable stopRetrying) {
+    if (failure.reason().isRetriable()) {
+      candidate.files().pauseTimeline(passCount.get() + BACKOFF_PASSES);
+    } else {
+      stopRetrying.run();
+    }
+    events.failed(candidate.log().partition(), candidate.view().index().baseOffset(), failure);
+  }
+
+  @GuardedBy("passLock")
+  private void publishStatus(PreloadPlan plan, boolean settled) {
     int loaded = plan.fixedCount();
+    int lookupOnly = 0;
     int unloaded = 0;
     int failed = 0;
     long bytes = plan.fixedBytes();
@@ -282,6 +306,7 @@ public final class Preload implements TimelineBudget {
       for (Candidate candidate : candidates) {
         if (candidate.isLoaded()) {
           loaded++;
+          lookupOnly += candidate.lookupOnly() ? 1 : 0;
           bytes += candidate.view().slot().sizeInBytes();
         } else {
           unloaded++;
@@ -289,10 +314,12 @@ public final class Preload implements TimelineBudget {
         }
       }
     }
-    status = new PreloadStatus(settled, loaded, unloaded, failed, bytes, options.memoryBytes());
+    status =
+        new PreloadStatus(
+            settled, loaded, lookupOnly, unloaded, failed, bytes, options.memoryBytes());
   }
 
-  /** Begins no more loads. */
+  /** Prevents further loads. */
   public void stop() {
     stopped = true;
   }

@@ -1,19 +1,18 @@
 package io.whence.log.preload;
 
 /**
- * What of the timelines is in memory. Thread safety: immutable.
+ * The timelines that are in memory. Thread safety: immutable.
  *
- * @param settled whether a start has all that it waits for, or as much of it as there is room for
- * @param loadedCount how many segments have theirs in memory, active ones included
- * @param unloadedCount how many don't: no room, not asked for, still to be loaded, or not to be
- *     read
- * @param failedCount how many of these can't be read
- * @param loadedBytes how much memory they take
- * @param budgetBytes how much they may take
+ * @param settled whether the initial preload has finished
+ * @param loadedCount the segments with a timeline in memory, including active ones
+ * @param lookupOnlyCount the loaded segments for which only timestamp lookups fit into the budget
+ * @param unloadedCount the segments that do not fit, were not requested, are pending or failed
+ * @param failedCount the unloaded segments that are unreadable
  */
 public record PreloadStatus(
     boolean settled,
     int loadedCount,
+    int lookupOnlyCount,
     int unloadedCount,
     int failedCount,
     long loadedBytes,

@@ -36,7 +36,8 @@ public final class LogSegment {
           SegmentNames.OFFSET_INDEX,
           SegmentNames.TIME_INDEX,
           BlockIndexFile.SUFFIX,
-          TimelineFile.SUFFIX);
+          TimelineFile.SUFFIX,
+          TimelineFile.SUFFIX + TimelineFile.UPGRADED);
 
   /** Which part of a segment may be without a checkpoint, at the most, when it is large. */
   private static final int CHECKPOINT_SHARE = 8;
@@ -337,11 +338,12 @@ public final class LogSegment {
     }
     BlocksSummary blocks = checkpoint.blocks().get();
     SegmentIndex index = current.index();
-    IndexFiles files =
-        checkpoint.hasTimeline()
-            ? IndexFiles.withTimeline(
-                file, index, blocks, indexFile(), current.slot().sizeInBytes(), memory)
-            : IndexFiles.withBlocks(file, index, blocks, indexFile(), memory);
+    IndexFiles files = IndexFiles.withBlocks(file, index, blocks, indexFile(), memory);
+    if (checkpoint.hasTimeline()) {
+      files.withTimeline(
+          current.slot().sizeInBytes(),
+          current.timeline().map(SegmentTimeline::lookupSizeInBytes).orElse(0L));
+    }
     view = new SegmentView(file, files.index(), current.slot());
     builder = null;
     return true;

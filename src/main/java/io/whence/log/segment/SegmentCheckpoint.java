@@ -12,6 +12,8 @@ import io.whence.log.index.TimelineFile;
 import io.whence.log.segment.LogSegment.Checkpoint;
 import io.whence.record.BatchFormat;
 import io.whence.record.RecordBatch;
+import io.whence.timeline.SegmentTimeline;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What our index files say of a segment of our own when it is opened. Only what is about the .log
- * as it is counts (I6). Changes nothing. Thread safety: single-writer.
+ * as it is counts (I6). Writes only upgraded timelines. Thread safety: single-writer.
  */
 final class SegmentCheckpoint {
   private final SegmentFile log;
@@ -114,10 +116,7 @@ final class SegmentCheckpoint {
   }
 
   private LogSegment sealed(TimelineFile.Contents contents, LogMemory memory) {
-    TimelineFile.Summary summary = contents.summary();
-    IndexFiles files =
-        IndexFiles.withTimeline(
-            log, summary.index(), summary.blocks(), blockIndexFile, summary.memoryBytes(), memory);
+    IndexFiles files = IndexFiles.of(log, contents.summary(), blockIndexFile, memory);
     return LogSegment.sealed(directory, log, files, contents.timeline());
   }
 
@@ -203,8 +202,11 @@ final class SegmentCheckpoint {
    */
   private Optional<Resumed> resumeBehind(BlockIndexFile.Contents known) {
     SegmentIndex index = known.index();
-    Optional<TimelineFile.Contents> stored =
+    Optional<TimelineFile.Contents> found =
         timelineFile.read(this::tellsAll).filter(contents -> isBefore(contents, index));
+    // The preload never replaces an active timeline, so an incomplete one is rebuilt here.
+    Optional<TimelineFile.Contents> stored =
+        found.filter(contents -> contents.timeline().orElseThrow().isComplete());
     SegmentIndexBuilder records = stored.map(this::recordsOf).orElseGet(() -> fresh().builder());
     SegmentScanner.Result result =
         new SegmentScanner(
@@ -213,14 +215,25 @@ final class SegmentCheckpoint {
     long timelineStart = stored.map(contents -> contents.summary().timelineStart()).orElse(0L);
     Checkpoint checkpoint =
         new Checkpoint(index.sizeBytes(), Optional.of(summaryOf(known)), false, timelineStart);
-    return result
-        .timeline()
-        .filter(timeline -> result.index().isAbout(index))
+    Optional<SegmentTimeline> complete =
+        result.timeline().filter(timeline -> result.index().isAbout(index));
+    if (found.isPresent() && stored.isEmpty()) {
+      complete.ifPresent(timeline -> storeUpgrade(known, timeline));
+    }
+    return complete
         .map(
             timeline ->
                 SegmentIndexBuilder.resume(
                     index, Optional.of(timeline), blockIndexFile.key().indexIntervalBytes()))
         .map(builder -> new Resumed(builder, checkpoint));
+  }
+
+  private void storeUpgrade(BlockIndexFile.Contents known, SegmentTimeline timeline) {
+    try {
+      timelineFile.upgrade(known.index(), summaryOf(known), timeline);
+    } catch (IOException e) {
+      // The disk may be full. The next startup scans the segment again.
+    }
   }
 
   private boolean isBefore(TimelineFile.Contents contents, SegmentIndex index) {

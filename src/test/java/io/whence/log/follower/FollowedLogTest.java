@@ -14,7 +14,6 @@ import io.whence.log.file.FaultyDisk;
 import io.whence.log.file.SegmentNames;
 import io.whence.log.index.StoredBlocks;
 import io.whence.log.segment.LogEnvironment;
-import io.whence.log.segment.LogSegment;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.testkit.BatchBuilder;
@@ -98,7 +97,7 @@ class FollowedLogTest {
       assertThat(follower.log().snapshot().segments()).hasSize(segments);
       assertThat(follower.offsets(READ_UNCOMMITTED)).isEqualTo(expected);
       for (SegmentInfo segment : follower.log().snapshot().segments()) {
-        for (String suffix : LogSegment.INDEX_SUFFIXES) {
+        for (String suffix : List.of(".index", ".timeindex", ".blockindex", ".timeline")) {
           assertThat(SegmentNames.path(directory, segment.baseOffset(), suffix)).exists();
         }
       }

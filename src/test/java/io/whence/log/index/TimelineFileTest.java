@@ -153,7 +153,7 @@ class TimelineFileTest {
       file.write(
           view.index(),
           BlocksSummary.of(view.index().blocks().load(), 0),
-          EarlierTimelines.withoutHoles(view.timeline().orElseThrow()),
+          EarlierTimelines.staircasesOnly(view.timeline().orElseThrow()),
           0);
       SegmentTimeline read = file.read(summary -> true).orElseThrow().timeline().orElseThrow();
       view.slot().set(Optional.of(read));
@@ -169,7 +169,7 @@ class TimelineFileTest {
       assertThat(window.origin()).isEqualTo(fromMemory ? Origin.MEMORY : Origin.LOG_SCAN);
       SegmentTimelineBuilder resumed = new SegmentTimelineBuilder(read);
       resumed.addRecord(9, 9);
-      assertThat(resumed.build().compacted().isOrdered()).isEqualTo(fromMemory);
+      assertThat(resumed.build().compacted().isComplete()).isEqualTo(fromMemory);
     }
   }
 

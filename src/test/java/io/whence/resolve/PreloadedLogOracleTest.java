@@ -10,6 +10,11 @@ import io.whence.log.TestLogs;
 import io.whence.log.file.LogEvents;
 import io.whence.log.follower.FollowedEnds;
 import io.whence.log.follower.FollowedLog;
+import io.whence.log.index.FirstVersionFiles;
+import io.whence.log.index.PreloadEvents;
+import io.whence.log.preload.Preload;
+import io.whence.log.preload.PreloadOptions;
+import io.whence.log.preload.PreloadSource;
 import io.whence.log.segment.LogConfig;
 import io.whence.log.segment.LogEnvironment;
 import io.whence.model.IsolationLevel;
@@ -29,6 +34,7 @@ import io.whence.testkit.LeaderHistory;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
 import io.whence.testkit.Seeds;
+import io.whence.testkit.Tags;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -37,11 +43,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Ordered replicas must equal brute force without reading a log or loading a block index. */
-class OrderedLogOracleTest {
+/** Preloaded replicas must equal brute force without reading a log or loading a block index. */
+class PreloadedLogOracleTest {
   private final LogResolver resolver = new LogResolver();
   private final Random random = Seeds.random(this);
   private final List<byte[]> batches = new ArrayList<>();
@@ -50,15 +60,48 @@ class OrderedLogOracleTest {
 
   @TempDir private Path directory;
 
+  enum Shape {
+    ORDERED,
+    JITTERED,
+    OUTLIERS,
+    MISSING_TIMESTAMPS
+  }
+
+  enum Restart {
+    NONE,
+    CLEAN,
+    CRASH,
+    UPGRADE
+  }
+
   @Test
   void orderedReplicas_afterTheirFilesAreDeleted_equalBruteForce() throws IOException {
-    for (int variant = 0; variant < 32; variant++) {
-      generate((variant & 1) != 0, (variant & 2) != 0);
-      check((variant & 4) != 0, (variant & 8) != 0, (variant & 16) != 0 ? 4_096 : 1 << 20);
+    checkVariants(Shape.ORDERED, Restart.NONE, Restart.CLEAN);
+  }
+
+  @Test
+  void jitteredReplicas_afterTheirFilesAreDeleted_equalBruteForce() throws IOException {
+    checkVariants(Shape.JITTERED, Restart.UPGRADE);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag(Tags.SLOW)
+  void everyShape_afterEveryKindOfRestart_equalsBruteForceWithoutFiles(Shape shape)
+      throws IOException {
+    checkVariants(shape, Restart.values());
+  }
+
+  private void checkVariants(Shape shape, Restart... restarts) throws IOException {
+    for (Restart restart : restarts) {
+      for (int variant = 0; variant < 16; variant++) {
+        generate(shape, (variant & 1) != 0, (variant & 2) != 0);
+        check((variant & 4) != 0, restart, (variant & 8) != 0 ? 4_096 : 1 << 20);
+      }
     }
   }
 
-  private void check(boolean trimmed, boolean restarted, int segmentBytes) throws IOException {
+  private void check(boolean trimmed, Restart restart, int segmentBytes) throws IOException {
     LeaderHistory leader = LeaderHistory.of(batches);
     long stable = Math.min(leader.firstOpenOffset(), nextOffset);
     long start = trimmed ? random.nextLong(stable) : 0;
@@ -69,10 +112,11 @@ class OrderedLogOracleTest {
     }
     log.confirm(new FollowedEnds(start, nextOffset, stable));
     log.raiseStart(start);
-    if (restarted) {
-      log.close();
-      log = open(replica, segmentBytes);
+    if (restart != Restart.NONE) {
+      log = restart(log, replica, restart, segmentBytes);
       log.confirm(new FollowedEnds(start, nextOffset, stable));
+      log.raiseStart(start);
+      preload(log);
     }
     LogSnapshot snapshot = log.snapshot();
     log.close();
@@ -83,6 +127,35 @@ class OrderedLogOracleTest {
       checkTimes(snapshot, oracle, IsolationLevel.values()[i % 2]);
       checkOffsets(snapshot, oracle, IsolationLevel.values()[i % 2]);
     }
+  }
+
+  private FollowedLog restart(FollowedLog log, Path replica, Restart restart, int segmentBytes)
+      throws IOException {
+    if (restart != Restart.CRASH) {
+      log.close();
+    }
+    if (restart == Restart.UPGRADE) {
+      FirstVersionFiles.downgrade(replica);
+    }
+    return open(replica, segmentBytes);
+  }
+
+  private static void preload(FollowedLog log) {
+    Preload preload =
+        new Preload(new PreloadOptions(1 << 30, PreloadOptions.Mode.ALL, 0), PreloadEvents.NOOP);
+    preload.add(
+        new PreloadSource() {
+          @Override
+          public String name() {
+            return "prod";
+          }
+
+          @Override
+          public List<Log> preloadedLogs() {
+            return List.of(new Log(new TopicPartition("t", 0), log.snapshot(), log::cutLoadedHead));
+          }
+        });
+    while (preload.look(Long.MAX_VALUE)) {}
   }
 
   private void checkTimes(LogSnapshot log, BruteForce oracle, IsolationLevel isolation) {
@@ -112,11 +185,22 @@ class OrderedLogOracleTest {
             .mapToLong(OracleRecord::timestampMs)
             .toArray();
     assertThat(resolver.countRecords(log, range, isolation, NONE)).isEqualTo(times.length);
+    long[] timed = LongStream.of(times).filter(ms -> ms >= 0).sorted().toArray();
     assertThat(resolver.times(log, range, isolation, NONE))
-        .isEqualTo(new RecordTimes(times.length, times.length, times.length == 0 ? -1 : times[0]));
+        .isEqualTo(new RecordTimes(times.length, timed.length, timed.length == 0 ? -1 : timed[0]));
   }
 
-  private void generate(boolean compacted, boolean transactional) {
+  private long timestamp(Shape shape) {
+    boolean isRare = random.nextInt(200) == 0;
+    return switch (shape) {
+      case ORDERED -> nowMs;
+      case JITTERED -> nowMs - random.nextInt(100);
+      case OUTLIERS -> isRare ? random.nextLong(2 * nowMs) : nowMs;
+      case MISSING_TIMESTAMPS -> isRare ? -1 : nowMs;
+    };
+  }
+
+  private void generate(Shape shape, boolean compacted, boolean transactional) {
     batches.clear();
     nextOffset = 0;
     nowMs = 1_000;
@@ -127,7 +211,7 @@ class OrderedLogOracleTest {
       for (int records = random.nextInt(1, 40); records > 0; records--) {
         nowMs += random.nextInt(recordsPerTime) == 0 ? random.nextInt(1, 9) : 0;
         delta += compacted ? random.nextInt(3) : 0;
-        batch.recordAt(delta++, nowMs);
+        batch.recordAt(delta++, timestamp(shape));
       }
       nextOffset += delta;
       batches.add((transactional ? batch.producer(7, 0).transactional() : batch).build());
@@ -153,11 +237,12 @@ class OrderedLogOracleTest {
   }
 
   @Test
-  void oneDisorderedSegment_isReadOnlyIfTheWindowEndsInIt() throws IOException {
+  void oneUnloadedSegment_isReadOnlyIfTheWindowEndsInIt() throws IOException {
     try (TestLogs.Loaded loaded =
         new WrittenLog(directory).write("0:10 1:20 || 2:50 3:30 4:40 || 5:60 6:70").load()) {
       Files.delete(directory.resolve("%020d.log".formatted(0)));
       Files.delete(directory.resolve("%020d.log".formatted(5)));
+      loaded.log().segment(1).slot().drop();
       WindowResolution across =
           resolver.resolveWindow(loaded.log(), new TimeWindow(15, 65), READ_UNCOMMITTED, NONE);
       assertThat(across.recordCount()).isEqualTo(5);

@@ -1,0 +1,157 @@
+package io.whence.timeline;
+
+import io.whence.timeline.Timeline.Figures;
+import java.nio.LongBuffer;
+import java.util.Arrays;
+
+/** Packs records, in offset order, into {@link RecordFrames}. Thread safety: single-writer. */
+final class FramesWriter {
+  /** Expanding the runs less than doubles the rows. */
+  private static final int FRAME_RUNS = (Frame.MAX_ROWS + 1) / 2;
+
+  private static final int COLUMNS = 3;
+  private static final int INITIAL_WORDS = 64;
+  private static final long MAX_BANDED_MS = 1L << 62;
+
+  private final long[] timestampMs;
+  private final long[] offsets;
+  private final long[] lengths;
+  private int rows;
+  private int records;
+
+  private long[] words = new long[INITIAL_WORDS];
+  private int wordCount;
+
+  /** Sizes its buffers for at most this many records. */
+  FramesWriter(long maxRecords) {
+    int capacity = (int) Math.min(maxRecords, Frame.MAX_ROWS);
+    timestampMs = new long[capacity];
+    offsets = new long[capacity];
+    lengths = new long[capacity];
+  }
+
+  /** Adds records with consecutive offsets and one timestamp. */
+  void add(long recordMs, long firstOffset, long length) {
+    int last = rows - 1;
+    if (last >= 0
+        && timestampMs[last] == recordMs
+        && offsets[last] + lengths[last] == firstOffset) {
+      lengths[last] += length;
+    } else {
+      if (rows == FRAME_RUNS) {
+        writeFrame();
+      }
+      timestampMs[rows] = recordMs;
+      offsets[rows] = firstOffset;
+      lengths[rows++] = length;
+    }
+    records += (int) length;
+  }
+
+  /** Requires at least one record. */
+  RecordFrames toFrames(Figures figures, RecordMarks marks) {
+    writeFrame();
+    Figures framed =
+        new Figures(figures.firstOffset(), figures.firstMs(), figures.lastOffset(), false);
+    return new RecordFrames(framed, marks, LongBuffer.wrap(words, 0, wordCount))
+        .withSparseStaircases();
+  }
+
+  private void writeFrame() {
+    // Short runs save less than their lengths and irregular offsets cost.
+    if (records > rows && records < 2 * rows) {
+      expandRuns();
+    }
+    writeSummary();
+    int msSlope = slopeOf(timestampMs);
+    int offsetSlope = slopeOf(offsets);
+    long startMs = StepsWriter.subtractLine(timestampMs, rows, msSlope);
+    long startOffset = StepsWriter.subtractLine(offsets, rows, offsetSlope);
+    long[][] columns = {timestampMs, offsets, lengths};
+    long header = (long) rows << Frame.ROWS_SHIFT | band(startMs) << Frame.BAND_SHIFT;
+    header |= (subtractBaseLength() - 1) << Frame.BASE_LENGTH_SHIFT;
+    for (int column = 0; column < COLUMNS; column++) {
+      header |= (long) StepsWriter.widthOf(columns[column], rows) << (column * Byte.SIZE);
+    }
+    int at = reserve(Frame.sizeInWords(header));
+    words[at] = header;
+    words[at + 1] = (long) offsetSlope << Integer.SIZE | msSlope;
+    words[at + 2] = startMs;
+    words[at + 3] = startOffset;
+    StepsWriter.writeDistances(columns, rows, header, words, at + Frame.HEADER_WORDS);
+    rows = 0;
+    records = 0;
+  }
+
+  private long subtractBaseLength() {
+    long base = Frame.MAX_BASE_LENGTH;
+    for (int row = 0; row < rows; row++) {
+      base = Math.min(base, lengths[row]);
+    }
+    for (int row = 0; row < rows; row++) {
+      lengths[row] -= base;
+    }
+    return base;
+  }
+
+  private void expandRuns() {
+    int target = records;
+    for (int row = rows - 1; row >= 0; row--) {
+      long ms = timestampMs[row];
+      long first = offsets[row];
+      for (long offset = first + lengths[row] - 1; offset >= first; offset--) {
+        timestampMs[--target] = ms;
+        offsets[target] = offset;
+        lengths[target] = 1;
+      }
+    }
+    rows = records;
+  }
+
+  private void writeSummary() {
+    long minMs = Long.MAX_VALUE;
+    long maxMs = Long.MIN_VALUE;
+    long timed = 0;
+    for (int row = 0; row < rows; row++) {
+      if (timestampMs[row] >= 0) {
+        minMs = Math.min(minMs, timestampMs[row]);
+        maxMs = Math.max(maxMs, timestampMs[row]);
+        timed += lengths[row];
+      }
+    }
+    int at = reserve(RecordFrames.SUMMARY_WORDS);
+    words[at + RecordFrames.MAX_MS] = maxMs;
+    words[at + RecordFrames.MIN_MS] = minMs;
+    words[at + RecordFrames.COUNTS] = (long) records << Integer.SIZE | timed;
+  }
+
+  /** Compares the means of both halves, because jitter distorts the first and last rows. */
+  private int slopeOf(long[] column) {
+    int half = rows / 2;
+    int distance = rows - half;
+    double rise = 0;
+    for (int row = 0; row < half; row++) {
+      rise += (double) (column[row + distance] - column[row]);
+    }
+    double slope = half == 0 ? 0 : rise / half / distance * (1 << Steps.SLOPE_BITS);
+    return slope > 0 && slope < Integer.MAX_VALUE ? (int) Math.round(slope) : 0;
+  }
+
+  /** A band has no missing timestamps, and adding its height to the line cannot overflow. */
+  private long band(long startMs) {
+    long height = 0;
+    for (int row = 0; row < rows; row++) {
+      height = Math.max(height, timestampMs[row] < 0 ? Frame.NO_BAND : timestampMs[row]);
+    }
+    return startMs < 0 || startMs > MAX_BANDED_MS ? Frame.NO_BAND : Math.min(height, Frame.NO_BAND);
+  }
+
+  private int reserve(int more) {
+    int at = wordCount;
+    wordCount += more;
+    if (wordCount > words.length) {
+      words = Arrays.copyOf(words, Math.max(wordCount, words.length + (words.length >> 1)));
+    }
+    return at;
+  }
+}

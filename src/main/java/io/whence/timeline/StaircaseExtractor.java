@@ -1,0 +1,92 @@
+package io.whence.timeline;
+
+import io.whence.timeline.Timeline.Columns;
+import java.util.BitSet;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Selects the staircases of a {@link Timeline} from record frames. Thread safety: stateless. */
+final class StaircaseExtractor {
+  private StaircaseExtractor() {}
+
+  static Timeline extract(RecordFrames frames) {
+    return Objects.requireNonNull(extract(frames, Integer.MAX_VALUE));
+  }
+
+  /** Returns null if the staircases together have more than {@code maxRows} rows. */
+  static @Nullable Timeline extract(RecordFrames frames, int maxRows) {
+    BitSet minima = runningMinima(frames, maxRows);
+    Steps ascending = minima == null ? null : ascending(frames, maxRows - minima.cardinality());
+    return (minima == null || ascending == null)
+        ? null
+        : new Timeline(
+            frames.figures(), ascending, descending(frames, minima), null, frames.marks());
+  }
+
+  private static @Nullable Steps ascending(RecordFrames frames, int maxRows) {
+    long[] words = frames.words();
+    StepsWriter steps = new StepsWriter(Columns.ASCENDING);
+    long maxMs = -1;
+    int count = 0;
+    for (int frame = 0; frame < frames.frameCount() && count <= maxRows; frame++) {
+      int at = frames.position(frame);
+      for (int row = 0; row < Frame.rows(words, at); row++) {
+        long ms = Frame.timestampMs(words, at, row);
+        if (ms > maxMs) {
+          maxMs = ms;
+          steps.add(ms, Frame.firstOffset(words, at, row));
+          count++;
+        }
+      }
+    }
+    return count > maxRows ? null : steps.toSteps();
+  }
+
+  /** Marks the rows that are earlier than all rows after them. */
+  private static @Nullable BitSet runningMinima(RecordFrames frames, int maxRows) {
+    long[] words = frames.words();
+    BitSet minima = new BitSet();
+    long minMs = Long.MAX_VALUE;
+    int count = 0;
+    int index = frames.rowCount();
+    for (int frame = frames.frameCount() - 1; frame >= 0 && count <= maxRows; frame--) {
+      int at = frames.position(frame);
+      for (int row = Frame.rows(words, at) - 1; row >= 0; row--) {
+        long ms = Frame.timestampMs(words, at, row);
+        index--;
+        if (ms >= 0 && (ms < minMs || count == 0)) {
+          minMs = ms;
+          minima.set(index);
+          count++;
+        }
+      }
+    }
+    return count > maxRows ? null : minima;
+  }
+
+  private static Steps descending(RecordFrames frames, BitSet minima) {
+    long[] words = frames.words();
+    StepsWriter steps = new StepsWriter(Columns.DESCENDING);
+    int frame = 0;
+    int rowsBefore = 0;
+    for (int index = minima.nextSetBit(0); index >= 0; index = minima.nextSetBit(index + 1)) {
+      while (index - rowsBefore >= Frame.rows(words, frames.position(frame))) {
+        rowsBefore += Frame.rows(words, frames.position(frame++));
+      }
+      int at = frames.position(frame);
+      int row = index - rowsBefore;
+      long ms = Frame.timestampMs(words, at, row);
+      long offset = Frame.lastOffset(words, at, row);
+      if (index + 1 == frames.rowCount()) {
+        steps.add(ms, offset, 0, 0);
+      } else {
+        boolean endsFrame = row + 1 == Frame.rows(words, at);
+        int nextAt = endsFrame ? frames.position(frame + 1) : at;
+        int nextRow = endsFrame ? 0 : row + 1;
+        long gap = Frame.firstOffset(words, nextAt, nextRow) - offset - 1;
+        steps.add(ms, offset, gap, Frame.timestampMs(words, nextAt, nextRow) - ms);
+      }
+    }
+    return steps.toSteps();
+  }
+}

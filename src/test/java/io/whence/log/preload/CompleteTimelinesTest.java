@@ -1,0 +1,182 @@
+package io.whence.log.preload;
+
+import static io.whence.model.Cancellation.NONE;
+import static io.whence.model.IsolationLevel.READ_UNCOMMITTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.log.SegmentView;
+import io.whence.log.TimelineSearch;
+import io.whence.log.index.FirstVersionFiles;
+import io.whence.log.leader.OwnedLog;
+import io.whence.model.Origin;
+import io.whence.resolve.LogResolver;
+import io.whence.testkit.Seeds;
+import io.whence.timeline.SegmentTimeline;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The budget for record frames, and the upgrade of timelines that lack them. */
+class CompleteTimelinesTest extends PreloadFixture {
+  private static final int SEGMENTS = 5;
+
+  private final Random random = Seeds.random(this);
+
+  @AfterEach
+  void close() {
+    closeAll();
+  }
+
+  /** Heavy jitter makes the lookup form much smaller than the complete timeline. */
+  private OwnedLog closedJitteredLog() {
+    OwnedLog log = OwnedLog.open(directory.resolve("a"), "segment.bytes", 1 << 16);
+    while (log.baseOffsets().size() < SEGMENTS) {
+      long first = log.records.size();
+      log.append(LongStream.range(first, first + 500).map(i -> i + random.nextInt(5000)).toArray());
+    }
+    log.close();
+    log.recoveryPoint = log.records.size();
+    logs.add(log);
+    return log;
+  }
+
+  private static List<SegmentTimeline> timelines(OwnedLog log) {
+    return log.snapshot().views().stream().map(view -> view.timeline().orElseThrow()).toList();
+  }
+
+  private static List<Origin> offsetOrigins(OwnedLog log) {
+    return log.baseOffsets().stream()
+        .map(base -> new LogResolver().resolveOffset(log.snapshot(), base, READ_UNCOMMITTED, NONE))
+        .map(result -> result.origin())
+        .toList();
+  }
+
+  private static void assertTimestampLookupsInMemory(OwnedLog log) {
+    for (SegmentView view : log.snapshot().views()) {
+      assertThat(search(log, view.index().timestamps().maxMs()))
+          .isEqualTo(TimelineSearch.Result.FOUND);
+    }
+  }
+
+  @Test
+  void smallBudget_servesAllTimestampLookupsAndCompletesTheNewest() throws InterruptedException {
+    OwnedLog log = closedJitteredLog();
+    open(all(1 << 20));
+    List<SegmentTimeline> all = timelines(log);
+    long budget =
+        all.subList(0, 3).stream().mapToLong(SegmentTimeline::lookupSizeInBytes).sum()
+            + all.subList(3, SEGMENTS).stream().mapToLong(SegmentTimeline::sizeInBytes).sum();
+    closeAll();
+
+    Preload preload = open(all(budget));
+
+    assertThat(bytesInMemory(logs)).isEqualTo(budget);
+    assertTimestampLookupsInMemory(log);
+    assertThat(offsetOrigins(log))
+        .containsExactly(
+            Origin.LOG_SCAN, Origin.LOG_SCAN, Origin.LOG_SCAN, Origin.MEMORY, Origin.MEMORY);
+    assertThat(preload.warning().orElseThrow())
+        .startsWith("3 of 5 segments across all sources are in memory only for timestamp lookups");
+    log.assertExact();
+    heard.clear();
+    preload.look(NOW_MS);
+    assertThat(heard).as("a stable plan loads nothing").isEmpty();
+
+    log.trim(log.baseOffsets().get(2) + 700);
+    log.assertExact();
+    preload.look(NOW_MS);
+    assertThat(bytesInMemory(logs)).isLessThanOrEqualTo(budget);
+    log.assertExact();
+  }
+
+  @Test
+  void reducedTimelines_afterMemoryIsFreed_areCompletedFromTheirFiles()
+      throws InterruptedException {
+    OwnedLog log = closedJitteredLog();
+    open(all(1 << 20));
+    long budget = bytesInMemory(logs) - 1;
+    closeAll();
+    closedLog("b", 1, 1000);
+    Preload preload = open(all(budget));
+    assertThat(offsetOrigins(log)).contains(Origin.LOG_SCAN);
+
+    logs.remove(1).close();
+    log.trim(log.baseOffsets().get(1));
+    log.disk.resetReadBytes();
+    preload.look(NOW_MS);
+
+    assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
+    assertThat(log.disk.readBytes()).isZero();
+    assertThat(preload.warning()).isEmpty();
+  }
+
+  @Test
+  void firstVersionFiles_areUpgradedOnceAndLeftUnchanged()
+      throws IOException, InterruptedException {
+    OwnedLog log = closedJitteredLog();
+    Path file = log.file(0, ".timeline");
+    FirstVersionFiles.downgrade(file.getParent());
+    byte[] released = Files.readAllBytes(file);
+
+    Preload preload = open(all(1 << 20));
+    assertTimestampLookupsInMemory(log);
+    assertThat(offsetOrigins(log)).startsWith(Origin.LOG_SCAN).endsWith(Origin.MEMORY);
+    log.assertExact();
+    preload.look(NOW_MS);
+    assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
+
+    log.disk.resetReadBytes();
+    open(all(1 << 20)); // Without closing, as after a crash.
+    assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
+    assertThat(log.disk.readBytes()).as("batch headers").isLessThanOrEqualTo(SEGMENTS * 61L);
+    assertThat(file).hasBinaryContent(released);
+    log.assertExact();
+
+    log.trim(log.baseOffsets().get(1));
+    assertThat(log.file(0, ".timeline.upgraded")).doesNotExist();
+  }
+
+  @Test
+  void upgradedFile_ofAnotherSegmentOrTruncated_isIgnored()
+      throws IOException, InterruptedException {
+    OwnedLog log = closedJitteredLog();
+    FirstVersionFiles.downgrade(log.file(0, ".timeline").getParent());
+    open(all(1 << 20)).look(NOW_MS);
+    Path first = log.file(0, ".timeline.upgraded");
+    Path second = log.file(log.baseOffsets().get(1), ".timeline.upgraded");
+    closeAll();
+    Files.write(first, Files.readAllBytes(second));
+    Files.write(second, new byte[10]);
+
+    Preload preload = open(all(1 << 20));
+    log.assertExact();
+    preload.look(NOW_MS);
+
+    assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
+    log.assertExact();
+  }
+
+  @Test
+  void upgradeOfCorruptSegment_failsOnceAndKeepsTimestampLookups()
+      throws IOException, InterruptedException {
+    OwnedLog log = closedJitteredLog();
+    FirstVersionFiles.downgrade(log.file(0, ".timeline").getParent());
+    byte[] bytes = Files.readAllBytes(log.file(0, ".log"));
+    bytes[100] ^= 1;
+    Files.write(log.file(0, ".log"), bytes);
+
+    Preload preload = open(all(1 << 20));
+    preload.look(NOW_MS);
+    preload.look(NOW_MS);
+
+    assertThat(heard).containsOnlyOnce("failed 0 DAMAGED_LOG");
+    assertThat(timelines(log))
+        .extracting(SegmentTimeline::isComplete)
+        .containsExactly(false, true, true, true, true);
+  }
+}
