@@ -87,6 +87,10 @@ final class PolicyWarnings {
             name,
             "patterns are not regular expressions; write \"*\" to match every name");
         warnIf(name.text().contains(", "), name, LIST_SYNTAX);
+        warnIf(
+            name.text().matches(".*[\u00A0\u2018\u2019\u201C\u201D].*"),
+            name,
+            "a curly quote or non-breaking space is part of this name; retype it");
       }
     }
   }

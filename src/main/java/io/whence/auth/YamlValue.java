@@ -1,5 +1,6 @@
 package io.whence.auth;
 
+import java.nio.charset.StandardCharsets;
 import java.io.ByteArrayInputStream;
 import java.util.HashSet;
 import java.util.List;
@@ -41,10 +42,19 @@ record YamlValue(String label, Node node) {
           e.getProblemMark().getLine() + 1,
           alias
               ? "undefined YAML alias; write a wildcard in quotes, as \"*\""
-              : "invalid YAML: " + e.getProblem());
+              : "invalid YAML: " + e.getProblem() + nonBreakingSpaceHint(bytes));
     } catch (YAMLException e) {
       throw new InvalidPolicyException(1, "cannot read the file as UTF-8 YAML: " + e.getMessage());
     }
+  }
+
+  /** Text pasted from a web page can contain them, and the parser then blames another line. */
+  private static String nonBreakingSpaceHint(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    int index = text.indexOf('\u00A0');
+    return index < 0
+        ? ""
+        : "; replace the non-breaking space on line " + text.substring(0, index + 1).lines().count();
   }
 
   InvalidPolicyException error(String problem) {

@@ -87,6 +87,7 @@ class PolicyParserTest {
       [prod]                 | [Prod]           | line 4, column 15: sources: no source can match
       orders.*               | .*               | line 5, column 14: topics: patterns are not regular
       [no]                   | a, b             | line 6, column 13: groups: this is one name
+      [no]                   | [“billing”]      | line 6, column 14: groups: a curly quote
       '# extra' | trusted-proxies: 0.0.0.0/0    | line 7, column 18: trusted-proxies: every such client
       '# extra' | tokens: {name: a, sha256: HASH} | line 7, column 16: name: no grant names this token
       '# extra' | oidc: {keys-file: secret, issuer: a, audience: a} | line 7, column 19: keys-file: not a readable
@@ -100,6 +101,13 @@ class PolicyParserTest {
         .asString()
         .startsWith(message)
         .doesNotContain("secret");
+  }
+
+  @Test
+  void nonBreakingSpace_isNamedInTheSyntaxError() {
+    byte[] yaml = VALID.replace("principals: ", "principals:\u00A0").getBytes(UTF_8);
+    assertThatThrownBy(() -> PolicyParser.parse(yaml))
+        .hasMessageEndingWith("replace the non-breaking space on line 2");
   }
 
   @Test
