@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Opens an archive; reading it takes a pool of its own, which is gone once all is read. */
+/** Opens an archive, using a temporary thread pool to load it. */
 final class ArchiveLifecycle implements SourceLifecycle {
   private static final Pattern ALL_TOPICS = Pattern.compile(".*");
 
@@ -31,11 +31,10 @@ final class ArchiveLifecycle implements SourceLifecycle {
   private @Nullable GroupOffsets groups;
 
   /**
-   * Makes a lifecycle; opens nothing yet.
+   * Does no I/O.
    *
-   * @param cache where index data of ours goes
-   * @param memory what all logs share
-   * @param events is told of damage that readers find
+   * @param cache the directory for Whence's index files
+   * @param events notified of corruption that readers find
    */
   ArchiveLifecycle(
       String name,
@@ -92,6 +91,6 @@ final class ArchiveLifecycle implements SourceLifecycle {
 
   @Override
   public void close() {
-    // Only read: there is nothing to put on disk.
+    // An archive is read-only, so there is nothing to flush.
   }
 }

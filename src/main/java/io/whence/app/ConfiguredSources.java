@@ -15,7 +15,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The sources that the settings ask for. Thread safety: immutable. */
+/** Derives the sources from the settings. Thread safety: immutable. */
 @DefaultBean
 @ApplicationScoped
 class ConfiguredSources implements SourcePlan {

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /** Opens and closes the embedded source, with the threads that it needs. */
 final class EmbeddedLifecycle implements SourceLifecycle {
   private static final String NAME = "embedded";
-  private static final int PATIENCE_SECONDS = 5;
+  private static final int STOP_TIMEOUT_SECONDS = 5;
 
-  /** They mostly wait for the disk. */
+  /** Opening logs is I/O-bound. */
   private static final int OPENER_THREADS = 8;
 
   private final WhenceConfig config;
@@ -132,11 +132,11 @@ final class EmbeddedLifecycle implements SourceLifecycle {
         opened.close();
       }
     } finally {
-      // Not before: an interrupt closes the files that retention or a flush is working on.
+      // Only now, because an interrupt closes the files that retention or a flush is using.
       scheduler.shutdownNow();
       opener.shutdownNow();
       flusher.shutdown();
-      if (!flusher.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!flusher.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         flusher.shutdownNow();
       }
     }

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Removes offsets of groups that have expired, and commits on disk that newer ones replaced, from
- * time to time, on a thread of its own. Thread safety: single-writer.
+ * Periodically expires the embedded source's group offsets and compacts its offsets log, on a
+ * dedicated thread. Thread safety: single-writer.
  */
 final class GroupUpkeep implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger(GroupUpkeep.class);
-  private static final int PATIENCE_SECONDS = 5;
+  private static final int STOP_TIMEOUT_SECONDS = 5;
 
   private final String source;
   private final EmbeddedGroupOffsets groups;
@@ -33,7 +33,7 @@ final class GroupUpkeep implements AutoCloseable {
     this.metrics = metrics;
   }
 
-  /** Starts; the first turn comes after one interval. */
+  /** Schedules both tasks. Each first runs after one interval. */
   static GroupUpkeep start(
       String source, EmbeddedGroupOffsets groups, GroupsConfig config, GroupMetrics metrics) {
     GroupUpkeep upkeep = new GroupUpkeep(source, groups, metrics);
@@ -44,16 +44,16 @@ final class GroupUpkeep implements AutoCloseable {
     return upkeep;
   }
 
-  private void every(Duration interval, String name, Turn turn) {
+  private void every(Duration interval, String name, Task task) {
     ScheduledFuture<?> unused =
         scheduler.scheduleWithFixedDelay(
-            () -> run(name, turn), interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+            () -> run(name, task), interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** A turn that fails is made again after the interval. */
-  private void run(String name, Turn turn) {
+  /** A failed task runs again after its interval. */
+  private void run(String name, Task task) {
     try {
-      turn.run();
+      task.run();
     } catch (IOException | RuntimeException e) {
       failed(name, e);
     }
@@ -84,20 +84,18 @@ final class GroupUpkeep implements AutoCloseable {
   }
 
   /**
-   * Begins no more turns and waits for the one at work. Doesn't interrupt it, which would close the
-   * files that it works on.
+   * Waits for the running task without interrupting it, because an interrupt would close its files.
    */
   @Override
   public void close() throws InterruptedException {
     scheduler.shutdown();
-    if (!scheduler.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    if (!scheduler.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       LOG.warnf("timed out stopping group offset maintenance: source=%s", source);
     }
   }
 
-  /** One turn of work. */
   @FunctionalInterface
-  private interface Turn {
+  private interface Task {
     void run() throws IOException;
   }
 }

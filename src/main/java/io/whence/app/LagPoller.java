@@ -16,12 +16,12 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Looks at the lags of the groups of one source from time to time, on a thread of its own. Thread
- * safety: single-writer.
+ * Periodically computes the group lag of one source, on a dedicated thread. Thread safety:
+ * single-writer.
  */
 final class LagPoller implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.lag");
-  private static final int PATIENCE_SECONDS = 5;
+  private static final int STOP_TIMEOUT_SECONDS = 5;
 
   private final String source;
   private final LagSurvey survey;
@@ -29,7 +29,7 @@ final class LagPoller implements AutoCloseable {
   private final ScheduledExecutorService scheduler;
   private volatile boolean closing;
 
-  /** What is wrong, as last logged. */
+  /** The last logged problem, or empty. */
   private String problem = "";
 
   private LagPoller(String source, LagSurvey survey, LagBoard board) {
@@ -40,21 +40,21 @@ final class LagPoller implements AutoCloseable {
   }
 
   /**
-   * Starts; the first look comes after one interval.
+   * Schedules the first poll after one interval.
    *
-   * @param board is closed with this
-   * @param interval from the end of one look to the next
+   * @param board closed with the poller
+   * @param interval the pause between polls
    */
   static LagPoller start(String source, LagSurvey survey, LagBoard board, Duration interval) {
-    LagPoller looks = new LagPoller(source, survey, board);
+    LagPoller poller = new LagPoller(source, survey, board);
     ScheduledFuture<?> unused =
-        looks.scheduler.scheduleWithFixedDelay(
-            looks::look, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
-    return looks;
+        poller.scheduler.scheduleWithFixedDelay(
+            poller::poll, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+    return poller;
   }
 
-  /** Whatever fails is tried again after the interval. */
-  private void look() {
+  /** A failed poll is retried after the interval. */
+  private void poll() {
     Cancellation cancellation =
         () -> {
           if (closing) {
@@ -65,17 +65,17 @@ final class LagPoller implements AutoCloseable {
     try {
       LagFindings findings = survey.look(cancellation);
       board.show(findings, System.nanoTime() - startNanos);
-      tell(findings.problem());
+      logIfChanged(findings.problem());
     } catch (RuntimeException e) {
       if (!closing) {
         board.failed();
-        tell(FailureText.of(e));
+        logIfChanged(FailureText.of(e));
         LOG.debug("lag poll failed", e);
       }
     }
   }
 
-  private void tell(String now) {
+  private void logIfChanged(String now) {
     if (now.isEmpty() && !problem.isEmpty()) {
       LOG.infof("lag polling recovered: source=%s", source);
     } else if (!now.equals(problem)) {
@@ -84,21 +84,18 @@ final class LagPoller implements AutoCloseable {
     problem = now;
   }
 
-  /** Begins no more looks, and lets the one at work end as soon as it can. */
+  /** Stops polling and cancels the running poll, without waiting for it. */
   void stop() {
     closing = true;
     scheduler.shutdown();
   }
 
-  /**
-   * Stops, and waits for the look at work. Doesn't interrupt it, which would close the files that
-   * it reads.
-   */
+  /** Stops and waits for the running poll, without an interrupt, which would close its files. */
   @Override
   public void close() {
     stop();
     try {
-      if (!scheduler.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!scheduler.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         LOG.warnf("timed out stopping the lag poller: source=%s", source);
       }
     } catch (InterruptedException e) {

@@ -5,11 +5,11 @@ import io.whence.model.WhenceException;
 import io.whence.source.archive.ArchiveProgress;
 import org.jboss.logging.Logger;
 
-/** Writes to the log how far the loading of an archive is. Thread safety: thread-safe. */
+/** Logs the progress of loading an archive. Thread safety: thread-safe. */
 final class LoggedProgress implements ArchiveProgress {
   private static final Logger LOG = Logger.getLogger("io.whence.archive");
 
-  /** How many lines the loading of an archive makes, at the most. */
+  /** The approximate number of progress lines per archive. */
   private static final int LINES = 20;
 
   private final String source;

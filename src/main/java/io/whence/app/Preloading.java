@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Loads time indexes at the start, and keeps in memory from then on what there is room for, on a
- * thread of its own. Thread safety: single-writer; one thread starts it, then one closes it.
+ * Loads time indexes at startup. A background thread then keeps as many in memory as the budget
+ * allows. Thread safety: single-writer; one thread starts it, then one closes it.
  */
 @Singleton
 class Preloading implements AutoCloseable {
   private static final Logger LOG = Logger.getLogger(Preloading.class);
-  private static final int PATIENCE_SECONDS = 5;
-  private static final int LOOK_INTERVAL_MS = 1000;
+  private static final int STOP_TIMEOUT_SECONDS = 5;
+  private static final int POLL_INTERVAL_MS = 1000;
 
   private final Preload preload;
   private final PreloadMetrics metrics;
@@ -41,7 +41,7 @@ class Preloading implements AutoCloseable {
     metrics.watch(preload::status);
   }
 
-  /** Loads what a start waits for, and returns when it is loaded. */
+  /** Blocks until the indexes that readiness requires are loaded. */
   void start(List<LogSource> sources) throws InterruptedException {
     for (LogSource source : sources) {
       if (source instanceof PreloadSource logs) {
@@ -56,7 +56,7 @@ class Preloading implements AutoCloseable {
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
     ScheduledFuture<?> unused =
         scheduler.scheduleWithFixedDelay(
-            this::look, LOOK_INTERVAL_MS, LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+            this::poll, POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
   private void load() throws InterruptedException {
@@ -70,8 +70,8 @@ class Preloading implements AutoCloseable {
     }
   }
 
-  /** A look that fails is made again after the interval. */
-  private void look() {
+  /** A failed pass is retried after the interval. */
+  private void poll() {
     try {
       boolean more = true;
       while (more && !closed) {
@@ -82,13 +82,13 @@ class Preloading implements AutoCloseable {
     }
   }
 
-  /** Loads no more; doesn't interrupt a load, which would close the file that it reads. */
+  /** Waits for a running load before interrupting it, because an interrupt closes its file. */
   @Override
   public void close() throws InterruptedException {
     closed = true;
     preload.stop();
     scheduler.shutdown();
-    if (!scheduler.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    if (!scheduler.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       scheduler.shutdownNow();
     }
   }

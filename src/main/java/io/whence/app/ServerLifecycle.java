@@ -26,15 +26,14 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops the server in order. The sources are opened on a thread of its own, so that
- * liveness, metrics and "not ready" are answered meanwhile; health says SERVING once they answer.
- * Stopping is the reverse: not ready, end streams and watches, drain the calls, stop the workers,
- * close the sources. Thread safety: single-writer; Quarkus calls it.
+ * Orders startup and shutdown. Sources open on a separate thread, so that liveness, readiness and
+ * metrics respond meanwhile. Shutdown fails readiness, ends streams and watches, drains calls,
+ * stops the workers and closes the sources. Thread safety: single-writer; Quarkus calls it.
  */
 @Singleton
 class ServerLifecycle {
   private static final Logger LOG = Logger.getLogger("io.whence");
-  private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private final WhenceConfig config;
   private final GrpcServerHandle server;
@@ -96,7 +95,7 @@ class ServerLifecycle {
     starter.start();
   }
 
-  /** Quarkus listens to HTTP right after this, and would not name our key where it can't. */
+  /** Quarkus binds the HTTP port next, and its error would not name the Whence setting. */
   private void requireHttpPort() {
     String host = config.http().host().orElse(config.grpc().host());
     int port = config.http().port();
@@ -114,24 +113,24 @@ class ServerLifecycle {
       sources.open();
       health.start();
     } catch (SourceNotOpenedException e) {
-      giveUp(() -> LOG.fatalf("not started: %s", e.getMessage()));
+      failStartup(() -> LOG.fatalf("not started: %s", e.getMessage()));
     } catch (Exception e) {
-      giveUp(() -> LOG.fatal("not started: a source could not be opened", e));
+      failStartup(() -> LOG.fatal("not started: a source could not be opened", e));
     } catch (Error e) {
-      // Such as too little memory: better an end that is seen than a server that never gets ready.
-      giveUp(() -> LOG.fatal("not started: a source could not be opened", e));
+      // For example, an exhausted heap. Exit instead of staying unready forever.
+      failStartup(() -> LOG.fatal("not started: a source could not be opened", e));
       throw e;
     }
   }
 
-  private void giveUp(Runnable report) {
+  private void failStartup(Runnable report) {
     if (!stopping) {
       report.run();
       Quarkus.asyncExit(1);
     }
   }
 
-  /** Tells load balancers, and goes on answering until these had time to notice. */
+  /** Fails readiness, and keeps serving until load balancers have had time to notice. */
   private void announceStop(HttpApiServer http) {
     stopServing();
     LOG.infof(
@@ -153,7 +152,7 @@ class ServerLifecycle {
             new Step("end streams", streams::drain),
             new Step("end watches", watches::stop),
             new Step("drain calls", () -> server.drain(config.shutdown().grace())),
-            new Step("stop workers", () -> workers.stop(STOP_PATIENCE)),
+            new Step("stop workers", () -> workers.stop(STOP_TIMEOUT)),
             new Step("stop opening sources", this::stopStarter),
             new Step("close sources", sources::close));
     steps.forEach(ServerLifecycle::run);
@@ -169,7 +168,7 @@ class ServerLifecycle {
     Thread running = starter;
     if (running != null) {
       running.interrupt();
-      running.join(STOP_PATIENCE.toMillis());
+      running.join(STOP_TIMEOUT.toMillis());
     }
   }
 
@@ -184,15 +183,9 @@ class ServerLifecycle {
     }
   }
 
-  /**
-   * A step of stopping.
-   *
-   * @param name what it does
-   * @param action does it
-   */
+  /** A shutdown step. If it fails, the remaining steps still run. */
   private record Step(String name, Action action) {}
 
-  /** Does something that may fail. */
   @FunctionalInterface
   private interface Action {
     void run() throws Exception;

@@ -5,21 +5,21 @@ import io.whence.source.LogSource;
 import java.util.Optional;
 
 /**
- * Opens a source and closes it again. Called by one thread at a time: open once, then close once,
- * also when opening failed half-way.
+ * Opens and closes a source. One thread at a time calls {@link #open} once and then {@link #close}
+ * once, even if opening failed partway.
  */
 public interface SourceLifecycle extends AutoCloseable {
   String name();
 
-  /** Returns the setting that says where the source is; a failure to open is put down to it. */
+  /** Returns the setting that locates the source, for startup errors. */
   String setting();
 
-  /** Opens the source and loads its logs. May take long and read much. */
+  /** Opens the source and loads its logs. May block on I/O for a long time. */
   LogSource open() throws Exception;
 
   /**
-   * Returns what the groups of the opened source have committed; nothing if it keeps no offsets.
-   * Opened after the source, closed before it.
+   * Returns the source's committed offsets, if it stores any. They open after the source and close
+   * before it.
    */
   default Optional<GroupOffsets> groupOffsets() {
     return Optional.empty();

@@ -6,7 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
-/** A source that can't be opened as it is set; the message starts with the setting. Immutable. */
+/** A source cannot be opened as configured. The message starts with the setting. */
 final class SourceNotOpenedException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -14,9 +14,7 @@ final class SourceNotOpenedException extends Exception {
     super(message, cause);
   }
 
-  /**
-   * Returns a failure with the setting that it comes from, or as it is if it is a fault of ours.
-   */
+  /** Adds the setting to an I/O or configuration error. Returns other failures unchanged. */
   static Exception of(String setting, Exception failure) {
     if (failure instanceof FileSystemException file) {
       return new SourceNotOpenedException(
@@ -27,7 +25,7 @@ final class SourceNotOpenedException extends Exception {
         : failure;
   }
 
-  /** The JDK says some reasons by the type of the failure only. */
+  /** The JDK reports some causes only through the exception type. */
   private static String reason(FileSystemException failure) {
     if (failure.getReason() != null) {
       return failure.getReason();

@@ -26,9 +26,8 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the sources at start, in order, and closes them at the end, side by side; in between, gives
- * access to them. Until all are open there is none to ask. Thread safety: thread-safe; opening and
- * closing is single-writer.
+ * Opens the sources sequentially at startup and closes them in parallel at shutdown. No source is
+ * available until all are open. Thread safety: thread-safe; one thread opens and closes.
  */
 @Singleton
 class Sources implements SourceStates {
@@ -47,7 +46,7 @@ class Sources implements SourceStates {
     this.plan = plan;
     this.metrics = metrics;
     this.preloading = preloading;
-    metrics.watchDamages(this::damageCount);
+    metrics.watchDamages(this::corruptRegionCount);
   }
 
   public OpenSources sources() {
@@ -74,12 +73,12 @@ class Sources implements SourceStates {
     return preloaded && !stopping;
   }
 
-  /** Tells health that calls should go elsewhere; those that come are still answered. */
+  /** Fails readiness. Calls that still arrive are served. */
   void stopServing() {
     stopping = true;
   }
 
-  /** Opens all sources, in order. Calls are answered before all is preloaded, only more slowly. */
+  /** Opens all sources in order. Calls are served during the preload, but more slowly. */
   void open() throws Exception {
     List<SourceLifecycle> planned = plan.sources();
     names = planned.stream().map(SourceLifecycle::name).toList();
@@ -112,7 +111,7 @@ class Sources implements SourceStates {
     }
   }
 
-  private int damageCount() {
+  private int corruptRegionCount() {
     OpenSources open = sources;
     int count = 0;
     for (LogSource source : open == null ? List.<LogSource>of() : open.catalog().all()) {
@@ -124,7 +123,7 @@ class Sources implements SourceStates {
     return count;
   }
 
-  /** Closes all sources; a failure of one doesn't keep the others open. */
+  /** Closes all sources, even if some fail to close. */
   void close() {
     try {
       preloading.close();
@@ -135,7 +134,7 @@ class Sources implements SourceStates {
     opened.clear();
   }
 
-  /** Closes sources side by side: each may have to wait for a cluster, or for a disk. */
+  /** Closes sources in parallel, because each may wait for Kafka or a disk. */
   static void close(Collection<SourceLifecycle> sources) {
     NamedThreads threads = new NamedThreads("whence-close");
     List<Thread> closing =
@@ -146,7 +145,7 @@ class Sources implements SourceStates {
         thread.join();
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // They go on as long as the process does.
+      Thread.currentThread().interrupt(); // The threads continue until the process exits.
     }
   }
 

@@ -5,19 +5,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import sun.misc.Signal;
 
 /**
- * Turns SIGTERM and SIGINT into an orderly stop that ends with exit code 0; the JVM's own handling
- * would end with 143 or 130. Thread safety: thread-safe.
+ * Handles SIGTERM and SIGINT with a graceful shutdown and exit code 0, instead of the JVM's 143 or
+ * 130. Thread safety: thread-safe.
  */
 final class StopSignals {
   private static final AtomicBoolean STOPPING = new AtomicBoolean();
 
   private StopSignals() {}
 
-  /**
-   * Handles the signals from now on.
-   *
-   * @param beforeStop runs on a thread of its own while the server still answers; the stop follows
-   */
+  /** {@code beforeStop} runs on its own thread while the server still accepts calls. */
   static void install(Runnable beforeStop) {
     Signal.handle(new Signal("TERM"), signal -> stop(beforeStop));
     Signal.handle(new Signal("INT"), signal -> stop(beforeStop));
@@ -25,7 +21,7 @@ final class StopSignals {
 
   private static void stop(Runnable beforeStop) {
     if (!STOPPING.compareAndSet(false, true)) {
-      return; // Impatience doesn't make it faster.
+      return; // Shutdown is already in progress.
     }
     Thread stopper =
         new Thread(

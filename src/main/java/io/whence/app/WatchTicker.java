@@ -10,7 +10,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
-/** Lets time pass for the watches, and ends them at the stop. Thread safety: thread-safe. */
+/** Runs the watch timers, and ends the watches at shutdown. Thread safety: thread-safe. */
 @Singleton
 class WatchTicker {
   private static final Logger LOG = Logger.getLogger(WatchTicker.class);
@@ -34,7 +34,7 @@ class WatchTicker {
     try {
       watches.tick(System.nanoTime());
     } catch (RuntimeException e) {
-      // Thrown on, it would be the last tick.
+      // Keep the timers running after a failure.
       LOG.error("failed to process watch timers", e);
     }
   }

@@ -1,7 +1,7 @@
 package io.whence.auth;
 
-import java.nio.charset.StandardCharsets;
 import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,8 @@ record YamlValue(String label, Node node) {
     int index = text.indexOf('\u00A0');
     return index < 0
         ? ""
-        : "; replace the non-breaking space on line " + text.substring(0, index + 1).lines().count();
+        : "; replace the non-breaking space on line "
+            + text.substring(0, index + 1).lines().count();
   }
 
   InvalidPolicyException error(String problem) {

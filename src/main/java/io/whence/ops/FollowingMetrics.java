@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
-/** Counts and logs how the following of one cluster goes. Thread safety: thread-safe. */
+/** Records and logs the replication events of one Kafka source. Thread safety: thread-safe. */
 final class FollowingMetrics implements KafkaEvents {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
   private static final long LARGE_DOWNLOAD_BYTES = 1L << 30;
@@ -28,42 +28,42 @@ final class FollowingMetrics implements KafkaEvents {
   private final Counter repairs;
   private final Counter removedRecords;
   private final Counter taskFailures;
-  private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
+  private final Map<String, FetcherMeters> fetchers = new ConcurrentHashMap<>();
 
-  /** The kind of failure of which the log has a line, of feeds. */
-  private final Map<TopicPartition, String> feedFailuresTold = new ConcurrentHashMap<>();
+  /** The last logged kind of replication failure per partition, to avoid repeating it. */
+  private final Map<TopicPartition, String> loggedFailures = new ConcurrentHashMap<>();
 
   FollowingMetrics(String source, MeterRegistry registry) {
     this.source = source;
     this.registry = registry;
-    // At once, or alerts on growth would miss the first time.
+    // Register eagerly, or alerts on increase() would miss the first event.
     this.refreshFailures = KafkaMetric.REFRESH_FAILURES.counter(registry, source);
     this.repairs = KafkaMetric.REPAIRS.counter(registry, source);
     this.removedRecords = KafkaMetric.REMOVED_RECORDS.counter(registry, source);
     this.taskFailures = KafkaMetric.TASK_FAILURES.counter(registry, source);
   }
 
-  /** The meters of a lane: found once, as there are thousands of answers a second. */
-  private record Lane(
+  /** One fetcher's meters, cached because it can handle thousands of responses per second. */
+  private record FetcherMeters(
       Counter requests,
       Counter metadataRequests,
-      Timer answers,
+      Timer responses,
       Counter records,
       Counter bytes,
       Counter throttledMs,
       Counter throttledSeconds,
       Counter brokerFailures,
       Counter feedFailures,
-      Counter laneFailures) {}
+      Counter fetcherFailures) {}
 
-  private Lane lane(String name) {
-    Lane known = lanes.get(name);
-    return known == null ? lanes.computeIfAbsent(name, this::register) : known;
+  private FetcherMeters meters(String name) {
+    FetcherMeters known = fetchers.get(name);
+    return known == null ? fetchers.computeIfAbsent(name, this::register) : known;
   }
 
-  /** All at once, or alerts on growth would miss the first time. */
-  private Lane register(String name) {
-    return new Lane(
+  /** Registers all meters together, or alerts on increase() would miss the first event. */
+  private FetcherMeters register(String name) {
+    return new FetcherMeters(
         KafkaMetric.REQUESTS.counter(registry, source, name),
         KafkaMetric.METADATA_REQUESTS.counter(registry, source, name),
         KafkaMetric.ANSWERS.timer(registry, source, name),
@@ -73,56 +73,56 @@ final class FollowingMetrics implements KafkaEvents {
         KafkaMetric.THROTTLED_SECONDS.counter(registry, source, name),
         KafkaMetric.BROKER_FAILURES.counter(registry, source, name),
         KafkaMetric.FEED_FAILURES.counter(registry, source, name),
-        KafkaMetric.LANE_FAILURES.counter(registry, source, name));
+        KafkaMetric.FETCHER_FAILURES.counter(registry, source, name));
   }
 
   @Override
-  public void fetchSent(String lane, int broker) {
-    lane(lane).requests().increment();
+  public void fetchSent(String fetcher, int broker) {
+    meters(fetcher).requests().increment();
   }
 
   @Override
-  public void metadataRequested(String lane) {
-    lane(lane).metadataRequests().increment();
+  public void metadataRequested(String fetcher) {
+    meters(fetcher).metadataRequests().increment();
   }
 
   @Override
-  public void fetchCompleted(String lane, int broker, long records, long bytes, long nanos) {
-    Lane meters = lane(lane);
-    meters.answers().record(nanos, TimeUnit.NANOSECONDS);
+  public void fetchCompleted(String fetcher, int broker, long records, long bytes, long nanos) {
+    FetcherMeters meters = meters(fetcher);
+    meters.responses().record(nanos, TimeUnit.NANOSECONDS);
     meters.records().increment((double) records);
     meters.bytes().increment((double) bytes);
   }
 
   @Override
-  public void throttled(String lane, int broker, long millis) {
-    lane(lane).throttledMs().increment((double) millis);
-    lane(lane).throttledSeconds().increment(millis / 1000.0);
-    LOG.debugf("throttled: lane=%s broker=%d ms=%d", lane, broker, millis);
+  public void throttled(String fetcher, int broker, long millis) {
+    meters(fetcher).throttledMs().increment((double) millis);
+    meters(fetcher).throttledSeconds().increment(millis / 1000.0);
+    LOG.debugf("throttled: lane=%s broker=%d ms=%d", fetcher, broker, millis);
   }
 
   @Override
-  public void brokerFailed(String lane, int broker, String failure) {
-    lane(lane).brokerFailures().increment();
-    LOG.debugf("broker request failed: lane=%s: %s", lane, failure);
+  public void brokerFailed(String fetcher, int broker, String failure) {
+    meters(fetcher).brokerFailures().increment();
+    LOG.debugf("broker request failed: lane=%s: %s", fetcher, failure);
   }
 
   @Override
-  public void partitionFailed(String lane, TopicPartition partition, KafkaFault fault) {
+  public void partitionFailed(String fetcher, TopicPartition partition, KafkaFault fault) {
     String reason = fault.reason().name().toLowerCase(Locale.ROOT);
-    KafkaMetric.PARTITION_FAILURES.counter(registry, source, lane, reason).increment();
-    LOG.debugf("fetch failed: lane=%s partition=%s: %s", lane, partition, fault.message());
+    KafkaMetric.PARTITION_FAILURES.counter(registry, source, fetcher, reason).increment();
+    LOG.debugf("fetch failed: lane=%s partition=%s: %s", fetcher, partition, fault.message());
   }
 
   @Override
   public void feedFailed(
-      String lane, TopicPartition partition, int inRow, RuntimeException failure) {
-    lane(lane).feedFailures().increment();
+      String fetcher, TopicPartition partition, int consecutive, RuntimeException failure) {
+    meters(fetcher).feedFailures().increment();
     String kind =
         failure instanceof WhenceException known
             ? known.reason().name()
             : failure.getClass().getName();
-    if (!kind.equals(feedFailuresTold.put(partition, kind)) || inRow <= 1) {
+    if (!kind.equals(loggedFailures.put(partition, kind)) || consecutive <= 1) {
       LOG.warnf(
           "replication failed, retrying: partition=%s: %s", partition, FailureText.of(failure));
     }
@@ -130,9 +130,9 @@ final class FollowingMetrics implements KafkaEvents {
   }
 
   @Override
-  public void fetcherFailed(String lane, RuntimeException failure) {
-    lane(lane).laneFailures().increment();
-    LOG.warnf("fetcher failed, reconnecting: lane=%s: %s", lane, FailureText.of(failure));
+  public void fetcherFailed(String fetcher, RuntimeException failure) {
+    meters(fetcher).fetcherFailures().increment();
+    LOG.warnf("fetcher failed, reconnecting: lane=%s: %s", fetcher, FailureText.of(failure));
     LOG.debug("fetcher failed", failure);
   }
 
@@ -141,10 +141,10 @@ final class FollowingMetrics implements KafkaEvents {
     LOG.warnf("topic refresh failed, retrying: source=%s: %s", name, problem);
   }
 
-  /** Counts each; {@link #refreshFailed} logs why, once. */
+  /** Counts every failed refresh; {@link #refreshFailed} logs each cause once. */
   @Override
-  public void refreshed(String name, boolean whole) {
-    if (!whole) {
+  public void refreshed(String name, boolean succeeded) {
+    if (!succeeded) {
       refreshFailures.increment();
     }
   }

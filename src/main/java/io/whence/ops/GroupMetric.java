@@ -2,9 +2,7 @@ package io.whence.ops;
 
 import java.util.List;
 
-/**
- * The metrics of the offsets of groups that the embedded source keeps. Thread safety: immutable.
- */
+/** The metrics of the embedded source's group offsets. */
 enum GroupMetric implements Metric {
   GROUPS("whence.groups", Kind.GAUGE, "Groups with offsets in the embedded source."),
   OFFSETS("whence.groups.offsets", Kind.GAUGE, "Committed offsets in the embedded source."),

@@ -6,10 +6,7 @@ import io.whence.commit.local.GroupFigures;
 import jakarta.inject.Singleton;
 import org.jboss.logging.Logger;
 
-/**
- * Metrics and log lines of the offsets of groups; docs/metrics.md lists the metrics. Thread safety:
- * thread-safe.
- */
+/** Records and logs the maintenance of group offsets. Thread safety: thread-safe. */
 @Singleton
 public class GroupMetrics {
   private static final Logger LOG = Logger.getLogger("io.whence.commit");
@@ -18,7 +15,7 @@ public class GroupMetrics {
   private final Counter compacted;
   private final Counter warnings;
 
-  /** As last counted: a look at the metrics doesn't walk through all groups. */
+  /** Cached, so that a scrape does not iterate over all groups. */
   private volatile GroupFigures figures = new GroupFigures(0, 0, 0, 0);
 
   GroupMetrics(MeterRegistry registry) {
@@ -35,7 +32,7 @@ public class GroupMetrics {
     figures = now;
   }
 
-  /** Counts offsets that were removed because nobody committed them again in time. */
+  /** Counts offsets deleted on expiry. */
   public void expired(int offsetCount) {
     if (offsetCount > 0) {
       expired.increment(offsetCount);
@@ -43,7 +40,7 @@ public class GroupMetrics {
     }
   }
 
-  /** Counts records of commits that were removed from disk because newer ones replaced them. */
+  /** Counts superseded commits that compaction removed. */
   public void compacted(long recordCount) {
     compacted.increment((double) recordCount);
   }

@@ -2,7 +2,7 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The metrics of clusters that are followed. Thread safety: immutable. */
+/** The metrics of Kafka sources. */
 enum KafkaMetric implements Metric {
   LISTED(
       "whence.kafka.listed",
@@ -35,13 +35,13 @@ enum KafkaMetric implements Metric {
       Kind.GAUGE,
       "`whence_kafka_oldest_staleness_ms` in seconds.",
       "source"),
-  OLDEST_REMOVALS_LOOK_MS(
+  OLDEST_COMPACTION_CHECK_MS(
       "whence.kafka.oldest.removals.look.ms",
       Kind.GAUGE,
       "Longest time since a compacted partition was checked for removed records; `NaN`"
           + " before the first check or without compacted topics.",
       "source"),
-  OLDEST_REMOVALS_LOOK_SECONDS(
+  OLDEST_COMPACTION_CHECK_SECONDS(
       "whence.kafka.oldest.removals.look.seconds",
       Kind.GAUGE,
       "`whence_kafka_oldest_removals_look_ms` in seconds.",
@@ -98,7 +98,7 @@ enum KafkaMetric implements Metric {
       "Failures to store fetched records. The first in a row is logged at WARN.",
       "source",
       "lane"),
-  LANE_FAILURES(
+  FETCHER_FAILURES(
       "whence.kafka.lane.failures",
       Kind.COUNTER,
       "Times a fetcher reopened all its connections. Logged at WARN.",

@@ -14,33 +14,31 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The metrics of clusters that are followed; docs/metrics.md lists them. None has a label of a
- * topic, but for the lags of groups, which are bounded. Thread safety: thread-safe.
+ * Creates the metrics of Kafka sources. Only the bounded lag series have a topic label. Thread
+ * safety: thread-safe.
  */
 @Singleton
 public class KafkaMetrics {
   private final MeterRegistry registry;
 
-  /** Makes metrics; they are there once a source is followed. */
   public KafkaMetrics(MeterRegistry registry) {
     this.registry = registry;
   }
 
-  /** Returns what counts and logs how the following of a source goes. */
+  /** Returns the listener that records and logs a source's replication events. */
   public KafkaEvents events(String source) {
     return new FollowingMetrics(source, registry);
   }
 
   /**
-   * Shows how the partitions of a source are, each time that somebody looks.
+   * Registers a source's partition gauges, and returns a task that removes them.
    *
-   * @param told whether the cluster has told its topics since the start
-   * @return removes them again
+   * @param listed whether the topics have been listed since startup
    */
-  public Runnable watch(String source, BooleanSupplier told, Supplier<SourceHealth> health) {
+  public Runnable watch(String source, BooleanSupplier listed, Supplier<SourceHealth> health) {
     List<Meter> gauges =
         List.of(
-            KafkaMetric.LISTED.gauge(registry, () -> told.getAsBoolean() ? 1 : 0, source),
+            KafkaMetric.LISTED.gauge(registry, () -> listed.getAsBoolean() ? 1 : 0, source),
             gauge(KafkaMetric.PARTITIONS, source, health, Partitions::followed),
             gauge(KafkaMetric.CAUGHT_UP_PARTITIONS, source, health, Partitions::caughtUp),
             gauge(KafkaMetric.ANSWERING_PARTITIONS, source, health, Partitions::answering),
@@ -56,12 +54,12 @@ public class KafkaMetrics {
                 health,
                 partitions -> knownMs(partitions.oldestMs()) / 1000),
             gauge(
-                KafkaMetric.OLDEST_REMOVALS_LOOK_MS,
+                KafkaMetric.OLDEST_COMPACTION_CHECK_MS,
                 source,
                 health,
                 partitions -> knownMs(partitions.removalsUnseenMs())),
             gauge(
-                KafkaMetric.OLDEST_REMOVALS_LOOK_SECONDS,
+                KafkaMetric.OLDEST_COMPACTION_CHECK_SECONDS,
                 source,
                 health,
                 partitions -> knownMs(partitions.removalsUnseenMs()) / 1000));
@@ -100,11 +98,7 @@ public class KafkaMetrics {
     return metric.gauge(registry, () -> value.applyAsDouble(health.get().partitions()), source);
   }
 
-  /**
-   * Shows the lags of the groups of a source.
-   *
-   * @param maxSeries how many pairs of a group and a topic are shown at the most
-   */
+  /** Registers a source's lag metrics, with at most {@code maxSeries} group-topic pairs. */
   public LagBoard lags(String source, int maxSeries) {
     return new LagBoard(source, maxSeries, registry);
   }

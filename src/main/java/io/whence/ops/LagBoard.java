@@ -17,13 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Shows the lags of the groups of one source as metrics: at most so many series, whatever there is.
- * What is shown keeps its place for as long as it is there; the rest is shown as one. Thread
- * safety: single-writer, but for {@link #close}; metrics are read by any thread.
+ * Publishes one source's group lag as a bounded number of series. A group-topic pair keeps its
+ * series while it exists, and pairs beyond the limit are aggregated under {@code _other}. Thread
+ * safety: single-writer, except for {@link #close}; any thread may scrape.
  */
 public final class LagBoard implements AutoCloseable {
   private static final String OTHER = "_other";
-  private static final Series REST = new Series(OTHER, OTHER);
+  private static final Series OVERFLOW = new Series(OTHER, OTHER);
   private static final double MS_PER_SECOND = 1_000;
 
   private final int maxSeries;
@@ -31,27 +31,28 @@ public final class LagBoard implements AutoCloseable {
   private final MultiGauge offsets;
   private final MultiGauge messages;
   private final MultiGauge seconds;
-  private final Timer looks;
-  private final Counter failedLooks;
+  private final Timer polls;
+  private final Counter failedPolls;
   private final List<Meter> meters;
 
-  /** What is shown, in the order in which it came. */
-  private Map<Series, Shown> shown = new LinkedHashMap<>();
+  /** The published series, oldest first. */
+  private Map<Series, Values> published = new LinkedHashMap<>();
 
   private volatile int folded;
   private volatile int unknownPartitions;
   private volatile int failedGroups;
   private boolean closed;
 
-  /** What a series is about. */
   private record Series(String group, String topic) {
     Tags tags() {
       return Tags.of("group", group, "topic", topic);
     }
   }
 
-  /** The values of a series; they stay the same object, or a scrape could miss them. */
-  private static final class Shown {
+  /**
+   * A series keeps one instance across polls, because a scrape could miss a re-registered gauge.
+   */
+  private static final class Values {
     private volatile double offsets;
     private volatile double messages;
     private volatile double seconds = Double.NaN;
@@ -63,22 +64,22 @@ public final class LagBoard implements AutoCloseable {
     }
     this.maxSeries = maxSeries;
     this.registry = registry;
-    offsets = board(LagMetric.OFFSETS, source);
-    messages = board(LagMetric.MESSAGES, source);
-    seconds = board(LagMetric.SECONDS, source);
-    looks = LagMetric.LOOK.timer(registry, source);
-    failedLooks = LagMetric.FAILED_LOOKS.counter(registry, source);
+    offsets = multiGauge(LagMetric.OFFSETS, source);
+    messages = multiGauge(LagMetric.MESSAGES, source);
+    seconds = multiGauge(LagMetric.SECONDS, source);
+    polls = LagMetric.POLL.timer(registry, source);
+    failedPolls = LagMetric.FAILED_POLLS.counter(registry, source);
     meters =
         List.of(
-            looks,
-            failedLooks,
+            polls,
+            failedPolls,
             LagMetric.FOLDED.gauge(registry, () -> folded, source),
             LagMetric.UNKNOWN_PARTITIONS.gauge(registry, () -> unknownPartitions, source),
             LagMetric.FAILED_GROUPS.gauge(registry, () -> failedGroups, source));
   }
 
-  /** Rows add the labels that tell them apart. */
-  private MultiGauge board(LagMetric metric, String source) {
+  /** Each row adds the group and topic labels. */
+  private MultiGauge multiGauge(LagMetric metric, String source) {
     return MultiGauge.builder(metric.spec().name())
         .description(metric.spec().meaning())
         .tags(Tags.of("source", source))
@@ -86,20 +87,20 @@ public final class LagBoard implements AutoCloseable {
   }
 
   /**
-   * Shows what a look came to; what it doesn't tell of is shown no longer.
+   * Publishes a poll's results and removes the series that it lacks.
    *
-   * @param nanos how long the look took
+   * @param nanos the duration of the poll
    */
   public void show(LagFindings findings, long nanos) {
-    looks.record(nanos, TimeUnit.NANOSECONDS);
+    polls.record(nanos, TimeUnit.NANOSECONDS);
     unknownPartitions = findings.unknownPartitions();
     failedGroups = findings.failedGroups();
     show(findings.lags());
   }
 
-  /** Shows that a look failed: nothing is known now. */
+  /** Counts a failed poll and removes all series, because their lag is now unknown. */
   public void failed() {
-    failedLooks.increment();
+    failedPolls.increment();
     unknownPartitions = 0;
     failedGroups = 0;
     show(List.of());
@@ -107,12 +108,12 @@ public final class LagBoard implements AutoCloseable {
 
   private synchronized void show(List<TopicLag> lags) {
     if (closed) {
-      return; // A look that took too long to wait for it.
+      return; // A poll outlasted the shutdown timeout.
     }
     Map<Series, TopicLag> now = new LinkedHashMap<>();
     lags.forEach(lag -> now.put(new Series(lag.group(), lag.topic()), lag));
     List<Series> named = named(now);
-    Map<Series, Shown> next = new LinkedHashMap<>();
+    Map<Series, Values> next = new LinkedHashMap<>();
     for (Series series : named) {
       TopicLag lag = now.remove(series);
       if (lag != null) {
@@ -121,36 +122,37 @@ public final class LagBoard implements AutoCloseable {
     }
     folded = now.size();
     if (!now.isEmpty()) {
-      set(next, REST, sum(now.values()));
+      set(next, OVERFLOW, sum(now.values()));
     }
-    shown = next;
+    published = next;
     publish(offsets, values -> values.offsets);
     publish(messages, values -> values.messages);
     publish(seconds, values -> values.seconds);
   }
 
   /**
-   * Returns the series that are shown by name: those that were, and as many more as there is room.
+   * Returns the pairs that get their own series: existing ones first, then new ones up to the
+   * limit.
    */
   private List<Series> named(Map<Series, TopicLag> now) {
-    boolean fits = now.size() <= maxSeries && !now.containsKey(REST);
-    int room = fits ? maxSeries : maxSeries - 1;
+    boolean fits = now.size() <= maxSeries && !now.containsKey(OVERFLOW);
+    int capacity = fits ? maxSeries : maxSeries - 1;
     List<Series> named = new ArrayList<>();
-    for (Series series : shown.keySet()) {
-      if (named.size() < room && now.containsKey(series) && !series.equals(REST)) {
+    for (Series series : published.keySet()) {
+      if (named.size() < capacity && now.containsKey(series) && !series.equals(OVERFLOW)) {
         named.add(series);
       }
     }
     for (Series series : now.keySet()) {
-      if (named.size() < room && !shown.containsKey(series) && !series.equals(REST)) {
+      if (named.size() < capacity && !published.containsKey(series) && !series.equals(OVERFLOW)) {
         named.add(series);
       }
     }
     return named;
   }
 
-  private void set(Map<Series, Shown> next, Series series, TopicLag lag) {
-    Shown values = shown.getOrDefault(series, new Shown());
+  private void set(Map<Series, Values> next, Series series, TopicLag lag) {
+    Values values = published.getOrDefault(series, new Values());
     values.offsets = (double) lag.offsets();
     values.messages = lag.messages() < 0 ? Double.NaN : (double) lag.messages();
     values.seconds =
@@ -178,9 +180,9 @@ public final class LagBoard implements AutoCloseable {
   }
 
   /** Keeps existing rows registered and removes those without a value. */
-  private void publish(MultiGauge gauge, ToDoubleFunction<Shown> value) {
+  private void publish(MultiGauge gauge, ToDoubleFunction<Values> value) {
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
-    shown.forEach(
+    published.forEach(
         (series, values) -> {
           if (!Double.isNaN(value.applyAsDouble(values))) {
             rows.add(MultiGauge.Row.of(series.tags(), values, value));
@@ -189,7 +191,7 @@ public final class LagBoard implements AutoCloseable {
     gauge.register(rows, false);
   }
 
-  /** Shows nothing any more. */
+  /** Removes all meters. */
   @Override
   public synchronized void close() {
     show(List.of());

@@ -2,7 +2,7 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The metrics of the lags of groups of a cluster. Thread safety: immutable. */
+/** The consumer lag metrics of a Kafka source. */
 enum LagMetric implements Metric {
   MESSAGES(
       "whence.group.lag.messages",
@@ -41,8 +41,8 @@ enum LagMetric implements Metric {
       Kind.GAUGE,
       "Groups or coordinators that could not be read in the last poll.",
       "source"),
-  LOOK("whence.group.lag.look", Kind.TIMER, "Duration of lag polls.", "source"),
-  FAILED_LOOKS(
+  POLL("whence.group.lag.look", Kind.TIMER, "Duration of lag polls.", "source"),
+  FAILED_POLLS(
       "whence.group.lag.failed.looks",
       Kind.COUNTER,
       "Failed lag polls. Logged at WARN when the cause changes.",

@@ -2,7 +2,7 @@ package io.whence.ops;
 
 import java.util.List;
 
-/** The metrics of the logs that this server owns. Thread safety: immutable. */
+/** The metrics of log storage. */
 enum LogMetric implements Metric {
   FLUSH("whence.log.flush", Kind.TIMER, "Time to flush appended batches to disk."),
   BATCHES("whence.log.batches", Kind.COUNTER, "Batches flushed to disk."),

@@ -11,10 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jboss.logging.Logger;
 
-/**
- * Metrics and log lines of the logs that this server has; docs/metrics.md lists the metrics. Thread
- * safety: thread-safe.
- */
+/** Records and logs storage events. Thread safety: thread-safe. */
 @Singleton
 public class LogMetrics implements LogEvents {
   private static final Logger LOG = Logger.getLogger("io.whence.log");
@@ -78,7 +75,7 @@ public class LogMetrics implements LogEvents {
         log, position, expected, found);
   }
 
-  /** Shows in how many places logs are known to be damaged, each time that somebody looks. */
+  /** Registers the gauge of known corrupt regions. */
   public void watchDamages(IntSupplier damages) {
     LogMetric.DAMAGES.gauge(registry, damages::getAsInt);
   }

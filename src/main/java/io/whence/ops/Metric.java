@@ -14,27 +14,26 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
- * A metric that this server has: every one is made here, so that its name, its labels and what it
- * means are said once. docs/metrics.md is made from them. Thread safety: implementations are
- * immutable.
+ * Defines a metric's name, labels and description in one place, from which docs/metrics.md is
+ * generated. Implementations are immutable.
  */
 interface Metric {
-  /** From a lookup in memory to a call that gave up waiting. */
+  /** Latency buckets, from an in-memory lookup to the default deadline. */
   double[] SECONDS = {
     0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30
   };
 
-  /** Up to what one call may ask about. */
+  /** Size buckets, up to the default limit of partitions per call. */
   double[] COUNTS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000};
 
   Spec spec();
 
-  /** What is measured, and so which values a metric has. */
+  /** The Prometheus metric type. */
   enum Kind {
-    /** How often something happened; {@code _total} is added to its name. */
+    /** Exposed with the suffix {@code _total}. */
     COUNTER("counter", "_total"),
     GAUGE("gauge", ""),
-    /** How often and how long; {@code _seconds} is added to its name. */
+    /** A histogram of durations, exposed with the suffix {@code _seconds}. */
     TIMER("histogram, seconds", "_seconds"),
     SUMMARY("histogram", "");
 
@@ -52,20 +51,18 @@ interface Metric {
   }
 
   /**
-   * What a metric is.
+   * A metric's definition.
    *
-   * @param name its name here, with dots
-   * @param kind what is measured
-   * @param meaning what it says, in one line
-   * @param labels the names of its labels
+   * @param name the Micrometer name, with dots
+   * @param meaning a one-line description
    */
   record Spec(String name, Kind kind, String meaning, List<String> labels) {
-    /** Returns its name for Prometheus; histograms have it with a suffix. */
+    /** Returns the Prometheus name, without a histogram's series suffixes. */
     String exposedName() {
       return name.replace('.', '_') + kind.suffix;
     }
 
-    /** Returns labels with values, given in the order of the labels. */
+    /** Pairs the labels with {@code values}, in order. */
     Tags tags(String... values) {
       if (values.length != labels.size()) {
         throw new IllegalArgumentException(
@@ -86,7 +83,7 @@ interface Metric {
     }
   }
 
-  /** Returns the counter with these values of its labels; there from now on, if it was not. */
+  /** Returns the counter with these label values, registering it if needed. */
   default Counter counter(MeterRegistry registry, String... values) {
     spec().require(Kind.COUNTER);
     return Counter.builder(spec().name())
@@ -95,7 +92,7 @@ interface Metric {
         .register(registry);
   }
 
-  /** Returns the timer with these values of its labels; there from now on, if it was not. */
+  /** Returns the timer with these label values, registering it if needed. */
   default Timer timer(MeterRegistry registry, String... values) {
     spec().require(Kind.TIMER);
     return Timer.builder(spec().name())
@@ -108,7 +105,7 @@ interface Metric {
         .register(registry);
   }
 
-  /** Returns the summary with these values of its labels; there from now on, if it was not. */
+  /** Returns the summary with these label values, registering it if needed. */
   default DistributionSummary summary(MeterRegistry registry, String... values) {
     spec().require(Kind.SUMMARY);
     return DistributionSummary.builder(spec().name())
@@ -118,7 +115,7 @@ interface Metric {
         .register(registry);
   }
 
-  /** Shows a value from now on, whenever somebody looks. */
+  /** Registers a gauge that reads {@code value} at each scrape. */
   default Gauge gauge(MeterRegistry registry, DoubleSupplier value, String... values) {
     spec().require(Kind.GAUGE);
     return Gauge.builder(spec().name(), value::getAsDouble)

@@ -34,7 +34,7 @@ public class PreloadMetrics implements PreloadEvents {
     rebuilds = PreloadMetric.REBUILDS.counter(registry);
   }
 
-  /** Shows from now on what is in memory. */
+  /** Registers the gauges. */
   public void watch(Supplier<PreloadStatus> status) {
     gauge(PreloadMetric.SEGMENTS_LOADED, status, PreloadStatus::loadedCount);
     gauge(PreloadMetric.SEGMENTS_UNLOADED, status, PreloadStatus::unloadedCount);
@@ -79,7 +79,7 @@ public class PreloadMetrics implements PreloadEvents {
     LOG.warnf("rebuilt missing or corrupt index files: log=%s", log);
   }
 
-  /** Tells how a start ended. */
+  /** Logs the result of the startup preload. */
   public void settled(PreloadStatus status, String warning, long tookMs) {
     String what = warning.isEmpty() ? "done" : "partial";
     LOG.infof(

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The meters of one method. Each is looked for in the registry once: after that, counting takes no
- * lock and leaves no garbage. Thread safety: thread-safe.
+ * The meters of one RPC. They are cached, so recording takes no lock and allocates nothing. Thread
+ * safety: thread-safe.
  */
 final class RpcMeters {
   private final MeterRegistry registry;
@@ -25,7 +25,7 @@ final class RpcMeters {
   /** By position, then by outcome. */
   private final Map<String, Map<String, Counter>> answers = new ConcurrentHashMap<>();
 
-  /** All that can be told at once, or alerts on growth would miss the first time. */
+  /** Registers meters with fixed labels eagerly, or alerts would miss their first event. */
   RpcMeters(MeterRegistry registry, String rpc) {
     this.registry = registry;
     this.rpc = rpc;

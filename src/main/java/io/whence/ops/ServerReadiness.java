@@ -9,14 +9,15 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Whether calls should be sent here, for whoever tells it: ready once no source is loading any more
- * and one answers; from then on for as long as anything is answered. Thread safety: thread-safe.
+ * Decides readiness for both HTTP and gRPC health. The server first becomes ready when no source is
+ * loading and at least one is serving. After that, one serving source is enough. Thread safety:
+ * thread-safe.
  */
 @Singleton
 public class ServerReadiness {
   private final SourceStates states;
 
-  /** Whether it was ready before: a cluster that comes back is no reason to send calls away. */
+  /** Once set, a source that is catching up after an outage no longer fails readiness. */
   private volatile boolean wasReady;
 
   private volatile BooleanSupplier warmUp = () -> true;
@@ -32,27 +33,21 @@ public class ServerReadiness {
     warmUp = isDone;
   }
 
-  public Look look() {
+  public Status check() {
     Map<String, SourceHealth> sources = states.healthByName();
     boolean serving = sources.values().stream().anyMatch(SourceHealth::isServing);
     boolean loading = sources.values().stream().anyMatch(one -> one.state() == State.LOADING);
     boolean ready =
         states.isServing() && serving && (wasReady || (!loading && warmUp.getAsBoolean()));
     if (ready) {
-      wasReady = true; // Never back: several look at once.
+      wasReady = true; // Never reset, because checks run concurrently.
     }
-    return new Look(ready, sources);
+    return new Status(ready, sources);
   }
 
-  /**
-   * What was seen. Immutable.
-   *
-   * @param ready whether calls should be sent here
-   * @param sources how well each source answers, by name
-   */
-  public record Look(boolean ready, Map<String, SourceHealth> sources) {
-    /** Takes a copy of the sources. */
-    public Look {
+  /** The result of a check, with the health of each source by name. */
+  public record Status(boolean ready, Map<String, SourceHealth> sources) {
+    public Status {
       sources = Collections.unmodifiableMap(new TreeMap<>(sources));
     }
   }

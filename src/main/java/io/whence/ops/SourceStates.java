@@ -3,9 +3,9 @@ package io.whence.ops;
 import io.whence.source.SourceHealth;
 import java.util.Map;
 
-/** What health needs to know of the sources. Thread safety: implementations are thread-safe. */
+/** The state of the sources, for health checks. Implementations are thread-safe. */
 public interface SourceStates {
-  /** Returns whether all sources were opened and the server is not about to stop. */
+  /** Returns whether all sources are open and shutdown has not begun. */
   boolean isServing();
 
   Map<String, SourceHealth> healthByName();

@@ -8,9 +8,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
-/**
- * Tells over HTTP whether the server is ready, and how each source is. Thread safety: thread-safe.
- */
+/** The HTTP readiness check, with the state of each source. Thread safety: thread-safe. */
 @Readiness
 class SourcesReadiness implements HealthCheck {
   private final ServerReadiness readiness;
@@ -21,9 +19,10 @@ class SourcesReadiness implements HealthCheck {
 
   @Override
   public HealthCheckResponse call() {
-    ServerReadiness.Look look = readiness.look();
-    HealthCheckResponseBuilder response = HealthCheckResponse.named("sources").status(look.ready());
-    look.sources().forEach((name, health) -> describe(name, health, response));
+    ServerReadiness.Status status = readiness.check();
+    HealthCheckResponseBuilder response =
+        HealthCheckResponse.named("sources").status(status.ready());
+    status.sources().forEach((name, health) -> describe(name, health, response));
     return response.build();
   }
 

@@ -19,7 +19,7 @@ public class TlsMetrics {
     failures = TlsMetric.RELOAD_FAILURES.counter(registry);
   }
 
-  /** Shows from now on for how many seconds the certificates of server and client CA are valid. */
+  /** Registers the expiry gauges of the server's chain and the client CAs. */
   public void watch(DoubleSupplier secondsLeft, DoubleSupplier clientCaSecondsLeft) {
     TlsMetric.CERTIFICATE_EXPIRES_SECONDS.gauge(registry, secondsLeft);
     TlsMetric.CLIENT_CA_EXPIRES_SECONDS.gauge(registry, clientCaSecondsLeft);

@@ -43,13 +43,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator sees of a real broker that is followed: metrics as scraped, and health. */
+/** The scraped metrics and the health of a Kafka source, against a real broker. */
 @Tag(Tags.SLOW)
 class KafkaLifecycleIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 2;
   private static final int RECORDS = 100;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
   private final PrometheusMeterRegistry registry =
@@ -146,17 +146,17 @@ class KafkaLifecycleIT {
 
   private void awaitScraped(double expected, String name, String... labels) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(scraped(name, labels)).hasValue(expected));
   }
 
   private void awaitState(State state) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(source.health().state()).isEqualTo(state));
   }
 
-  /** Without what is said about them. */
+  /** Returns the scrape without its HELP and TYPE lines. */
   private String series() {
     return registry
         .scrape()
@@ -166,14 +166,14 @@ class KafkaLifecycleIT {
   }
 
   @Test
-  void followedCluster_lanesPartitionsAndLagsAreScraped() throws Exception {
+  void kafkaSource_exportsFetcherPartitionAndLagMetrics() throws Exception {
     awaitState(State.READY);
     commit("billing-1", 0, 90);
     commit("billing-1", 1, RECORDS);
     commit("audit", 0, 0);
 
     awaitScraped(10, "whence_group_lag_messages", "group=\"billing-1\"", "topic=\"orders\"");
-    await().atMost(PATIENCE).untilAsserted(this::assertFollowedAndBehind);
+    await().atMost(TIMEOUT).untilAsserted(this::assertReplicationAndLagMetrics);
 
     for (int i = 2; i <= 5; i++) {
       commit("billing-" + i, 1, RECORDS - i);
@@ -187,7 +187,7 @@ class KafkaLifecycleIT {
         .get();
     awaitScraped(0, "whence_group_lag_folded", "source=\"prod\"");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(series()).doesNotContain("billing-1").doesNotContain("_other"));
     awaitScraped(2, "whence_group_lag_messages", "group=\"billing-2\"");
@@ -198,8 +198,8 @@ class KafkaLifecycleIT {
         .doesNotContain("whence_kafka_partitions");
   }
 
-  /** What is shown of one look comes one after the other. */
-  private void assertFollowedAndBehind() {
+  /** A poll's gauges are not published atomically, so callers retry this. */
+  private void assertReplicationAndLagMetrics() {
     assertThat(scraped("whence_group_lag_seconds", "group=\"billing-1\"").orElseThrow())
         .isBetween(3_600.0, 3_900.0);
     assertThat(series()).doesNotContain("audit").doesNotContain("partition=\"");
@@ -214,7 +214,7 @@ class KafkaLifecycleIT {
   }
 
   @Test
-  void brokerThatIsAway_staleThenNotServing_andHealsByItself() throws Exception {
+  void brokerOutage_goesStaleThenNotServing_andRecovers() throws Exception {
     awaitState(State.READY);
     commit("billing-1", 0, 90);
     awaitScraped(10, "whence_group_lag_messages", "group=\"billing-1\"");
@@ -227,13 +227,13 @@ class KafkaLifecycleIT {
     assertThat(source.health().partitions().oldestMs()).isGreaterThan(15_000);
     assertThat(source.health().reason()).isNotEmpty();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               assertThat(scraped("whence_group_lag_failed_looks_total").orElseThrow()).isPositive();
               assertThat(scraped("whence_kafka_failing_partitions")).hasValue(2.0);
               assertThat(scraped("whence_kafka_broker_failures_total").orElseThrow()).isPositive();
-              assertThat(scraped("whence_group_lag_messages")).as("nothing old").isEmpty();
+              assertThat(scraped("whence_group_lag_messages")).as("no outdated series").isEmpty();
             });
 
     broker.restart();

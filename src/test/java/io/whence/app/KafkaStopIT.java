@@ -33,12 +33,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The stop of a server whose clusters don't answer any more. */
+/** Shutdown while the Kafka brokers hang. */
 @Tag(Tags.SLOW)
 class KafkaStopIT {
   private static final List<String> NAMES = List.of("east", "west");
 
-  /** What each part may take by its own limits, and far below what a question may take. */
+  /** Above the sum of the shutdown timeouts, and far below the request timeout. */
   private static final Duration LIMIT = Duration.ofSeconds(40);
 
   @TempDir private Path directory;
@@ -77,7 +77,7 @@ class KafkaStopIT {
   }
 
   @Test
-  void brokersThatHang_delayTheStopOnce_notOnceForEach() throws Exception {
+  void hangingBrokers_delayShutdownOnce_notPerSource() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "orders", 24);
@@ -95,7 +95,7 @@ class KafkaStopIT {
       broker.pause();
       long startNanos = System.nanoTime();
       try {
-        // A moment, so that everybody waits for an answer.
+        // Give every fetcher and poller time to block on a request.
         await().pollDelay(Duration.ofSeconds(1)).until(() -> true);
         startNanos = System.nanoTime();
         Sources.close(all);

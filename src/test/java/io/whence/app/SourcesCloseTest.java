@@ -16,7 +16,7 @@ class SourcesCloseTest {
   private final CountDownLatch closing = new CountDownLatch(2);
   private final List<String> closed = Collections.synchronizedList(new ArrayList<>());
 
-  /** A source whose close ends only when another one is being closed, too. */
+  /** Returns a source whose close blocks until another source is closing too. */
   private SourceLifecycle slow(String name) {
     return new SourceLifecycle() {
       @Override
@@ -46,7 +46,7 @@ class SourcesCloseTest {
   }
 
   @Test
-  void sources_areClosedSideBySide() {
+  void sources_areClosedInParallel() {
     Sources.close(List.of(slow("east"), slow("west")));
 
     assertThat(closed).containsExactlyInAnyOrder("east", "west");

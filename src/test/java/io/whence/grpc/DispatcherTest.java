@@ -30,7 +30,7 @@ class DispatcherTest {
   private final ManualWorkers workers = new ManualWorkers();
   private final CompletableFuture<String> disk = new CompletableFuture<>();
   private final RecordingCall<String> call = new RecordingCall<>();
-  private final Dispatcher runner =
+  private final Dispatcher dispatcher =
       new Dispatcher(
           new CallThreads(
               workers,
@@ -45,7 +45,7 @@ class DispatcherTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0", "64, 0", "65, 1", "10000, 1"})
-  void workThatEndsElsewhere_largeAnswerGoesToAWorker(int results, int queued) {
+  void asyncCompletion_handsALargeResponseToAWorker(int results, int queued) {
     start(results);
 
     disk.complete("done");
@@ -53,33 +53,33 @@ class DispatcherTest {
     assertThat(workers.waiting(WorkerPool.LOOKUPS)).isEqualTo(queued);
     assertThat(call.isCompleted()).isEqualTo(queued == 0);
     workers.work();
-    assertIsAnswered();
-    assertThat(runner.callsInFlight()).isZero();
+    assertResponded();
+    assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void workersFull_largeAnswerIsSentAtOnce() {
+  void fullWorkerPool_sendsALargeResponseInline() {
     start(65);
     workers.fill(true);
 
     disk.complete("done");
 
-    assertIsAnswered();
-    assertThat(runner.callsInFlight()).isZero();
+    assertResponded();
+    assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void workThatEndsOnTheWorker_isAnsweredThere() {
+  void completionOnAWorker_respondsFromThatWorker() {
     disk.complete("done");
 
     start(10_000);
 
     assertThat(workers.waiting(WorkerPool.LOOKUPS)).isZero();
-    assertIsAnswered();
+    assertResponded();
   }
 
   @Test
-  void workThatFailsElsewhere_isAnsweredAtOnce() {
+  void asyncFailure_isSentInline() {
     start(10_000);
 
     disk.completeExceptionally(CallErrors.internal());
@@ -90,19 +90,19 @@ class DispatcherTest {
 
   private void start(int results) {
     UnaryCall.run(
-        runner,
+        dispatcher,
         new Operation.Pooled<String, String>(
             "Test",
             Permission.LOOKUP,
             WorkerPool.LOOKUPS,
             (request, scope) -> Uni.createFrom().completionStage(disk),
-            answer -> results),
+            response -> results),
         "request",
         call);
     workers.work();
   }
 
-  private void assertIsAnswered() {
+  private void assertResponded() {
     assertThat(call.messages()).containsExactly("done");
     assertThat(call.isCompleted()).isTrue();
   }

@@ -2,7 +2,7 @@ package io.whence.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 
-/** The server's end of a call that nobody cancels, for tests that say what is sent. */
+/** The server side of a call that is never cancelled. Subclasses record the responses. */
 public abstract class FakeCall<R> extends ServerCallStreamObserver<R> {
   Runnable onReady = () -> {};
   Runnable onCancel = () -> {};

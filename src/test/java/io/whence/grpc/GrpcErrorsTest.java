@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class GrpcErrorsTest {
   @Test
-  void reasons_sameInProto() {
+  void errorReasons_matchTheProtoEnum() {
     List<String> proto =
         Arrays.stream(io.whence.v1.ErrorReason.values())
             .map(Enum::name)
@@ -56,7 +56,7 @@ class GrpcErrorsTest {
 
   @ParameterizedTest
   @EnumSource(ErrorReason.class)
-  void status_carriesReasonAndFacts(ErrorReason reason) throws Exception {
+  void status_carriesReasonAndMetadata(ErrorReason reason) throws Exception {
     StatusRuntimeException status =
         GrpcErrors.status(WhenceException.of(reason, "what happened", "a", 1));
     assertThat(status.getStatus().getCode()).isEqualTo(GrpcErrors.code(reason));
@@ -67,7 +67,7 @@ class GrpcErrorsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"x", "漢"})
-  void status_ofLongTexts_fitsTheHeadersThatClientsTake(String letter) {
+  void statusWithLongTexts_fitsTheClientsTrailerLimit(String letter) {
     String text = letter.repeat(50_000);
     StatusRuntimeException status =
         GrpcErrors.status(
@@ -91,7 +91,7 @@ class GrpcErrorsTest {
   }
 
   @Test
-  void longTexts_cut() {
+  void longTexts_areTruncated() {
     StatusRuntimeException status =
         GrpcErrors.status(
             WhenceException.of(ErrorReason.INTERNAL, "m".repeat(9_000), "a", "v".repeat(9_000)));

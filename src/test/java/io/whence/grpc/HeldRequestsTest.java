@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How much memory requests may take that wait. */
+/** The memory quotas of pending requests, per connection and in total. */
 class HeldRequestsTest extends TimestampLookupFixture {
   private static final ResolveTimestampRequest MANY_QUERIES =
       request(Collections.nCopies(300, query("memory", 1)).toArray(new TimestampQuery[0]));
@@ -37,7 +37,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
   private final Connection modest = new Connection(unreadOfAll, heldByAll);
 
   @AfterEach
-  void nothingIsHeldAtTheEnd() {
+  void assertNoQuotaLeaked() {
     loop.runAll();
     assertThat(heldByAll).hasValue(0);
     assertThat(greedy.held().bytes()).isZero();
@@ -45,9 +45,9 @@ class HeldRequestsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void callThatWaits_countsUntilItsEnd() {
-    ask(greedy, MANY_QUERIES);
-    RecordedResponses onDisk = ask(greedy, request(query("mixed")));
+  void pendingCall_isChargedUntilItCompletes() {
+    send(greedy, MANY_QUERIES);
+    RecordedResponses onDisk = send(greedy, request(query("mixed")));
 
     assertThat(greedy.held().bytes())
         .isEqualTo(RequestBytes.of(MANY_QUERIES) + RequestBytes.of(request(query("mixed"))));
@@ -59,38 +59,39 @@ class HeldRequestsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void connectionWhoseRequestsTakeMuch_mayNotLetMoreWait_othersAndShortCallsGoOn() {
-    long most = HeldRequests.maxBytes();
-    assertThat(greedy.held().enter(most)).isEmpty();
+  void exhaustedConnectionQuota_rejectsOnlyThatConnectionsQueuedCalls() {
+    long limit = HeldRequests.maxBytes();
+    assertThat(greedy.held().enter(limit)).isEmpty();
 
-    RecordedResponses refused = ask(greedy, MANY_QUERIES);
-    RecordedResponses fromMemory = ask(greedy, request(query("memory", 1, 2)));
-    RecordedResponses ofOther = ask(modest, MANY_QUERIES);
+    RecordedResponses rejected = send(greedy, MANY_QUERIES);
+    RecordedResponses fromMemory = send(greedy, request(query("memory", 1, 2)));
+    RecordedResponses ofOther = send(modest, MANY_QUERIES);
     loop.runTurns();
 
-    assertOverloaded(refused, "pending requests on this connection already use " + most + " bytes");
+    assertOverloaded(
+        rejected, "pending requests on this connection already use " + limit + " bytes");
     assertThat(fromMemory.status()).isEqualTo("OK");
     assertThat(ofOther.status()).isEqualTo("OK");
-    greedy.held().leave(most);
-    RecordedResponses again = ask(greedy, MANY_QUERIES);
+    greedy.held().leave(limit);
+    RecordedResponses again = send(greedy, MANY_QUERIES);
     loop.runTurns();
     assertThat(again.status()).isEqualTo("OK");
     assertThat(many.callsInFlight()).isZero();
   }
 
   @Test
-  void requestsOfAllThatTakeMuch_keepMoreFromWaiting() {
-    long most = HeldRequests.maxBytesOfAll();
-    assertThat(new Connection(unreadOfAll, heldByAll).held().enter(most)).isEmpty();
+  void exhaustedGlobalQuota_rejectsQueuedCalls() {
+    long limit = HeldRequests.maxBytesOfAll();
+    assertThat(new Connection(unreadOfAll, heldByAll).held().enter(limit)).isEmpty();
 
-    RecordedResponses refused = ask(modest, MANY_QUERIES);
+    RecordedResponses rejected = send(modest, MANY_QUERIES);
 
-    assertOverloaded(refused, "pending requests already use " + most + " bytes");
-    heldByAll.addAndGet(-most);
+    assertOverloaded(rejected, "pending requests already use " + limit + " bytes");
+    heldByAll.addAndGet(-limit);
   }
 
   @Test
-  void largestRequest_isLetInWhereThereIsNoOther() {
+  void requestAboveTheQuota_isAdmittedIfNoOtherIsPending() {
     long tooMuch = 2 * HeldRequests.maxBytesOfAll();
 
     assertThat(greedy.held().enter(tooMuch)).isEmpty();
@@ -103,9 +104,9 @@ class HeldRequestsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void manyQueries_areNotCheckedBeforeTheirTurn() {
+  void largeRequest_isValidatedOnlyWhenScheduled() {
     RecordedResponses bad =
-        ask(
+        send(
             greedy,
             request(
                 Collections.nCopies(300, TimestampQuery.getDefaultInstance())
@@ -118,18 +119,17 @@ class HeldRequestsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void requestsThatWaitInAStream_count_andBeyondTheRoomAreRefusedInTheirPlace()
-      throws InvalidProtocolBufferException {
-    long most = HeldRequests.maxBytes();
+  void streamRequestsBeyondTheQuota_areRejectedInOrder() throws InvalidProtocolBufferException {
+    long limit = HeldRequests.maxBytes();
     StreamObserver<StreamResolveTimestampRequest> stream = begin();
     answers.ready = false;
     stream.onNext(streamed(1));
     assertThat(greedy.held().bytes()).isEqualTo(RequestBytes.of(MANY_QUERIES));
-    greedy.held().enter(most - greedy.held().bytes());
+    greedy.held().enter(limit - greedy.held().bytes());
 
     stream.onNext(streamed(2));
-    assertThat(greedy.held().bytes()).isEqualTo(most);
-    greedy.held().leave(most - RequestBytes.of(MANY_QUERIES));
+    assertThat(greedy.held().bytes()).isEqualTo(limit);
+    greedy.held().leave(limit - RequestBytes.of(MANY_QUERIES));
     answers.ready = true;
     answers.onReady.run();
     loop.runAll();
@@ -142,7 +142,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void streamThatIsGivenUp_holdsNothing_alsoWhileAWorkerIsAtIt() {
+  void cancelledStream_releasesQueuedRequestsBeforeTheRunningOne() {
     StreamObserver<StreamResolveTimestampRequest> stream = begin();
     stream.onNext(streamed(1).toBuilder().setRequest(request(query("mixed"))).build());
     stream.onNext(streamed(2));
@@ -156,10 +156,11 @@ class HeldRequestsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void size_ofManyQueries_isThatOfTheirObjects_ofManyPartitions_thatOfTheirNumbers() {
+  void estimatedSize_matchesTheMeasuredHeapUse() {
     ResolveTimestampRequest listed = request(query("memory", IntStream.range(0, 20_000).toArray()));
 
-    // Measured: 12 to 20 bytes for each of queries, and a hundred thousand for these partitions.
+    // Measured heap use: 12 to 20 times the serialized size for queries, and about 100 kB for these
+    // partitions.
     assertThat(RequestBytes.of(MANY_QUERIES))
         .isBetween(12L * MANY_QUERIES.getSerializedSize(), 20L * MANY_QUERIES.getSerializedSize());
     assertThat(RequestBytes.of(listed)).isBetween(105_000L, 170_000L);
@@ -172,7 +173,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
         .anyMatch(detail -> detail.is(RetryInfo.class));
   }
 
-  private RecordedResponses ask(Connection connection, ResolveTimestampRequest request) {
+  private RecordedResponses send(Connection connection, ResolveTimestampRequest request) {
     RecordedResponses answer = new RecordedResponses();
     Context.current()
         .withValue(GrpcCalls.CALLER, new Caller(null, connection))

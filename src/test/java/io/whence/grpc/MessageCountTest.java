@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class MessageCountTest {
   @Test
-  void requestAtTheLimitOfCalls_isTaken() throws IOException {
+  void requestAtTheCallLimits_isAccepted() throws IOException {
     TimestampQuery query =
         TimestampQuery.newBuilder()
             .setTopic("orders")
@@ -36,7 +36,7 @@ class MessageCountTest {
   }
 
   @Test
-  void emptyMessagesInMessages_areCounted() throws IOException {
+  void nestedEmptyMessages_areCounted() throws IOException {
     AppendRequest request =
         AppendRequest.newBuilder()
             .addEntries(
@@ -52,13 +52,13 @@ class MessageCountTest {
   void unknownFields_areCounted() throws IOException {
     byte[] bytes = new byte[2 * (MessageCount.LIMIT + 1)];
     for (int i = 0; i < bytes.length; i += 2) {
-      bytes[i] = 15 << 3; // A number, 0.
+      bytes[i] = 15 << 3; // A varint field with the value 0.
     }
     assertThat(MessageCount.isTooLarge(ResolveTimestampRequest.getDescriptor(), bytes)).isTrue();
   }
 
   @Test
-  void cutOffMessage_isNone() {
+  void truncatedMessage_isInvalid() {
     byte[] bytes = {(4 << 3) | 2, 100, 1};
     assertThatThrownBy(
             () -> MessageCount.isTooLarge(ResolveTimestampRequest.getDescriptor(), bytes))

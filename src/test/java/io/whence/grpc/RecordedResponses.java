@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The client's end of a call: keeps what is sent, as gRPC would. Thread safety: single-writer. */
+/**
+ * Records the responses of a call as its client would receive them. Thread safety: single-writer.
+ */
 public final class RecordedResponses extends FakeCall<EncodedMessage> {
   public final List<byte[]> messages = new ArrayList<>();
   int requested;

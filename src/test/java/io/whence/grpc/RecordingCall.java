@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The server's end of a call whose client takes as much as it is told to. Thread safety:
+ * The server side of a call whose client reads only when the test allows it. Thread safety:
  * thread-safe.
  */
 public final class RecordingCall<R> extends FakeCall<R> {
@@ -16,7 +16,6 @@ public final class RecordingCall<R> extends FakeCall<R> {
   private boolean completed;
   private Throwable failure;
 
-  /** Returns what was sent. */
   public synchronized List<R> messages() {
     return List.copyOf(messages);
   }
@@ -25,7 +24,6 @@ public final class RecordingCall<R> extends FakeCall<R> {
     return completed;
   }
 
-  /** Returns what the call failed with. */
   public synchronized Optional<StatusRuntimeException> failure() {
     return Optional.ofNullable((StatusRuntimeException) failure);
   }
@@ -34,7 +32,7 @@ public final class RecordingCall<R> extends FakeCall<R> {
     return failure().map(status -> status.getStatus().getCode());
   }
 
-  /** Lets the client take so many more messages, and says so. */
+  /** Lets the client read more messages, and signals readiness. */
   public void take(int more) {
     synchronized (this) {
       room = more;
@@ -42,12 +40,12 @@ public final class RecordingCall<R> extends FakeCall<R> {
     onReady.run();
   }
 
-  /** The client has taken all. */
+  /** Signals that the client has received everything. */
   void close() {
     onClose.run();
   }
 
-  /** The client leaves. */
+  /** Signals that the client cancelled the call. */
   public void cancel() {
     onCancel.run();
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When the server ends a call with a status: before gRPC would reset it, and never after that. */
+/** The server closes a stream with a status before gRPC's reset, and sends nothing after it. */
 class StreamDeadlinesTest {
   private static final MethodDescriptor<?, ?> WATCH = ResolverServiceGrpc.getWatchTimestampMethod();
   private static final MethodDescriptor<?, ?> UNARY =
@@ -33,7 +33,7 @@ class StreamDeadlinesTest {
   private final ManualTicker ticker = new ManualTicker();
   private final ManualLoop loop = new ManualLoop();
   private final List<String> sent = new ArrayList<>();
-  private final List<String> heard = new ArrayList<>();
+  private final List<String> listenerEvents = new ArrayList<>();
   private final NeverRunning scheduler = new NeverRunning();
   private @Nullable ServerCall<Object, Object> call;
   private ServerCall.@Nullable Listener<Object> listener;
@@ -47,7 +47,7 @@ class StreamDeadlinesTest {
     }
   }
 
-  /** Lets no context be cancelled by the time. */
+  /** Keeps the real clock from cancelling a context. */
   private static final class NeverRunning extends ScheduledThreadPoolExecutor {
     NeverRunning() {
       super(0);
@@ -67,7 +67,7 @@ class StreamDeadlinesTest {
   private static final class ManualLoop implements EventLoop {
     private final List<Duration> delays = new ArrayList<>();
     private final List<Runnable> tasks = new ArrayList<>();
-    private int takenBack;
+    private int cancelledTimers;
 
     @Override
     public boolean isCurrent() {
@@ -83,11 +83,11 @@ class StreamDeadlinesTest {
     public Runnable schedule(Runnable task, Duration delay) {
       delays.add(delay);
       tasks.add(task);
-      return () -> takenBack++;
+      return () -> cancelledTimers++;
     }
   }
 
-  /** The call as gRPC has it. */
+  /** The underlying gRPC call, which records what is sent. */
   private final class Transport extends ServerCall<Object, Object> {
     private final MethodDescriptor<Object, Object> method;
 
@@ -128,12 +128,12 @@ class StreamDeadlinesTest {
   private final class Service extends ServerCall.Listener<Object> {
     @Override
     public void onCancel() {
-      heard.add("cancel");
+      listenerEvents.add("cancel");
     }
 
     @Override
     public void onComplete() {
-      heard.add("complete");
+      listenerEvents.add("complete");
     }
   }
 
@@ -173,14 +173,14 @@ class StreamDeadlinesTest {
 
   @ParameterizedTest
   @CsvSource({"60000, 100", "2000, 100", "1000, 100", "300, 30", "100, 10", "50, 10", "10, 5"})
-  void streamIsEnded_aTenthBefore_withinBounds(long deadlineMs, long aheadMs) {
+  void stream_isClosedATenthBeforeItsDeadline_withinBounds(long deadlineMs, long aheadMs) {
     begin(WATCH, deadlineMs);
 
     assertThat(loop.delays).containsExactly(Duration.ofMillis(deadlineMs - aheadMs));
   }
 
   @Test
-  void beforeTheDeadline_statusIsSent_andNothingBehindIt() {
+  void beforeTheDeadline_statusIsSent_andLaterWritesAreDropped() {
     begin(WATCH, 2_000);
     call().sendHeaders(new Metadata());
     call().sendMessage("answer");
@@ -192,7 +192,7 @@ class StreamDeadlinesTest {
     listener().onComplete();
 
     assertThat(sent).containsExactly("headers", "message", "DEADLINE_EXCEEDED");
-    assertThat(heard).as("so that the service stops its work").containsExactly("cancel");
+    assertThat(listenerEvents).as("so that the service stops its work").containsExactly("cancel");
   }
 
   @Test
@@ -207,11 +207,11 @@ class StreamDeadlinesTest {
     listener().onCancel();
 
     assertThat(sent).containsExactly("headers");
-    assertThat(heard).containsExactly("cancel");
+    assertThat(listenerEvents).containsExactly("cancel");
   }
 
   @Test
-  void callThatEndsByItself_takesTheEndBack() {
+  void completedCall_cancelsItsTimer() {
     begin(WATCH, 2_000);
     call().sendHeaders(new Metadata());
     call().close(Status.OK, new Metadata());
@@ -220,8 +220,8 @@ class StreamDeadlinesTest {
     loop.tasks.get(0).run();
 
     assertThat(sent).containsExactly("headers", "OK");
-    assertThat(heard).containsExactly("complete");
-    assertThat(loop.takenBack).isEqualTo(1);
+    assertThat(listenerEvents).containsExactly("complete");
+    assertThat(loop.cancelledTimers).isEqualTo(1);
   }
 
   @Test

@@ -46,8 +46,8 @@ class TimestampStreamTest {
   private final CountingResolver resolver = new CountingResolver();
   private final SharedLogs logs = new SharedLogs();
   private final RecordedResponses client = new RecordedResponses();
-  private final List<String> told = new ArrayList<>();
-  private final Dispatcher runner =
+  private final List<String> events = new ArrayList<>();
+  private final Dispatcher dispatcher =
       new Dispatcher(
           loop.threads(),
           () -> Instant.ofEpochMilli(1_700_000_000_000L),
@@ -56,21 +56,22 @@ class TimestampStreamTest {
           new CallListener() {
             @Override
             public void onFault(String rpc) {
-              told.add("fault");
+              events.add("fault");
             }
 
             @Override
             public void onAbandoned(String rpc) {
-              told.add("abandoned");
+              events.add("abandoned");
             }
 
             @Override
             public void onOverload(String rpc) {
-              told.add("overload");
+              events.add("overload");
             }
           });
   private final TimestampStreams streams =
-      new TimestampStreams(runner, GrpcCalls.operations(resolver).streamResolveTimestamp, STALL);
+      new TimestampStreams(
+          dispatcher, GrpcCalls.operations(resolver).streamResolveTimestamp, STALL);
   @TempDir Path directory;
   private ProbedSource real;
 
@@ -91,7 +92,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void requests_answeredInOrder_eachReplacedByAnother() {
+  void responses_areInOrder_andEachRefillsTheRequestWindow() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     assertThat(client.requested).isEqualTo(WINDOW);
 
@@ -103,13 +104,13 @@ class TimestampStreamTest {
 
     assertThat(tags()).containsExactly(7L, 0L, -1L);
     assertThat(client.requested).isEqualTo(WINDOW + 3);
-    assertThat(answer(2).getResponse().getResults(0).getAnswersCount()).isEqualTo(200);
-    assertThat(runner.callsInFlight()).isZero();
+    assertThat(response(2).getResponse().getResults(0).getAnswersCount()).isEqualTo(200);
+    assertThat(dispatcher.callsInFlight()).isZero();
     assertThat(client.status()).isNull();
   }
 
   @Test
-  void badRequest_toldWithItsTag_streamGoesOn() {
+  void invalidRequest_failsWithItsTag_andTheStreamContinues() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
 
     stream.onNext(StreamResolveTimestampRequest.newBuilder().setTag(1).build());
@@ -122,14 +123,14 @@ class TimestampStreamTest {
     loop.runAll();
 
     assertThat(tags()).containsExactly(1L, 2L, 3L);
-    assertThat(answer(0).getError().getMetadataMap()).containsEntry("field", "request");
-    assertThat(answer(1).getError().getMetadataMap()).containsEntry("field", "queries");
-    assertThat(answer(2).hasResponse()).isTrue();
-    assertThat(runner.callsInFlight()).isZero();
+    assertThat(response(0).getError().getMetadataMap()).containsEntry("field", "request");
+    assertThat(response(1).getError().getMetadataMap()).containsEntry("field", "queries");
+    assertThat(response(2).hasResponse()).isTrue();
+    assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void fault_toldWithoutDetails_streamGoesOn() {
+  void internalError_hidesItsDetails_andTheStreamContinues() {
     logs.put(
         "memory",
         3,
@@ -142,14 +143,14 @@ class TimestampStreamTest {
     stream.onNext(request(2, "disk"));
     loop.runAll();
 
-    assertThat(told).containsExactly("fault");
-    assertThat(answer(0).getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_INTERNAL);
-    assertThat(answer(1).hasResponse()).isTrue();
-    assertThat(runner.callsInFlight()).isZero();
+    assertThat(events).containsExactly("fault");
+    assertThat(response(0).getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_INTERNAL);
+    assertThat(response(1).hasResponse()).isTrue();
+    assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void clientThatDoesNotRead_nothingIsBegunOrAskedFor_untilItDoes() {
+  void unreadyClient_pausesTheStreamUntilItReads() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
 
@@ -167,7 +168,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void clientThatDoesNotReadForLong_isCut() {
+  void stalledClient_hasItsStreamClosed() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
     stream.onNext(request(1, "memory"));
@@ -180,11 +181,11 @@ class TimestampStreamTest {
     assertThat(client.status()).isEqualTo("RESOURCE_EXHAUSTED");
     assertThat(String.valueOf(client.failure)).contains("not read for 30 s");
     assertThat(streams.openCount()).isZero();
-    assertThat(told).containsExactly("abandoned");
+    assertThat(events).containsExactly("abandoned");
   }
 
   @Test
-  void clientThatReadsWithNothingWaiting_isNotCut() {
+  void idleStream_startsNoStallTimer() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     stream.onNext(request(1, "memory"));
     client.ready = false;
@@ -195,7 +196,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void halfClose_completesWhenAllIsAnswered() {
+  void halfClose_completesAfterTheLastResponse() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     stream.onNext(request(1, "disk"));
     stream.onNext(request(2, "memory"));
@@ -210,7 +211,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void cancel_whileAWorkerIsAtIt_answerIsDropped() {
+  void cancelWhileQueuedForAWorker_dropsTheRequest() {
     try (Context.CancellableContext call = Context.current().withCancellation()) {
       call.run(
           () -> {
@@ -227,12 +228,12 @@ class TimestampStreamTest {
     assertThat(client.messages).isEmpty();
     assertThat(client.status()).isNull();
     assertThat(streams.openCount()).isZero();
-    assertThat(runner.callsInFlight()).isZero();
-    assertThat(told).contains("abandoned");
+    assertThat(dispatcher.callsInFlight()).isZero();
+    assertThat(events).contains("abandoned");
   }
 
   @Test
-  void drain_endsIdleStreamAtOnce_busyOneAfterItsAnswer() {
+  void drain_closesIdleStreamsImmediately_andBusyOnesAfterTheirResponse() {
     RecordedResponses idle = new RecordedResponses();
     streams.begin(idle);
     StreamObserver<StreamResolveTimestampRequest> busy = streams.begin(client);
@@ -254,7 +255,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void manySmallRequests_leaveTheLoopToOthersInBetween() {
+  void manySmallRequests_yieldTheEventLoop() {
     resolver.beforeMemory(() -> loop.nanos += 100_000);
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
@@ -276,42 +277,42 @@ class TimestampStreamTest {
   }
 
   @Test
-  void requestsThatWait_countAsCalls_beyondTheLimitTheyAreRefusedInTheirPlace() {
+  void queuedRequestsBeyondTheCallLimit_areRejectedInOrder() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
     for (int tag = 1; tag <= 14; tag++) {
       stream.onNext(request(tag, "memory", 5));
     }
     // The stream itself is the 14th call of its connection.
-    assertThat(runner.callsInFlight()).isEqualTo(14);
+    assertThat(dispatcher.callsInFlight()).isEqualTo(14);
     client.ready = true;
     client.onReady.run();
     loop.runAll();
 
     assertThat(tags()).hasSize(14).isSorted();
-    assertThat(answer(12).hasResponse()).isTrue();
-    assertThat(answer(13).getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_OVERLOADED);
-    assertThat(runner.callsInFlight()).isZero();
+    assertThat(response(12).hasResponse()).isTrue();
+    assertThat(response(13).getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_OVERLOADED);
+    assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void endedWhileRequestsWait_theseCountNoLonger_norDoLateOnes() {
+  void cancelledStream_releasesQueuedAndLateRequests() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     client.ready = false;
     stream.onNext(request(1, "memory"));
     stream.onNext(request(2, "memory"));
-    assertThat(runner.callsInFlight()).isEqualTo(2);
+    assertThat(dispatcher.callsInFlight()).isEqualTo(2);
 
     client.onCancel.run();
-    assertThat(runner.callsInFlight()).isZero();
+    assertThat(dispatcher.callsInFlight()).isZero();
     stream.onNext(request(3, "memory"));
 
-    assertThat(runner.callsInFlight()).isZero();
+    assertThat(dispatcher.callsInFlight()).isZero();
     assertThat(streams.openCount()).isZero();
   }
 
   @Test
-  void moreStreamsThanAConnectionMayHaveCalls_refused() {
+  void streamsBeyondTheConnectionsCallLimit_areRejected() {
     Caller caller = new Caller(null, new Connection());
     List<RecordedResponses> clients = new ArrayList<>();
     for (int i = 0; i < 15; i++) {
@@ -329,7 +330,7 @@ class TimestampStreamTest {
   }
 
   @Test
-  void answerNotRead_noOtherRequestIsAskedForUntilItIs() {
+  void unreadResponse_delaysRefillingTheRequestWindow() {
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     stream.onNext(request(1, "disk"));
     client.ready = false;
@@ -344,10 +345,10 @@ class TimestampStreamTest {
   }
 
   @Test
-  void fullServer_requestIsRefused_streamGoesOn() {
+  void overloadedServer_rejectsTheRequest_andTheStreamContinues() {
     List<Dispatcher.Ticket<?, ?>> others = new ArrayList<>();
     for (int i = 0; i < 15; i++) {
-      others.add(runner.admit(streams.operation(), new Caller(null, new Connection())));
+      others.add(dispatcher.admit(streams.operation(), new Caller(null, new Connection())));
       assertThat(others.get(i).isRejected()).isFalse();
     }
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
@@ -358,25 +359,25 @@ class TimestampStreamTest {
     stream.onNext(request(3, "disk"));
     loop.runAll();
 
-    assertThat(answer(0).getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_OVERLOADED);
-    assertThat(answer(0).getError().getRetriable()).isTrue();
-    assertThat(answer(1).hasResponse()).isTrue();
-    assertThat(answer(2).getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_OVERLOADED);
-    assertThat(told).containsExactly("overload", "overload");
-    assertThat(runner.callsInFlight()).isZero();
+    assertThat(response(0).getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_OVERLOADED);
+    assertThat(response(0).getError().getRetriable()).isTrue();
+    assertThat(response(1).hasResponse()).isTrue();
+    assertThat(response(2).getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_OVERLOADED);
+    assertThat(events).containsExactly("overload", "overload");
+    assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void waitForAWorkerBeyondTheDeadline_requestIsRefused_streamGoesOn() {
+  void queueTimeBeyondTheDeadline_rejectsTheRequest_andTheStreamContinues() {
     loop.expectedWaitNanos = Duration.ofMinutes(2).toNanos();
     StreamObserver<StreamResolveTimestampRequest> stream = streams.begin(client);
     stream.onNext(request(1, "disk"));
     stream.onNext(request(2, "memory"));
     loop.runAll();
 
-    assertThat(answer(0).getError().getMessage()).contains("deadline would pass");
-    assertThat(answer(1).hasResponse()).isTrue();
-    assertThat(told).containsExactly("overload");
+    assertThat(response(0).getError().getMessage()).contains("deadline would pass");
+    assertThat(response(1).hasResponse()).isTrue();
+    assertThat(events).containsExactly("overload");
   }
 
   private static StreamResolveTimestampRequest request(long tag, String topic, int... partitions) {
@@ -395,7 +396,7 @@ class TimestampStreamTest {
         .build();
   }
 
-  private StreamResolveTimestampResponse answer(int index) {
+  private StreamResolveTimestampResponse response(int index) {
     try {
       return StreamResolveTimestampResponse.parseFrom(client.messages.get(index));
     } catch (InvalidProtocolBufferException e) {
@@ -405,7 +406,7 @@ class TimestampStreamTest {
 
   private List<Long> tags() {
     return IntStream.range(0, client.messages.size())
-        .mapToObj(index -> answer(index).getTag())
+        .mapToObj(index -> response(index).getTag())
         .toList();
   }
 }

@@ -24,7 +24,7 @@ class UnreadResponsesTest {
   private final UnreadResponses unread = connection.unread();
 
   @Test
-  void clientThatReadsNothing_getsNoFurtherLargeAnswers_untilItReads() {
+  void stalledClient_getsNoMoreLargeResponsesUntilItReads() {
     assertThat(unread.rejection()).isEmpty();
     unread.add(UnreadResponses.MAX_BYTES);
     assertThat(unread.rejection()).isEmpty();
@@ -37,7 +37,7 @@ class UnreadResponsesTest {
   }
 
   @Test
-  void allClientsTogether_leaveTooMuchUnread_nobodyGetsMore() {
+  void exhaustedGlobalUnreadQuota_rejectsEveryClient() {
     unread.add(UnreadResponses.MAX_BYTES);
     UnreadResponses other = new UnreadResponses(ofAll);
     assertThat(other.rejection()).isEmpty();
@@ -48,7 +48,7 @@ class UnreadResponsesTest {
   }
 
   @Test
-  void reply_countsUntilItIsTakenOrCancelled() {
+  void response_isChargedUntilReadOrCancelled() {
     for (boolean cancelled : new boolean[] {false, true}) {
       RecordingCall<ListTopicsResponse> call = new RecordingCall<>();
       HandLoop loop = new HandLoop();

@@ -25,12 +25,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What answers of streams count for as long as nobody reads them. */
+/** Unread stream responses are charged to their connection's quota. */
 class UnreadStreamsTest extends TimestampLookupFixture {
   private static final Duration STALL = Duration.ofSeconds(30);
 
   private final Connection connection = new Connection();
-  private final Dispatcher roomy =
+  private final Dispatcher dispatcher =
       new Dispatcher(
           loop.threads(),
           () -> Instant.EPOCH,
@@ -38,11 +38,12 @@ class UnreadStreamsTest extends TimestampLookupFixture {
           () -> new OpenSources(new SourceCatalog(List.of(logs)), Map.of()),
           CallListener.NOOP);
   private final TimestampStreams streams =
-      new TimestampStreams(roomy, GrpcCalls.operations(resolver).streamResolveTimestamp, STALL);
+      new TimestampStreams(
+          dispatcher, GrpcCalls.operations(resolver).streamResolveTimestamp, STALL);
 
   @Test
-  void answerNotRead_countsAndTimeRuns_untilItIsRead() {
-    ask(begin(answers));
+  void unreadResponse_isChargedAndTimedUntilItIsRead() {
+    send(begin(answers));
     answers.ready = false;
 
     loop.runAll();
@@ -59,8 +60,8 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void answerNotReadForLong_withNothingElseWaiting_streamIsCut() {
-    ask(begin(answers));
+  void stalledResponse_closesAnOtherwiseIdleStream() {
+    send(begin(answers));
     answers.ready = false;
     loop.runAll();
 
@@ -68,15 +69,15 @@ class UnreadStreamsTest extends TimestampLookupFixture {
 
     assertThat(answers.status()).isEqualTo("RESOURCE_EXHAUSTED");
     assertThat(streams.openCount()).isZero();
-    // gRPC still has the answer.
+    // gRPC still buffers the response.
     assertThat(connection.unread().bytes()).isEqualTo(answers.messages.get(0).length);
     answers.onClose.run();
     assertThat(connection.unread().bytes()).isZero();
   }
 
   @Test
-  void cancel_givesBackWhatWasNotRead() {
-    ask(begin(answers));
+  void cancel_releasesUnreadBytes() {
+    send(begin(answers));
     answers.ready = false;
     loop.runAll();
     assertThat(connection.unread().bytes()).isPositive();
@@ -89,9 +90,9 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void streamThatEndsWithItsAnswer_countsUntilTheClientHasAll() {
+  void completedStream_isChargedUntilTheClientHasReadIt() {
     StreamObserver<StreamResolveTimestampRequest> stream = begin(answers);
-    ask(stream);
+    send(stream);
     stream.onCompleted();
     answers.ready = false;
 
@@ -105,8 +106,8 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void answerThatIsReadAtOnce_neverCounts() {
-    ask(begin(answers));
+  void responseReadImmediately_isNeverCharged() {
+    send(begin(answers));
 
     loop.runAll();
 
@@ -116,13 +117,12 @@ class UnreadStreamsTest extends TimestampLookupFixture {
   }
 
   @Test
-  void manyStreamsThatNobodyReads_leaveNoMoreThanThereMayBe()
-      throws InvalidProtocolBufferException {
+  void manyUnreadStreams_stayWithinTheConnectionsQuota() throws InvalidProtocolBufferException {
     List<RecordedResponses> clients = new ArrayList<>();
     for (int i = 0; i < 99; i++) {
       RecordedResponses client = new RecordedResponses();
       clients.add(client);
-      ask(begin(client));
+      send(begin(client));
       client.ready = false;
     }
 
@@ -145,7 +145,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
     return begun.get(0);
   }
 
-  private static void ask(StreamObserver<StreamResolveTimestampRequest> stream) {
+  private static void send(StreamObserver<StreamResolveTimestampRequest> stream) {
     stream.onNext(
         StreamResolveTimestampRequest.newBuilder().setRequest(request(query("memory"))).build());
   }

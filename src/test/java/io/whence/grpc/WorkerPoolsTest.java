@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may have calls in flight: lookups beside writes, one connection beside another. */
+/** The limits on calls in flight: per worker pool, per connection and in total. */
 class WorkerPoolsTest {
   private static final CallLimits LIMITS = new CallLimits(1, 1, 1, 8, 5, Duration.ofMinutes(2));
   private static final String LOOKUP = "ResolveTimestamp";
@@ -47,10 +47,10 @@ class WorkerPoolsTest {
 
   private final ManualWorkers workers = new ManualWorkers();
   private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(1);
-  private final List<String> begun = new ArrayList<>();
+  private final List<String> started = new ArrayList<>();
   private final Connection first = new Connection();
   private final Connection second = new Connection();
-  private final Dispatcher runner =
+  private final Dispatcher dispatcher =
       new Dispatcher(
           new CallThreads(
               workers,
@@ -70,25 +70,25 @@ class WorkerPoolsTest {
 
   @ParameterizedTest
   @CsvSource({LOOKUP + ", " + WRITE, WRITE + ", " + LOOKUP})
-  void laneThatIsFull_leavesRoomForTheOther(String greedy, String other) {
+  void saturatedPool_leavesCapacityForTheOther(String greedy, String other) {
     for (int i = 0; i < 3; i++) {
       call(greedy, first);
       call(greedy, second);
     }
 
-    RecordingCall<String> refused = call(greedy, first);
+    RecordingCall<String> rejected = call(greedy, first);
     RecordingCall<String> admitted = call(other, first);
     workers.work(pool(other));
 
-    assertThat(refused.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
+    assertThat(rejected.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(admitted.isCompleted()).isTrue();
-    assertThat(begun).containsExactly(other);
+    assertThat(started).containsExactly(other);
     workers.work();
-    assertThat(runner.callsInFlight()).isZero();
+    assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void bothLanesTogether_takeNoMoreThanThereMayBe() {
+  void bothPools_shareTheTotalLimit() {
     for (int i = 0; i < 4; i++) {
       call(LOOKUP, first);
       call(WRITE, second);
@@ -97,12 +97,12 @@ class WorkerPoolsTest {
     assertThat(call(LOOKUP, second).failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(call(WRITE, new Connection()).failureCode())
         .contains(Status.Code.RESOURCE_EXHAUSTED);
-    assertThat(runner.callsInFlight()).isEqualTo(8);
-    assertThat(runner.callsInFlight(WorkerPool.WRITES)).isEqualTo(4);
+    assertThat(dispatcher.callsInFlight()).isEqualTo(8);
+    assertThat(dispatcher.callsInFlight(WorkerPool.WRITES)).isEqualTo(4);
   }
 
   @Test
-  void greedyConnection_isTurnedAwayAndAModestOneIsNot() {
+  void connectionAtItsLimit_isRejectedWhileOthersAreServed() {
     for (int i = 0; i < 5; i++) {
       call(LOOKUP, first);
     }
@@ -130,41 +130,41 @@ class WorkerPoolsTest {
         "DeleteGroup",
         "ApplyReset"
       })
-  void writes_haveTheirLane(String rpc) {
+  void mutations_useTheWritePool(String rpc) {
     assertThat(pool(rpc)).isEqualTo(WorkerPool.WRITES);
   }
 
   @ParameterizedTest
   @CsvSource({"0, 100", "50, 100", "2500, 2500", "60000, 10000"})
-  void fullWorkers_laterRetryTheLongerTheWait(long waitMs, long retryMs)
+  void fullPool_suggestsARetryDelayFromTheQueueTime(long waitMs, long retryMs)
       throws InvalidProtocolBufferException {
     workers.fill(true);
     workers.expectWait(TimeUnit.MILLISECONDS.toNanos(waitMs));
 
-    RecordingCall<String> refused = call(LOOKUP, first);
+    RecordingCall<String> rejected = call(LOOKUP, first);
 
-    assertThat(retryMs(refused)).isEqualTo(retryMs);
-    assertThat(runner.callsInFlight()).isZero();
+    assertThat(retryMs(rejected)).isEqualTo(retryMs);
+    assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void waitBeyondTheDeadline_isNotBegun() {
+  void queueTimeBeyondTheDeadline_isRejectedUpFront() {
     workers.expectWait(TimeUnit.SECONDS.toNanos(90));
 
     RecordingCall<String> hasTime = call(LOOKUP, first);
-    RecordingCall<String> refused =
+    RecordingCall<String> rejected =
         inContext(context(first).withDeadline(Deadline.after(60, TimeUnit.SECONDS), timer), LOOKUP);
     workers.work();
 
     assertThat(hasTime.isCompleted()).isTrue();
-    assertThat(refused.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
-    assertThat(refused.failure().orElseThrow()).hasMessageContaining("deadline would pass");
-    assertThat(begun).hasSize(1);
-    assertThat(runner.callsInFlight()).isZero();
+    assertThat(rejected.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
+    assertThat(rejected.failure().orElseThrow()).hasMessageContaining("deadline would pass");
+    assertThat(started).hasSize(1);
+    assertThat(dispatcher.callsInFlight()).isZero();
   }
 
   @Test
-  void deadlineThatPassedWhileWaiting_isNotBegun() {
+  void callCancelledInTheQueue_neverStarts() {
     Context.CancellableContext context = context(first).withCancellation();
     RecordingCall<String> abandoned = inContext(context, LOOKUP);
 
@@ -172,7 +172,7 @@ class WorkerPoolsTest {
     workers.work();
 
     assertThat(abandoned.failureCode()).contains(Status.Code.DEADLINE_EXCEEDED);
-    assertThat(begun).isEmpty();
+    assertThat(started).isEmpty();
   }
 
   private RecordingCall<String> call(String rpc, Connection connection) {
@@ -199,13 +199,13 @@ class WorkerPoolsTest {
     context.run(
         () ->
             UnaryCall.run(
-                runner,
+                dispatcher,
                 new Operation.Pooled<String, String>(
                     rpc,
                     Permission.LOOKUP,
                     pool(rpc),
                     (request, scope) -> {
-                      begun.add(rpc);
+                      started.add(rpc);
                       return Uni.createFrom().item("done");
                     },
                     response -> 1),
@@ -214,12 +214,14 @@ class WorkerPoolsTest {
     return call;
   }
 
-  private static long retryMs(RecordingCall<String> refused) throws InvalidProtocolBufferException {
-    for (Any detail : StatusProto.fromThrowable(refused.failure().orElseThrow()).getDetailsList()) {
+  private static long retryMs(RecordingCall<String> rejected)
+      throws InvalidProtocolBufferException {
+    for (Any detail :
+        StatusProto.fromThrowable(rejected.failure().orElseThrow()).getDetailsList()) {
       if (detail.is(RetryInfo.class)) {
         return Durations.toMillis(detail.unpack(RetryInfo.class).getRetryDelay());
       }
     }
-    throw new AssertionError("no RetryInfo in " + refused.failure());
+    throw new AssertionError("no RetryInfo in " + rejected.failure());
   }
 }

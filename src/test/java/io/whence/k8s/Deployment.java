@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * An overlay, with components or without, as somebody would deploy it. Thread safety: immutable.
- */
+/** A combination of an overlay and components. */
 enum Deployment {
   EMBEDDED("embedded"),
   EMBEDDED_ALL("embedded", "tls", "monitoring", "tracing", "access"),
@@ -39,7 +37,7 @@ enum Deployment {
     this.components = List.of(components);
   }
 
-  /** Returns its documents. */
+  /** Returns the rendered manifests. */
   String yaml() {
     return YAML.computeIfAbsent(this, Deployment::render);
   }
@@ -48,7 +46,7 @@ enum Deployment {
     return overlay.equals("mesh");
   }
 
-  /** Returns all that is wrong with documents of this kind. */
+  /** Returns the rule violations in manifests of this deployment. */
   List<String> problems(String yaml) {
     Problems problems = new Problems();
     try {

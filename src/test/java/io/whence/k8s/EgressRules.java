@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Whatever the settings have the server call, the network lets it call. Thread safety: immutable.
- */
+/** Checks that the network policies allow egress to every address in the settings. */
 final class EgressRules {
   private static final Pattern IP = Pattern.compile("[0-9.]+|\\[[0-9a-f:]+]");
   private static final int DNS = 53;
@@ -37,20 +35,20 @@ final class EgressRules {
 
   private static void address(Rendered rendered, String setting, URI address, Problems problems) {
     problems.unless(
-        leaves(rendered, "TCP", address.getPort()),
+        allowsEgress(rendered, "TCP", address.getPort()),
         "%s: %s:%s can't be reached",
         setting,
         address.getHost(),
         address.getPort());
     boolean isName = !IP.matcher(address.getHost()).matches();
     problems.unless(
-        !isName || leaves(rendered, "UDP", DNS) && leaves(rendered, "TCP", DNS),
-        "%s: nobody can be asked for names such as %s",
+        !isName || allowsEgress(rendered, "UDP", DNS) && allowsEgress(rendered, "TCP", DNS),
+        "%s: DNS is blocked, so the pod cannot resolve names such as %s",
         setting,
         address.getHost());
   }
 
-  private static boolean leaves(Rendered rendered, String protocol, int port) {
+  private static boolean allowsEgress(Rendered rendered, String protocol, int port) {
     return rendered
         .all(NetworkPolicy.class)
         .filter(policy -> policy.getSpec().getPolicyTypes().contains("Egress"))

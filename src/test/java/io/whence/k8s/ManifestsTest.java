@@ -25,10 +25,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What lies below k8s is what Kubernetes takes and what the server is; each rule can fail. */
+/**
+ * Checks the rendered manifests against the Kubernetes schema and the server's settings. Mutations
+ * show that each rule can fail.
+ */
 @Tag(Tags.EXTERNAL_TOOLS)
 class ManifestsTest {
-  /** Whose fields are names that anybody may choose. */
+  /** Maps with arbitrary keys. */
   private static final Set<String> FREE =
       Set.of(
           "annotations",
@@ -42,7 +45,7 @@ class ManifestsTest {
 
   @ParameterizedTest
   @EnumSource
-  void deployment_isAsItShouldBe(Deployment deployment) {
+  void deployment_violatesNoRule(Deployment deployment) {
     assertThat(deployment.problems(deployment.yaml())).isEmpty();
     assertThat(Rendered.parse(deployment.yaml()).documents())
         .extracting(HasMetadata::getKind)
@@ -51,7 +54,7 @@ class ManifestsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"EMBEDDED_ALL", "MESH_MONITORING"})
-  void unknownField_anywhere_refused(Deployment deployment) {
+  void unknownFieldAnywhere_isRejected(Deployment deployment) {
     int tried = 0;
     for (JsonNode document : StrictYaml.trees(deployment.yaml())) {
       List<ObjectNode> objects = new ArrayList<>();
@@ -74,30 +77,30 @@ class ManifestsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "EMBEDDED | service: whence.v1.ResolverService | service: whence.v1.Resolver | health knows no",
+        "EMBEDDED | service: whence.v1.ResolverService | service: whence.v1.Resolver | unknown health service",
         "EMBEDDED | containerPort: 9000 | containerPort: 9001 | container port grpc",
         "EMBEDDED | port: 9000\\n            service | port: 9001\\n            service | probe: port 9001",
         "EMBEDDED | /q/health/live | /health | liveness probe: path",
         "EMBEDDED | failureThreshold: 900 | failureThreshold: 30 | startup probe: only waits",
         "EMBEDDED | targetPort: grpc | targetPort: rpc | leads nowhere",
         "EMBEDDED | appProtocol: grpc | appProtocol: http | appProtocol",
-        "EMBEDDED | clusterIP: None | clusterIP: 10.0.0.1 | no headless service",
-        "EMBEDDED | terminationGracePeriodSeconds: 90 | terminationGracePeriodSeconds: 60 | calls may go on",
-        "EMBEDDED | WHENCE_SHUTDOWN_GRACE: 20s | WHENCE_SHUTDOWN_GRACE: 1m | calls may go on",
-        "EMBEDDED | WHENCE_SHUTDOWN_DELAY: 5s | WHENCE_SHUTDOWN_DELAY: 0s | get no time",
+        "EMBEDDED | clusterIP: None | clusterIP: 10.0.0.1 | not a headless service",
+        "EMBEDDED | terminationGracePeriodSeconds: 90 | terminationGracePeriodSeconds: 60 | calls may run",
+        "EMBEDDED | WHENCE_SHUTDOWN_GRACE: 20s | WHENCE_SHUTDOWN_GRACE: 1m | calls may run",
+        "EMBEDDED | WHENCE_SHUTDOWN_DELAY: 5s | WHENCE_SHUTDOWN_DELAY: 0s | no time to react",
         "EMBEDDED | WHENCE_SHUTDOWN_DELAY | WHENCE_SHUTDOWN_DELAYS | there is no such setting",
         "EMBEDDED | WHENCE_SHUTDOWN_DELAY: 5s | WHENCE_SHUTDOWN_DELAY: soon | soon",
         "EMBEDDED | seconds: 5 | seconds: 1 | too short",
         "EMBEDDED | MaxRAMPercentage=50 | MaxRAMPercentage=75 | page cache",
         "EMBEDDED | MaxDirectMemorySize=384m | MaxDirectMemorySize=1g | page cache",
-        "EMBEDDED | ActiveProcessorCount=2 | ActiveProcessorCount=8 | Java counts others",
+        "EMBEDDED | ActiveProcessorCount=2 | ActiveProcessorCount=8 | differ from ActiveProcessorCount",
         "EMBEDDED | readOnlyRootFilesystem: true | readOnlyRootFilesystem: false | readOnlyRootFilesystem",
         "EMBEDDED | runAsNonRoot: true | runAsNonRoot: false | runAsNonRoot",
         "EMBEDDED | runAsUser: 10001 | runAsUser: 0 | runAsUser",
         "EMBEDDED | enableServiceLinks: false | enableServiceLinks: true | enableServiceLinks",
         "EMBEDDED | mountPath: /tmp | mountPath: /temp | are writable",
-        "EMBEDDED | WHENCE_DATA: /var/lib/whence/data | WHENCE_DATA: /data | lies on no volume",
-        "EMBEDDED | WHENCE_DATA: /var/lib/whence/data | WHENCE_DATA: /var/lib/whence | lies on no volume",
+        "EMBEDDED | WHENCE_DATA: /var/lib/whence/data | WHENCE_DATA: /data | not on a suitable volume",
+        "EMBEDDED | WHENCE_DATA: /var/lib/whence/data | WHENCE_DATA: /var/lib/whence | not on a suitable volume",
         "EMBEDDED | WHENCE_GRPC_ALLOW_PLAINTEXT: \"true\" | WHENCE_GRPC_ALLOW_PLAINTEXT: \"false\" | allow-plaintext",
         "EMBEDDED | WHENCE_GRPC_HOST: 0.0.0.0 | WHENCE_GRPC_HOST: 127.0.0.1 | probes couldn't reach",
         "EMBEDDED | maxUnavailable: 1 | maxUnavailable: 0 | PodDisruptionBudget",
@@ -106,7 +109,7 @@ class ManifestsTest {
         "EMBEDDED | configMapRef:\\n            name: whence | configMapRef:\\n            name: other | no ConfigMap",
         "EMBEDDED | kind: PodDisruptionBudget | kind: PodBudget | is not one of",
         "EMBEDDED | replicas: 1 | replicas: one | replicas",
-        "EMBEDDED_ALL | WHENCE_GRPC_TLS_KEY: /etc/whence/tls/tls.key | WHENCE_GRPC_TLS_KEY: /tmp/tls.key | lies on no volume",
+        "EMBEDDED_ALL | WHENCE_GRPC_TLS_KEY: /etc/whence/tls/tls.key | WHENCE_GRPC_TLS_KEY: /tmp/tls.key | not on a suitable volume",
         "EMBEDDED_ALL | path: /q/metrics | path: /metrics | ServiceMonitor: path",
         "EMBEDDED_ALL | path: /q/metrics\\n    port: http | path: /q/metrics\\n    port: grpc | finds each node 2 times",
         "EMBEDDED_ALL | WHENCE_GRPC_TLS_CERTIFICATE: /etc/whence/tls/tls.crt | WHENCE_GRPC_TLS_KEY: /etc/x | uplicate",
@@ -119,34 +122,35 @@ class ManifestsTest {
         "KAFKA | WHENCE_GRPC_MAX_CONNECTION_AGE: 2m | WHENCE_GRPC_MAX_CONNECTION_AGE: 1h | new node",
         "KAFKA | WHENCE_KAFKA_PROD_BOOTSTRAP | WHENCE_KAFKA_TEST_BOOTSTRAP | bootstrap",
         "KAFKA | mountPath: /etc/whence/kafka | mountPath: /etc/kafka | client-properties",
-        "KAFKA | nodeTaintsPolicy: Honor | nodeAffinityPolicy: Honor | machines that take no pods",
+        "KAFKA | nodeTaintsPolicy: Honor | nodeAffinityPolicy: Honor | tainted nodes",
         "MESH | terminationDrainDuration: 40s | terminationDrainDuration: 20s | the sidecar ends",
         "MESH | holdApplicationUntilProxyStarts: true | holdApplicationUntilProxyStarts: false | before its network",
         "MESH | /ResolveOffset | /CommitOffset | retried are",
         "MESH | /ListGroups | /DeleteGroup | retried are",
         "MESH | attempts: 0 | attempts: 2 | retried are",
         "MESH | perTryTimeout: 20s\\n      retryOn | retryOn | a hanging pod",
-        "MESH | /ApplyReset | /DeleteGroup | of one node are",
-        "MESH | /ResolveWindow | /DeleteGroup | judged are",
+        "MESH | /ApplyReset | /DeleteGroup | sticky are",
+        "MESH | /ResolveWindow | /DeleteGroup | ejecting are",
         "MESH | else\\n    retries:\\n      attempts: 0\\n    route:\\n    - destination:\\n"
             + "        host: whence | else\\n    retries:\\n      attempts: 0\\n    route:\\n"
-            + "    - destination:\\n        subset: judged\\n        host: whence | judged are",
-        "MESH | consecutiveGatewayErrors: 5 | consecutiveGatewayErrors: 0 | judged are",
-        "MESH | subset: judged | subset: by-client | of one node are",
-        "MESH | subset: by-client | subset: judged | of one node are",
+            + "    - destination:\\n        subset: judged\\n        host: whence | ejecting are",
+        "MESH | consecutiveGatewayErrors: 5 | consecutiveGatewayErrors: 0 | ejecting are",
+        "MESH | subset: judged | subset: by-client | sticky are",
+        "MESH | subset: by-client | subset: judged | sticky are",
         "MESH | whence-[0-9]+ | whence-[0-9] | whence-12.whence-headless leads to any node",
         "MESH | whence-[0-9]+\\.whence | .*whence | whence-headless leads to one node",
         "MESH | host: whence-headless | host: whence | whence-12.whence-headless leads to any node",
         "MESH | port: 8080\\n    name: metrics | port: 8081\\n    name: metrics | port 8080 have no route",
         "MESH | port: 9000\\n    name: everything-else | port: 9001\\n    name: everything-else | port 9000 have no route",
         "MESH | number: 8080 | number: 9000 | port 8080 have no route",
-        "MESH | retries:\\n      attempts: 0 | timeout: 10s | Istio would send again",
+        "MESH | retries:\\n      attempts: 0 | timeout: 10s | Istio would retry twice",
         "MESH | \\n  - whence-headless\\n | \\n | service whence-headless: Istio",
         "MESH | subset: by-client | subset: by-server | no subset",
-        "MESH | number: 9000 | number: 9001 | is no service",
+        "MESH | number: 9000 | number: 9001 | is not a service",
         "MESH | retryOn: connect-failure | retryOn: cancelled,connect-failure | retryOn",
       })
-  void somethingElse_noticed(Deployment deployment, String is, String other, String problem) {
+  void mutatedManifest_violatesItsRule(
+      Deployment deployment, String is, String other, String problem) {
     String yaml = deployment.yaml();
     String from = is.replace("\\n", "\n");
     assertThat(yaml).contains(from);
@@ -155,7 +159,7 @@ class ManifestsTest {
   }
 
   @Test
-  void prometheusStack_findsRulesAndMonitorByItsLabel_andTheirRunbooks() {
+  void prometheusStack_addsSelectorLabelsAndRunbookUrls() {
     Rendered rendered = Rendered.parse(Deployment.KAFKA_STACK.yaml());
     List<HasMetadata> watching = new ArrayList<>();
     watching.add(rendered.only(ServiceMonitor.class));
@@ -177,7 +181,7 @@ class ManifestsTest {
   }
 
   @Test
-  void fieldTwice_refused() {
+  void duplicateField_isRejected() {
     String yaml = Deployment.EMBEDDED.yaml();
     assertThat(
             Deployment.EMBEDDED.problems(yaml.replace("replicas: 1", "replicas: 1\n  replicas: 1")))
@@ -185,7 +189,7 @@ class ManifestsTest {
   }
 
   @Test
-  void optionsOfJava_areKnownToIt() {
+  void jvmOptions_areAcceptedByTheJvm() {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(MemoryRules.options(Rendered.parse(Deployment.EMBEDDED.yaml())));
@@ -196,7 +200,7 @@ class ManifestsTest {
   }
 
   @Test
-  void image_takesAsMuchMemoryAsAPod() throws IOException {
+  void imageMemoryOptions_matchThePods() throws IOException {
     String pom = Files.readString(Path.of("pom.xml"));
     String options = between(pom, "<JDK_JAVA_OPTIONS>", "</JDK_JAVA_OPTIONS>");
     assertThat(options.split(" ", -1))
@@ -206,7 +210,7 @@ class ManifestsTest {
   }
 
   @Test
-  void baseOfTheImage_isOneOfOneVersion() throws IOException {
+  void baseImage_isPinnedToTheDocumentedVersion() throws IOException {
     String pom = Files.readString(Path.of("pom.xml"));
     String base = between(pom, "<whence.image.base>", "</whence.image.base>");
     assertThat(base)
@@ -224,7 +228,7 @@ class ManifestsTest {
   }
 
   @Test
-  void files_allBelongToSomething() throws IOException {
+  void everyManifestFile_isReferencedByAKustomization() throws IOException {
     Set<String> used = new TreeSet<>();
     Set<String> files;
     try (var tree = Files.walk(Path.of("k8s"))) {

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Java takes what the pod has, and no more. Thread safety: immutable. */
+/** Checks that the JVM's memory and CPU options fit the pod's resources. */
 final class MemoryRules {
   private static final long MIB = 1 << 20;
 
-  /** Classes, code, threads and the garbage collector's own. */
-  private static final long OF_JAVA = 300 * MIB;
+  /** Metaspace, the code cache, thread stacks and GC structures. */
+  private static final long JVM_OVERHEAD = 300 * MIB;
 
   private MemoryRules() {}
 
@@ -21,9 +21,9 @@ final class MemoryRules {
     Quantity limit = resources.getLimits().get("memory");
     problems.unless(
         limit != null && limit.equals(resources.getRequests().get("memory")),
-        "resources: memory that isn't requested may be taken away");
+        "resources: the memory request must equal the limit");
     problems.unless(
-        !resources.getLimits().containsKey("cpu"), "resources: a limit of processors throttles");
+        !resources.getLimits().containsKey("cpu"), "resources: a CPU limit causes throttling");
     if (limit == null) {
       return;
     }
@@ -31,7 +31,7 @@ final class MemoryRules {
     long memory = Quantity.getAmountInBytes(limit).longValueExact();
     long heap = memory * Long.parseLong(option(options, "-XX:MaxRAMPercentage=(\\d+)")) / 100;
     String direct = option(options, "-XX:MaxDirectMemorySize=(\\d+[kmgKMG]?)");
-    long java = heap + new MemorySizeConverter().convert(direct).asLongValue() + OF_JAVA;
+    long java = heap + new MemorySizeConverter().convert(direct).asLongValue() + JVM_OVERHEAD;
     problems.unless(
         java <= memory * 9 / 10,
         "resources: of %s MiB Java may take %s, which leaves too little for the page cache",
@@ -40,7 +40,7 @@ final class MemoryRules {
     String processors = resources.getRequests().get("cpu").getAmount();
     problems.unless(
         processors.equals(option(options, "-XX:ActiveProcessorCount=(\\d+)")),
-        "resources: %s processors, but Java counts others",
+        "resources: %s CPUs differ from ActiveProcessorCount",
         processors);
   }
 

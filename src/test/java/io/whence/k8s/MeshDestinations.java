@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where routes lead to, and what the proxy makes of the nodes there. What a subset doesn't say
- * holds as the rule says it. Thread safety: immutable.
+ * The destinations of Istio routes and their traffic policies. A subset inherits what it does not
+ * set from the DestinationRule. Thread safety: immutable.
  */
 record MeshDestinations(Rendered rendered, DestinationRule rule) {
-  /** Whether there is what a route leads to. */
+  /** Checks that the route's service, port and subset exist. */
   void check(HTTPRoute route, Problems problems) {
     Destination to = destination(route);
     problems.unless(
@@ -25,7 +25,7 @@ record MeshDestinations(Rendered rendered, DestinationRule rule) {
             .filter(one -> one.getMetadata().getName().equals(to.getHost()))
             .flatMap(one -> one.getSpec().getPorts().stream())
             .anyMatch(port -> port.getPort().longValue() == to.getPort().getNumber()),
-        "route %s: %s:%s is no service",
+        "route %s: %s:%s is not a service",
         route.getName(),
         to.getHost(),
         to.getPort().getNumber());
@@ -37,25 +37,25 @@ record MeshDestinations(Rendered rendered, DestinationRule rule) {
         to.getSubset());
   }
 
-  /** Whether it says of the destination what is made of its nodes. */
+  /** Checks that the DestinationRule applies to the route's host. */
   void checkRule(HTTPRoute route, Problems problems) {
     problems.unless(
         rule.getSpec().getHost().equals(destination(route).getHost()),
-        "DestinationRule: is of another host");
+        "DestinationRule: applies to another host");
   }
 
-  /** Whether the node that a call names gets it: its own name leads to the headless service. */
+  /** Whether the route uses the headless service, so that a call reaches the pod that it names. */
   boolean leadsToNamedNode(HTTPRoute route) {
     return destination(route).getHost().equals(rendered.nodes().getSpec().getServiceName());
   }
 
-  /** Whether the calls of one client go to one node. */
+  /** Whether the route pins each client to one pod. */
   boolean keepsToOneNode(HTTPRoute route) {
     return subset(route).map(Subset::getTrafficPolicy).map(TrafficPolicy::getLoadBalancer).stream()
         .anyMatch(one -> one.getLbPolicy() instanceof LoadBalancerSettingsConsistentHash);
   }
 
-  /** Whether a node is left out for a while when calls to it end badly. */
+  /** Whether outlier detection ejects pods on this route. */
   boolean ejects(HTTPRoute route) {
     OutlierDetection detection =
         subset(route)
@@ -65,7 +65,7 @@ record MeshDestinations(Rendered rendered, DestinationRule rule) {
     if (detection == null) {
       return false;
     }
-    // Istio takes 5 errors with status 5xx if it isn't told.
+    // Istio defaults to five consecutive 5xx errors.
     return Objects.requireNonNullElse(detection.getConsecutiveGatewayErrors(), 0) > 0
         || Objects.requireNonNullElse(detection.getConsecutive5xxErrors(), 5) > 0;
   }

@@ -24,12 +24,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A proxy sends again what may be answered twice and by any node, and nothing else; it judges no
- * node by what says nothing of it; and a node that is named gets the call. Thread safety:
- * immutable.
+ * Checks that the mesh retries only idempotent calls that any pod can serve, ejects pods only for
+ * their own failures, and routes a call that names a pod to that pod.
  */
 final class MeshRules {
-  /** PlanReset is no lookup here: the node that makes a plan has to apply it. */
+  /** Excludes PlanReset, because the pod that creates a plan must also apply it. */
   private static final Set<String> LOOKUPS =
       Set.of(
           "whence.v1.ResolverService/ResolveTimestamp",
@@ -44,15 +43,15 @@ final class MeshRules {
           "whence.v1.GroupOffsetsService/ListGroups",
           "whence.v1.GroupOffsetsService/GetGroupLag");
 
-  /** What a node remembers in memory. */
-  private static final Set<String> OF_ONE_NODE =
+  /** RPCs that depend on state in one pod's memory. */
+  private static final Set<String> STICKY =
       Set.of(
           "whence.v1.GroupOffsetsService/PlanReset",
           "whence.v1.GroupOffsetsService/ApplyReset",
           "whence.v1.GroupOffsetsService/CommitOffset");
 
-  /** What fails as a whole for the node alone: each partition has its own outcome. */
-  private static final Set<String> JUDGED =
+  /** RPCs that fail as a whole only because of the pod; broker errors are per partition. */
+  private static final Set<String> EJECTING =
       Set.of(
           "whence.v1.ResolverService/ResolveTimestamp",
           "whence.v1.ResolverService/ResolveWindow",
@@ -75,16 +74,16 @@ final class MeshRules {
     List<HTTPRoute> toAny = all.subList(1, all.size());
     toAny.forEach(route -> destinations.checkRule(route, problems));
     same("retried", LOOKUPS, paths(toAny, MeshRules::isRetried), problems);
-    same("of one node", OF_ONE_NODE, paths(toAny, destinations::keepsToOneNode), problems);
-    same("judged", JUDGED, paths(toAny, destinations::ejects), problems);
+    same("sticky", STICKY, paths(toAny, destinations::keepsToOneNode), problems);
+    same("ejecting", EJECTING, paths(toAny, destinations::ejects), problems);
     problems.unless(
-        methods().containsAll(LOOKUPS) && methods().containsAll(OF_ONE_NODE),
+        methods().containsAll(LOOKUPS) && methods().containsAll(STICKY),
         "there is no such rpc: %s",
         routes);
     rendered.services().forEach(service -> service(service, routes, problems));
   }
 
-  /** The first route is for calls that name a pod, in each form of its name, and for no others. */
+  /** The first route must match every form of a pod's DNS name, and no other authority. */
   private static void named(
       Rendered rendered, HTTPRoute route, MeshDestinations destinations, Problems problems) {
     String headless = rendered.nodes().getSpec().getServiceName();
@@ -100,7 +99,8 @@ final class MeshRules {
             !isFor(route, headless + domain + port), "%s leads to one node", headless + domain);
       }
     }
-    problems.unless(!isRetried(route), "route %s: is of one node", route.getName());
+    problems.unless(
+        !isRetried(route), "route %s: must not retry calls to a named pod", route.getName());
   }
 
   private static boolean isFor(HTTPRoute route, String authority) {
@@ -115,7 +115,7 @@ final class MeshRules {
 
   private static void retries(HTTPRoute route, Problems problems) {
     if (route.getRetries() == null || route.getRetries().getAttempts() == null) {
-      problems.unless(false, "route %s: Istio would send again twice", route.getName());
+      problems.unless(false, "route %s: Istio would retry twice by default", route.getName());
     } else if (isRetried(route)) {
       problems.unless(
           route.getRetries().getPerTryTimeout() != null,
@@ -135,12 +135,12 @@ final class MeshRules {
         && Objects.requireNonNullElse(route.getRetries().getAttempts(), 0) > 0;
   }
 
-  /** Every call to a service has a route, if only the last one for its port. */
+  /** Each port of a service needs a catch-all route. */
   private static void service(Service service, VirtualService routes, Problems problems) {
     String name = service.getMetadata().getName();
     problems.unless(
         routes.getSpec().getHosts().contains(name),
-        "service %s: Istio would send its calls again twice",
+        "service %s: Istio would retry its calls twice by default",
         name);
     for (var port : service.getSpec().getPorts()) {
       long number = port.getPort();

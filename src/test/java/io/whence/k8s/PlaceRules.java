@@ -14,7 +14,7 @@ import io.whence.app.config.WhenceConfig;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Ports, names and labels lead to where they say. Thread safety: immutable. */
+/** Checks that ports, names and label selectors refer to things that exist. */
 final class PlaceRules {
   private static final String METRICS = "/q/metrics";
 
@@ -46,7 +46,7 @@ final class PlaceRules {
             .named(Service.class, rendered.nodes().getSpec().getServiceName())
             .filter(service -> "None".equals(service.getSpec().getClusterIP()))
             .isPresent(),
-        "serviceName: %s is no headless service",
+        "serviceName: %s is not a headless service",
         rendered.nodes().getSpec().getServiceName());
     problems.unless(
         rendered.named(ServiceAccount.class, rendered.pod().getServiceAccountName()).isPresent(),
@@ -76,7 +76,7 @@ final class PlaceRules {
           port.getName(),
           port.getAppProtocol());
       problems.unless(
-          port.getPort().equals(real), "service %s: port %s is no %s", name, port.getPort(), real);
+          port.getPort().equals(real), "service %s: port %s is not %s", name, port.getPort(), real);
     }
   }
 
@@ -90,7 +90,7 @@ final class PlaceRules {
         "PodDisruptionBudget: finds no pod");
     problems.unless(
         budget.getSpec().getMaxUnavailable().getIntVal() == 1,
-        "PodDisruptionBudget: more than one node may go at a time, or none ever");
+        "PodDisruptionBudget: maxUnavailable must be 1");
     problems.unless(
         rendered.pod().getTopologySpreadConstraints().stream()
             .map(spread -> spread.getLabelSelector().getMatchLabels())
@@ -99,14 +99,14 @@ final class PlaceRules {
     problems.unless(
         rendered.pod().getTopologySpreadConstraints().stream()
             .allMatch(spread -> "Honor".equals(spread.getNodeTaintsPolicy())),
-        "topologySpreadConstraints: machines that take no pods count as empty");
+        "topologySpreadConstraints: tainted nodes would count toward the skew");
     problems.unless(
         rendered.pod().getTopologySpreadConstraints().stream()
                 .map(spread -> spread.getTopologyKey())
                 .distinct()
                 .count()
             == rendered.pod().getTopologySpreadConstraints().size(),
-        "topologySpreadConstraints: two of one kind");
+        "topologySpreadConstraints: duplicate topologyKey");
   }
 
   private static void policies(Rendered rendered, Problems problems) {

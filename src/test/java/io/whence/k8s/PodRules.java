@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a pod may do is little, and what it writes lies on volumes. Thread safety: immutable. */
+/** Checks that the pod is unprivileged and that each configured path is on a suitable volume. */
 final class PodRules {
   private static final Set<Path> WRITABLE = Set.of(Path.of("/tmp"), Path.of("/var/lib/whence"));
 
@@ -24,10 +24,10 @@ final class PodRules {
     PodSpec pod = rendered.pod();
     problems.unless(
         Boolean.FALSE.equals(pod.getEnableServiceLinks()),
-        "enableServiceLinks: variables WHENCE_… of services would be taken for settings");
+        "enableServiceLinks: injected WHENCE_* variables would collide with settings");
     problems.unless(
         Boolean.FALSE.equals(pod.getAutomountServiceAccountToken()),
-        "automountServiceAccountToken: nobody needs it");
+        "automountServiceAccountToken: the server does not use the Kubernetes API");
     restricted(pod.getSecurityContext(), problems);
     restricted(rendered.container().getSecurityContext(), problems);
     volumes(rendered, problems);
@@ -36,7 +36,7 @@ final class PodRules {
 
   private static void restricted(PodSecurityContext context, Problems problems) {
     problems.unless(Boolean.TRUE.equals(context.getRunAsNonRoot()), "runAsNonRoot: is not set");
-    problems.unless(context.getRunAsUser() >= 10_000, "runAsUser: may be a user of the machine");
+    problems.unless(context.getRunAsUser() >= 10_000, "runAsUser: may collide with a host user");
     problems.unless(
         context.getRunAsGroup().equals(context.getFsGroup()), "fsGroup: can't write to volumes");
     problems.unless(
@@ -80,26 +80,30 @@ final class PodRules {
     }
   }
 
-  /** Each path of a setting is on the volume that it belongs to. */
+  /** Data must be on a writable volume, and credentials on a read-only one. */
   private static void files(Rendered rendered, Problems problems) {
     WhenceConfig config = ServerSettings.of(rendered.settings());
     if (config.embedded().enabled()) {
-      lies(rendered, "whence.data", config.data(), true, problems);
+      requireVolume(rendered, "whence.data", config.data(), true, problems);
     }
     config
         .kafka()
         .forEach(
             (name, kafka) -> {
               String key = "whence.kafka." + name;
-              kafka.dir().ifPresent(dir -> lies(rendered, key + ".dir", dir, true, problems));
+              kafka
+                  .dir()
+                  .ifPresent(dir -> requireVolume(rendered, key + ".dir", dir, true, problems));
               kafka
                   .clientProperties()
                   .ifPresent(
-                      file -> lies(rendered, key + ".client-properties", file, false, problems));
+                      file ->
+                          requireVolume(
+                              rendered, key + ".client-properties", file, false, problems));
             });
     for (String variable : List.of("WHENCE_GRPC_TLS_CERTIFICATE", "WHENCE_GRPC_TLS_KEY")) {
       Optional.ofNullable(rendered.settings().get(variable))
-          .ifPresent(file -> lies(rendered, variable, Path.of(file), false, problems));
+          .ifPresent(file -> requireVolume(rendered, variable, Path.of(file), false, problems));
     }
     Map<String, String> settings = rendered.settings();
     problems.unless(
@@ -108,7 +112,7 @@ final class PodRules {
         "whence.grpc.allow-plaintext: must be true without TLS, and only then");
   }
 
-  private static void lies(
+  private static void requireVolume(
       Rendered rendered, String key, Path path, boolean writable, Problems problems) {
     Optional<VolumeMount> mount =
         rendered.container().getVolumeMounts().stream()
@@ -119,7 +123,7 @@ final class PodRules {
             .filter(one -> writable != Boolean.TRUE.equals(one.getReadOnly()))
             .filter(one -> !path.equals(Path.of(one.getMountPath())))
             .isPresent(),
-        "%s: %s lies on no volume for it",
+        "%s: %s is not on a suitable volume",
         key,
         path);
   }

@@ -11,10 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/**
- * Probes ask what the server answers, where it listens, and wait as long as it may take. Thread
- * safety: immutable.
- */
+/** Checks that the probes use the server's real ports, paths and services, and wait long enough. */
 final class ProbeRules {
   private static final Set<String> HEALTH_NAMES =
       Set.of(
@@ -23,7 +20,7 @@ final class ProbeRules {
           LogServiceGrpc.SERVICE_NAME,
           GroupOffsetsServiceGrpc.SERVICE_NAME);
 
-  /** Without a path of its own in application.properties, Quarkus has them there. */
+  /** Quarkus's default paths. */
   private static final String READY = "/q/health/ready";
 
   private static final String LIVE = "/q/health/live";
@@ -41,7 +38,7 @@ final class ProbeRules {
         (name, probe) -> {
           problems.unless(
               tls == (probe.getGrpc() == null),
-              "%s probe: gRPC without TLS, else HTTP: the gRPC probe speaks no TLS",
+              "%s probe: use gRPC without TLS and HTTP with it, because gRPC probes do not support TLS",
               name);
           if (probe.getGrpc() == null) {
             http(rendered, name, probe, READY, config, problems);
@@ -51,16 +48,16 @@ final class ProbeRules {
         });
     Probe liveness = container.getLivenessProbe();
     problems.unless(
-        liveness.getGrpc() == null, "liveness probe: gRPC's health turns red while draining");
+        liveness.getGrpc() == null, "liveness probe: gRPC health is NOT_SERVING during a drain");
     if (liveness.getHttpGet() != null) {
       http(rendered, "liveness", liveness, LIVE, config, problems);
     }
-    Duration patience =
+    Duration allowance =
         Duration.ofSeconds(
             (long) container.getStartupProbe().getPeriodSeconds()
                 * container.getStartupProbe().getFailureThreshold());
     problems.unless(
-        patience.compareTo(LONGEST_PRELOAD) >= 0, "startup probe: only waits for %s", patience);
+        allowance.compareTo(LONGEST_PRELOAD) >= 0, "startup probe: only waits for %s", allowance);
   }
 
   private static void grpc(String name, Probe probe, WhenceConfig config, Problems problems) {
@@ -71,7 +68,8 @@ final class ProbeRules {
         probe.getGrpc().getPort(),
         config.grpc().port());
     String service = Objects.requireNonNullElse(probe.getGrpc().getService(), "");
-    problems.unless(HEALTH_NAMES.contains(service), "%s probe: health knows no %s", name, service);
+    problems.unless(
+        HEALTH_NAMES.contains(service), "%s probe: unknown health service %s", name, service);
   }
 
   private static void http(

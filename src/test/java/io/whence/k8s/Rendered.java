@@ -15,11 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * What an overlay becomes. Thread safety: immutable.
- *
- * @param documents all of its documents
- */
+/** The objects that an overlay renders to. Thread safety: immutable. */
 record Rendered(List<HasMetadata> documents) {
   Rendered {
     documents = List.copyOf(documents);
@@ -83,7 +79,7 @@ record Rendered(List<HasMetadata> documents) {
     return settings;
   }
 
-  /** Returns a variable that the container has besides. */
+  /** Returns a variable from the container's {@code env}, or empty. */
   String variable(String name) {
     return container().getEnv().stream()
         .filter(variable -> variable.getName().equals(name))

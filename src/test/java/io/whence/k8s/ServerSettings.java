@@ -19,9 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The settings that a server takes from variables, as the server itself understands them. The keys
- * come from docs/configuration.md, which is compared with the code elsewhere. Thread safety:
- * immutable.
+ * Maps a pod's environment variables to the server's settings. The keys come from
+ * docs/configuration.md, which ConfigurationDocTest compares with the code.
  */
 final class ServerSettings {
   private static final Path DOCUMENT = Path.of("docs/configuration.md");
@@ -30,22 +29,14 @@ final class ServerSettings {
 
   private ServerSettings() {}
 
-  /**
-   * Returns the keys and values that variables stand for.
-   *
-   * @throws IllegalArgumentException if one is no setting
-   */
+  /** Returns the settings by key, and rejects a variable that matches none. */
   static Map<String, String> byKey(Map<String, String> variables) {
     Map<String, String> settings = new HashMap<>();
     variables.forEach((name, value) -> settings.put(key(name), value));
     return settings;
   }
 
-  /**
-   * Returns the settings of the server.
-   *
-   * @throws IllegalArgumentException if the server doesn't know one, or can't use its value
-   */
+  /** Throws {@link IllegalArgumentException} for an unknown variable or an invalid value. */
   static WhenceConfig of(Map<String, String> variables) {
     try {
       return new SmallRyeConfigBuilder()

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The ways to stop fit into each other. Thread safety: immutable. */
+/** Checks that the shutdown timeouts of the pod, the sidecar and the server are consistent. */
 final class StopRules {
-  /** What the server takes after the drain at the most: workers, sources that still open, logs. */
+  /** The longest time after the drain to stop the workers, opening sources and logs. */
   private static final Duration CLOSING = Duration.ofSeconds(30);
 
   private static final Pattern SIDECAR = Pattern.compile("terminationDrainDuration: (\\d+)s");
@@ -17,23 +17,23 @@ final class StopRules {
 
   static void check(Rendered rendered, Problems problems) {
     WhenceConfig config = ServerSettings.of(rendered.settings());
-    Duration unnoticed =
+    Duration preStop =
         Optional.ofNullable(rendered.container().getLifecycle())
             .map(lifecycle -> lifecycle.getPreStop().getSleep())
             .map(sleep -> Duration.ofSeconds(sleep.getSeconds()))
             .orElse(Duration.ZERO);
     problems.unless(
-        unnoticed.compareTo(Duration.ofSeconds(3)) >= 0,
+        preStop.compareTo(Duration.ofSeconds(3)) >= 0,
         "preStop: %s is too short for endpoints to lose the pod",
-        unnoticed);
+        preStop);
     problems.unless(
         !config.shutdown().delay().isZero(),
-        "whence.shutdown.delay: clients that watch health get no time");
-    Duration calls = unnoticed.plus(config.shutdown().delay()).plus(config.shutdown().grace());
+        "whence.shutdown.delay: health watchers have no time to react");
+    Duration calls = preStop.plus(config.shutdown().delay()).plus(config.shutdown().grace());
     Duration killed = Duration.ofSeconds(rendered.pod().getTerminationGracePeriodSeconds());
     problems.unless(
         calls.plus(CLOSING).compareTo(killed) < 0,
-        "terminationGracePeriodSeconds: %s, but calls may go on for %s, and closing takes %s",
+        "terminationGracePeriodSeconds: %s, but calls may run for %s, and closing takes %s",
         killed,
         calls,
         CLOSING);

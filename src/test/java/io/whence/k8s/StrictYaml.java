@@ -28,9 +28,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Documents for Kubernetes as objects of its model. A field that the model doesn't know, a value of
- * another type and a field given twice are errors, as with {@code kubectl --validate=strict}.
- * Thread safety: thread-safe.
+ * Parses manifests into the Kubernetes model. Unknown fields, wrong types and duplicate fields are
+ * errors, as with {@code kubectl --validate=strict}.
  */
 final class StrictYaml {
   private static final Map<String, Class<? extends HasMetadata>> KINDS =
@@ -68,11 +67,7 @@ final class StrictYaml {
     }
   }
 
-  /**
-   * Makes an object of a document.
-   *
-   * @throws IllegalArgumentException if the model doesn't allow it, with path and field
-   */
+  /** Throws an {@link IllegalArgumentException} that names the field if the document is invalid. */
   static HasMetadata object(JsonNode tree) {
     String kind = tree.path("apiVersion").asText() + " " + tree.path("kind").asText();
     Class<? extends HasMetadata> type = KINDS.get(kind);
@@ -88,7 +83,7 @@ final class StrictYaml {
     }
   }
 
-  /** Some types of the model read what they know and pass over the rest. */
+  /** Some model types silently skip unknown fields, so compare with the serialized result. */
   private static void requireAll(String path, JsonNode given, JsonNode understood) {
     for (Map.Entry<String, JsonNode> field : given.properties()) {
       String name = path + "." + field.getKey();
@@ -104,7 +99,7 @@ final class StrictYaml {
     }
   }
 
-  /** The model would keep what it doesn't know in a map. */
+  /** Disables the model's catch-all map for unknown fields. */
   private static final class NoSpareFields extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 

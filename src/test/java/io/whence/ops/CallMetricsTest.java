@@ -17,7 +17,7 @@ class CallMetricsTest {
   }
 
   @Test
-  void appends_areCountedByResult_thereBeforeTheFirst() {
+  void appends_areCountedByResult_startingAtZero() {
     assertThat(appends("appended")).isZero();
     assertThat(appends("storage_full")).isZero();
 
@@ -27,11 +27,11 @@ class CallMetricsTest {
 
     assertThat(appends("appended")).isEqualTo(3);
     assertThat(appends("storage_full")).isEqualTo(2);
-    assertThat(appends("conflict")).as("appears when it happens").isEqualTo(1);
+    assertThat(appends("conflict")).as("a rare result is registered on first use").isEqualTo(1);
   }
 
   @Test
-  void resultsOfAppends_areReasonsThatThereAre() {
+  void appendResultLabels_areRealErrorReasons() {
     assertThat(CallMetrics.APPEND_RESULTS)
         .doesNotHaveDuplicates()
         .startsWith("appended")

@@ -25,7 +25,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void lanes_areCountedEachForItself_neverByTopic() {
+  void fetches_areCountedPerFetcher_notPerTopic() {
     KafkaEvents events = metrics.events("prod");
     events.fetchSent("prod-0", 1);
     events.fetchSent("prod-0", 2);
@@ -76,7 +76,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void removedRecordsAndFailedTasks_areThereBeforeTheFirst() {
+  void removedRecordAndFailedTaskCounters_startAtZero() {
     KafkaEvents events = metrics.events("prod");
     assertThat(count("whence.kafka.removed.records")).isZero();
     assertThat(count("whence.kafka.task.failures")).isZero();
@@ -89,7 +89,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void looksThatAreNotWhole_areCounted() {
+  void incompleteTopicRefreshes_areCounted() {
     KafkaEvents events = metrics.events("prod");
     assertThat(count("whence.kafka.refresh.failures")).isZero();
 
@@ -112,7 +112,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void listed_isWhetherTheClusterHasToldItsTopics_evenBeforeTheirLogsAreOpen() {
+  void listedGauge_isSetOnceTopicsAreListed_beforeReplicasOpen() {
     AtomicBoolean told = new AtomicBoolean();
     metrics.watch("prod", told::get, () -> SourceHealth.of(State.LOADING, "opening"));
     assertThat(registry.get("whence.kafka.listed").tag("source", "prod").gauge().value()).isZero();
@@ -124,7 +124,7 @@ class KafkaMetricsTest {
   }
 
   @Test
-  void gauges_areAsTheSourceIs_untilTheyAreRemoved() {
+  void gauges_followTheSourcesHealth_untilRemoved() {
     AtomicReference<SourceHealth> health =
         new AtomicReference<>(SourceHealth.of(State.LOADING, ""));
     Runnable remove = metrics.watch("prod", () -> true, health::get);

@@ -49,7 +49,7 @@ class LagBoardTest {
   }
 
   @Test
-  void asManyAsAllowed_allAreShownByName() {
+  void pairsWithinTheLimit_haveTheirOwnSeries() {
     LagBoard board = new LagBoard("prod", 2, registry);
 
     show(board, lag("a", "orders", 5, 1_500), lag("b", "orders", 0, 0));
@@ -60,7 +60,7 @@ class LagBoardTest {
   }
 
   @Test
-  void moreThanAllowed_restIsOne_andCounted() {
+  void pairsBeyondTheLimit_areAggregatedAndCounted() {
     LagBoard board = new LagBoard("prod", 3, registry);
 
     show(
@@ -78,7 +78,7 @@ class LagBoardTest {
   }
 
   @Test
-  void newGroups_doNotPushOutThoseThatAreShown() {
+  void newGroups_doNotEvictExistingSeries() {
     LagBoard board = new LagBoard("prod", 3, registry);
     show(board, lag("m", "t", 1, 0), lag("n", "t", 2, 0));
 
@@ -88,7 +88,7 @@ class LagBoardTest {
   }
 
   @Test
-  void groupThatIsGone_takesItsSeriesWithIt_andMakesRoom() {
+  void deletedGroup_freesItsSeries() {
     LagBoard board = new LagBoard("prod", 2, registry);
     show(board, lag("a", "t", 1, 0), lag("b", "t", 2, 0), lag("c", "t", 3, 0));
     assertThat(messages()).containsOnlyKeys("a/t", "_other/_other");
@@ -101,7 +101,7 @@ class LagBoardTest {
   }
 
   @Test
-  void seriesThatStays_isTheSameMeter() {
+  void existingSeries_keepsItsMeterAcrossPolls() {
     LagBoard board = new LagBoard("prod", 5, registry);
     show(board, lag("a", "t", 1, 10));
     Gauge before = registry.get("whence.group.lag.messages").gauge();
@@ -115,7 +115,7 @@ class LagBoardTest {
   }
 
   @Test
-  void groupOfTheNameOfTheRest_isPartOfIt() {
+  void groupNamedOther_joinsTheAggregate() {
     LagBoard board = new LagBoard("prod", 5, registry);
 
     show(board, lag("_other", "_other", 1, 5_000), lag("a", "t", 2, 0));
@@ -136,7 +136,7 @@ class LagBoardTest {
   }
 
   @Test
-  void failedLook_leavesNothingOld() {
+  void failedPoll_removesOutdatedSeries() {
     LagBoard board = new LagBoard("prod", 5, registry);
     board.show(new LagFindings(List.of(lag("a", "t", 1, 1)), 3, 2, "a problem"), 1);
     assertThat(registry.get("whence.group.lag.unknown.partitions").gauge().value()).isEqualTo(3);
@@ -151,7 +151,7 @@ class LagBoardTest {
   }
 
   @Test
-  void series_areNeverMoreThanAllowed() {
+  void seriesCount_neverExceedsTheLimit() {
     for (int max = 1; max <= 4; max++) {
       MeterRegistry own = new SimpleMeterRegistry();
       LagBoard board = new LagBoard("prod", max, own);
@@ -172,7 +172,7 @@ class LagBoardTest {
   }
 
   @Test
-  void closedBoards_leaveNoMeters_andSourcesAreApart() {
+  void close_removesOnlyThatSourcesMeters() {
     LagBoard board = new LagBoard("prod", 5, registry);
     LagBoard other = new LagBoard("test", 5, registry);
     show(board, lag("a", "t", 1, 1));

@@ -13,7 +13,7 @@ class LogMetricsTest {
   private final LogMetrics metrics = new LogMetrics(registry);
 
   @Test
-  void damageThatAReaderFinds_countsAsAWarning_thereBeforeTheFirst() {
+  void corruptionFoundByAReader_countsAsAWarning() {
     assertThat(registry.get("whence.log.warnings").counter().count()).isZero();
 
     metrics.damaged(Path.of("/d/t-0/0.log"), 42, "CRC-32C 0x1", "CRC-32C 0x2");
@@ -22,7 +22,7 @@ class LogMetricsTest {
   }
 
   @Test
-  void damages_areThoseOfNow() {
+  void corruptionGauge_showsTheCurrentCount() {
     AtomicInteger damages = new AtomicInteger();
     metrics.watchDamages(damages::get);
     assertThat(registry.get("whence.log.damages").gauge().value()).isZero();

@@ -19,7 +19,7 @@ class MetricsDocTest {
   private static final String END = "<!-- end metrics -->";
 
   @Test
-  void table_isThatOfTheCode() throws IOException {
+  void documentedMetrics_matchTheCode() throws IOException {
     String document = Files.readString(DOCUMENT);
     int begin = document.indexOf(BEGIN) + BEGIN.length();
     int end = document.indexOf(END);
@@ -39,7 +39,7 @@ class MetricsDocTest {
   }
 
   @Test
-  void names_areThereOnce() {
+  void metricNames_areUnique() {
     List<String> names = Metric.all().stream().map(metric -> metric.spec().exposedName()).toList();
     assertThat(names)
         .doesNotHaveDuplicates()

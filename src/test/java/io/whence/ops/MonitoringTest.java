@@ -30,17 +30,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Dashboard and alerts ask for metrics, labels and values that there are. */
+/** The dashboard and the alerts query only metrics, labels and label values that exist. */
 class MonitoringTest {
   private static final Path MONITORING = Path.of("k8s/components/monitoring");
   private static final Path RUNBOOKS = Path.of("docs/runbooks.md");
-  private static final Set<String> OF_SCRAPES = Set.of("instance", "job", "namespace");
+  private static final Set<String> TARGET_LABELS = Set.of("instance", "job", "namespace");
   private static final Set<String> FUNCTIONS =
       Set.of("absent", "histogram_quantile", "increase", "max", "rate", "sum", "topk");
   private static final Set<String> WORDS = Set.of("and", "by", "on", "or", "without");
 
-  /** What may be counted before the first scrape, and so be no increase to Prometheus. */
-  private static final Set<Metric> RAISED_BY_STARTS =
+  /** Counters that startup can raise before the first scrape, which increase() would miss. */
+  private static final Set<Metric> RAISED_AT_STARTUP =
       Set.of(
           LogMetric.WARNINGS, PreloadMetric.FAILURES, PreloadMetric.REBUILDS, GroupMetric.WARNINGS);
 
@@ -52,7 +52,7 @@ class MonitoringTest {
       Pattern.compile("whence_calls_seconds_(?:count|bucket)\\{([^}]*)}|whence_calls_seconds_");
   private static final Pattern GROUPING = Pattern.compile("\\b(?:by|on|without) \\(([^)]*)\\)");
 
-  /** By name of a series, its labels. */
+  /** The labels of each series, by name. */
   private final Map<String, Set<String>> series = series();
 
   private static Map<String, Set<String>> series() {
@@ -60,7 +60,7 @@ class MonitoringTest {
     for (Metric metric : Metric.all()) {
       String name = metric.spec().exposedName();
       Set<String> labels = new TreeSet<>(metric.spec().labels());
-      labels.addAll(OF_SCRAPES);
+      labels.addAll(TARGET_LABELS);
       if (metric.spec().kind() == Metric.Kind.TIMER
           || metric.spec().kind() == Metric.Kind.SUMMARY) {
         series.put(name + "_count", labels);
@@ -73,17 +73,17 @@ class MonitoringTest {
         series.put(name, labels);
       }
     }
-    series.put("up", OF_SCRAPES);
+    series.put("up", TARGET_LABELS);
     series.put("jvm_memory_used_bytes", Set.of("instance", "job", "namespace", "area", "id"));
-    series.put("jvm_threads_live_threads", OF_SCRAPES);
-    series.put("process_cpu_usage", OF_SCRAPES);
-    series.put("process_files_open_files", OF_SCRAPES);
-    series.put("process_uptime_seconds", OF_SCRAPES);
+    series.put("jvm_threads_live_threads", TARGET_LABELS);
+    series.put("process_cpu_usage", TARGET_LABELS);
+    series.put("process_files_open_files", TARGET_LABELS);
+    series.put("process_uptime_seconds", TARGET_LABELS);
     return series;
   }
 
   @Test
-  void dashboard_asksForWhatThereIs() throws IOException {
+  void dashboard_queriesOnlyExistingMetrics() throws IOException {
     JsonNode dashboard =
         new ObjectMapper().readTree(Files.readString(MONITORING.resolve("dashboard.json")));
     List<Integer> ids = new ArrayList<>();
@@ -106,7 +106,7 @@ class MonitoringTest {
         .allSatisfy(
             query -> {
               check(query.replace("$__rate_interval", "5m"));
-              assertThat(query).as("only of the servers that are chosen").contains("$instance");
+              assertThat(query).as("filters by the selected instances").contains("$instance");
             });
     String variable = dashboard.at("/templating/list/1/query/query").asText();
     assertThat(variable).isEqualTo("label_values(whence_preload_ready, instance)");
@@ -114,7 +114,7 @@ class MonitoringTest {
   }
 
   @Test
-  void alerts_askForWhatThereIs_andSayWhatToDo() throws IOException {
+  void alerts_queryExistingMetrics_andHaveRunbooks() throws IOException {
     YAMLFactory strict = new YAMLFactory();
     strict.enable(com.fasterxml.jackson.core.JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
     JsonNode document;
@@ -133,7 +133,7 @@ class MonitoringTest {
       }
     }
     assertThat(names).doesNotHaveDuplicates().isNotEmpty();
-    assertThat(names).as("the runbook has each of them, and no other").isEqualTo(runbooks());
+    assertThat(names).as("alerts and runbooks match").isEqualTo(runbooks());
   }
 
   @Test
@@ -147,7 +147,7 @@ class MonitoringTest {
   }
 
   @Test
-  void alertsOnShares_leaveOutCallsThatEndByTime() throws IOException {
+  void alertsOnCallRatios_excludeStreams() throws IOException {
     Set<String> others = new TreeSet<>(Set.of(CallMetrics.OTHER));
     ResolverServiceGrpc.getServiceDescriptor().getMethods().stream()
         .filter(method -> method.getType() != MethodDescriptor.MethodType.UNARY)
@@ -160,12 +160,12 @@ class MonitoringTest {
       CALLS
           .matcher(query)
           .results()
-          .forEach(calls -> assertThat(leftOut(calls.group(1))).as(query).containsAll(others));
+          .forEach(calls -> assertThat(excludedRpcs(calls.group(1))).as(query).containsAll(others));
     }
   }
 
-  /** Returns which rpcs conditions leave out. */
-  private static Set<String> leftOut(@Nullable String conditions) {
+  /** Returns the RPCs that the label matchers exclude. */
+  private static Set<String> excludedRpcs(@Nullable String conditions) {
     Set<String> out = new TreeSet<>(rpcs());
     Matcher condition = MATCHER.matcher(conditions == null ? "" : conditions);
     while (condition.find()) {
@@ -183,7 +183,7 @@ class MonitoringTest {
   }
 
   @Test
-  void alertsOnScrapes_noticeThatThereAreNone() throws IOException {
+  void alertsOnUp_alsoFireWithoutTargets() throws IOException {
     List<String> scrapes =
         expressions().stream().filter(query -> query.matches(".*\\bup\\{.*")).toList();
     assertThat(scrapes)
@@ -196,8 +196,8 @@ class MonitoringTest {
   }
 
   @Test
-  void alertsOnWhatStartsCount_fireForIt() throws IOException {
-    for (Metric metric : RAISED_BY_STARTS) {
+  void alertsOnStartupCounters_fireWithoutAnIncrease() throws IOException {
+    for (Metric metric : RAISED_AT_STARTUP) {
       String name = metric.spec().exposedName();
       assertThat(expressions())
           .filteredOn(query -> query.contains(name))
@@ -211,14 +211,14 @@ class MonitoringTest {
     }
   }
 
-  /** Each server tells the lags of all groups, and one fact is one alert. */
+  /** Every server reports the lag of all groups, so alerts must aggregate over instances. */
   @Test
   void alertsOnGroups_fireOnceForAllServers() throws IOException {
     Pattern lag =
         Pattern.compile("(max by \\(([^)]*)\\) \\()?(?:increase\\()?whence_group_lag_\\w+");
-    List<MatchResult> asked =
+    List<MatchResult> selectors =
         expressions().stream().flatMap(query -> lag.matcher(query).results()).toList();
-    assertThat(asked)
+    assertThat(selectors)
         .hasSizeGreaterThan(4)
         .allSatisfy(
             one ->
@@ -227,9 +227,9 @@ class MonitoringTest {
                     .doesNotContain("instance"));
   }
 
-  /** A disk that is full refuses entries of calls that are OK. */
+  /** With a full disk, entries fail although their call's status is OK. */
   @Test
-  void alertsOnStorage_countAllThatIsWritten() throws IOException {
+  void storageAlert_coversCommitsAndAppends() throws IOException {
     for (Metric metric : List.of(CallMetric.COMMITS, CallMetric.APPENDS)) {
       assertThat(expressions())
           .anySatisfy(
@@ -318,7 +318,7 @@ class MonitoringTest {
         .forEach(label -> assertThat(known).as(query).contains(label));
   }
 
-  /** Returns the parts of a query that ask for series; all other words must be known, too. */
+  /** Returns a query's series selectors, and fails on any unknown identifier. */
   private List<MatchResult> selectors(String query) {
     String bare = GROUPING.matcher(query).replaceAll(" ").replaceAll("\\[\\w+]", " ");
     List<MatchResult> selectors = new ArrayList<>();

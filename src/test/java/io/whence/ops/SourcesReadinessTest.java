@@ -37,7 +37,7 @@ class SourcesReadinessTest {
   }
 
   @Test
-  void loadingSource_keepsFromBeingReady() {
+  void loadingSource_delaysReadiness() {
     set("embedded", State.READY);
     set("prod", State.LOADING);
     assertThat(isUp()).isFalse();
@@ -47,7 +47,7 @@ class SourcesReadinessTest {
   }
 
   @Test
-  void staleSource_isStillReady_untilNothingAnswers() {
+  void staleSource_staysReadyUntilItStopsServing() {
     set("prod", State.STALE);
     assertThat(isUp()).isTrue();
 
@@ -59,13 +59,13 @@ class SourcesReadinessTest {
   }
 
   @Test
-  void sourceThatAnswersNothing_leavesOthersReady_alsoWhenItComes() {
+  void failedOrRecoveringSource_keepsTheServerReady() {
     set("embedded", State.READY);
     set("prod", State.NOT_SERVING);
     assertThat(isUp()).isTrue();
 
     set("prod", State.LOADING);
-    assertThat(isUp()).as("what was ready stays so").isTrue();
+    assertThat(isUp()).as("a reloading source does not revoke readiness").isTrue();
   }
 
   @Test
@@ -76,10 +76,11 @@ class SourcesReadinessTest {
   }
 
   @Test
-  void data_tellsCountsAndTheFirstReason() {
+  void healthData_hasPartitionCountsAndTheReason() {
     sources.put(
         "prod",
-        new SourceHealth(State.STALE, new Partitions(12, 11, 10, 2, 40_000, -1), "orders-3: away"));
+        new SourceHealth(
+            State.STALE, new Partitions(12, 11, 10, 2, 40_000, -1), "orders-3: unreachable"));
     set("embedded", State.NOT_SERVING);
 
     assertThat(readiness.call().getData().orElseThrow())
@@ -92,6 +93,6 @@ class SourcesReadinessTest {
                 "prod.answering", 10L,
                 "prod.failing", 2L,
                 "prod.oldest_staleness_ms", 40_000L,
-                "prod.reason", "orders-3: away"));
+                "prod.reason", "orders-3: unreachable"));
   }
 }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Encryption of the packaged server, with clients that may come in and others. */
+/** TLS and mutual TLS of the packaged server, with trusted and untrusted clients. */
 @Tag(Tags.SLOW)
 class TlsProcessIT {
   private static Path made;
@@ -80,27 +80,27 @@ class TlsProcessIT {
   }
 
   @Test
-  void tls_letsInWhoTrustsTheServer() throws Exception {
+  void tls_servesClientsThatTrustTheServer() throws Exception {
     try (ServerProcess server = start()) {
       assertThat(server.log()).contains("mode=separate-server security=tls");
       try (Client trusting = new Client(server.grpcPort(), trusting(ours))) {
         trusting.topic("orders", 1, 1_717_200_000_000L);
         assertThat(topics(trusting.channel)).isEqualTo(1);
       }
-      assertRefused(server, InsecureChannelCredentials.create());
-      assertRefused(server, trusting(other));
+      assertRejected(server, InsecureChannelCredentials.create());
+      assertRejected(server, trusting(other));
       assertThat(server.log()).doesNotContain("\tat ");
     }
   }
 
   @Test
-  void mutualTls_letsInWhoHasCertificateOfClientCa() throws Exception {
+  void mutualTls_acceptsOnlyCertificatesOfTheClientCa() throws Exception {
     try (ServerProcess server = startMutual()) {
       assertThat(server.log()).contains("security=mutual-tls");
-      assertAnswered(server, showing(ours, client));
-      assertRefused(server, trusting(ours));
-      assertRefused(server, showing(ours, strangers));
-      assertRefused(server, InsecureChannelCredentials.create());
+      assertServed(server, presenting(ours, client));
+      assertRejected(server, trusting(ours));
+      assertRejected(server, presenting(ours, strangers));
+      assertRejected(server, InsecureChannelCredentials.create());
       assertThat(server.log()).doesNotContain("\tat ");
     }
   }
@@ -108,42 +108,42 @@ class TlsProcessIT {
   @Test
   void reload_changesNewConnectionsOnly() throws Exception {
     try (ServerProcess server = startMutual();
-        Client open = new Client(server.grpcPort(), showing(ours, client))) {
-      // The same certificates in other bytes: everything is as before.
+        Client open = new Client(server.grpcPort(), presenting(ours, client))) {
+      // The files change, but hold the same certificates.
       Files.writeString(used.resolve("ca.pem"), Files.readString(ours.file()) + "\n");
       awaitReloads(server, 1);
-      assertAnswered(server, showing(ours, client));
-      assertRefused(server, trusting(ours));
+      assertServed(server, presenting(ours, client));
+      assertRejected(server, trusting(ours));
 
       use(second);
       awaitReloads(server, 2);
       assertThat(topics(open.channel)).isZero();
-      assertAnswered(server, showing(other, client));
-      assertRefused(server, showing(ours, client));
-      assertRefused(server, trusting(other));
+      assertServed(server, presenting(other, client));
+      assertRejected(server, presenting(ours, client));
+      assertRejected(server, trusting(other));
 
       replace(other.file(), "ca.pem");
       awaitReloads(server, 3);
       assertThat(topics(open.channel)).isZero();
-      assertAnswered(server, showing(other, strangers));
-      assertRefused(server, showing(other, client));
-      assertRefused(server, trusting(other));
+      assertServed(server, presenting(other, strangers));
+      assertRejected(server, presenting(other, client));
+      assertRejected(server, trusting(other));
     }
   }
 
   @Test
   void brokenReload_keepsOldCertificates() throws Exception {
     try (ServerProcess server = startMutual()) {
-      // The certificate has come, its key has not.
+      // The certificate is replaced before its key.
       replace(second.certificate(), "server.pem");
       await(() -> server.log().contains("does not match the certificate in"));
-      assertAnswered(server, showing(ours, client));
+      assertServed(server, presenting(ours, client));
       Files.writeString(used.resolve("server.pem"), "nothing");
       await(() -> server.log().contains("contains no certificate"));
       Files.delete(used.resolve("server.pem"));
       await(() -> server.log().contains("no such file"));
-      assertAnswered(server, showing(ours, client));
-      assertRefused(server, trusting(ours));
+      assertServed(server, presenting(ours, client));
+      assertRejected(server, trusting(ours));
       assertThat(server.log())
           .containsOnlyOnce("no such file")
           .doesNotContain("certificates reloaded", "\tat ");
@@ -152,12 +152,12 @@ class TlsProcessIT {
           .as("keytool gives certificates 90 days")
           .isBetween(Duration.ofDays(88).toSeconds() * 1.0, Duration.ofDays(91).toSeconds() * 1.0);
       assertThat(server.metric("whence_tls_client_ca_expires_seconds"))
-          .as("so does its own CA")
+          .as("keytool gives CAs 90 days")
           .isBetween(Duration.ofDays(88).toSeconds() * 1.0, Duration.ofDays(91).toSeconds() * 1.0);
 
       use(second);
       awaitReloads(server, 1);
-      assertAnswered(server, showing(other, client));
+      assertServed(server, presenting(other, client));
     }
   }
 
@@ -175,7 +175,7 @@ class TlsProcessIT {
         "server.pem | server.key | old-ca.pem | client-ca: {old-ca.pem}: all its certificates have",
         "server.pem | server.key | next-ca.pem | client-ca: {next-ca.pem}: none of its certificates",
       })
-  void badFile_refusedWithKeyFileAndRule(
+  void invalidFile_stopsStartupWithTheSettingPathAndCause(
       String certificate, String key, String clientCa, String problem) throws Exception {
     replace(second.key(), "second.key");
     replace(expired.certificate(), "expired.pem");
@@ -216,7 +216,7 @@ class TlsProcessIT {
     replace(issued.certificate(), "server.pem");
   }
 
-  /** Puts a file in another's place at once, as whoever renews certificates does. */
+  /** Replaces a file atomically, as certificate renewal tools do. */
   private void replace(Path source, String name) throws IOException {
     Path next = Files.copy(source, used.resolve(name + ".next"));
     Files.move(next, used.resolve(name), StandardCopyOption.ATOMIC_MOVE);
@@ -237,7 +237,7 @@ class TlsProcessIT {
     return TlsChannelCredentials.newBuilder().trustManager(ca.file().toFile()).build();
   }
 
-  private static ChannelCredentials showing(CertificateAuthority ca, Issued own)
+  private static ChannelCredentials presenting(CertificateAuthority ca, Issued own)
       throws IOException {
     return TlsChannelCredentials.newBuilder()
         .trustManager(ca.file().toFile())
@@ -245,14 +245,14 @@ class TlsProcessIT {
         .build();
   }
 
-  private static void assertAnswered(ServerProcess server, ChannelCredentials credentials)
+  private static void assertServed(ServerProcess server, ChannelCredentials credentials)
       throws Exception {
     try (Client fresh = new Client(server.grpcPort(), credentials)) {
       assertThat(topics(fresh.channel)).isZero();
     }
   }
 
-  private static void assertRefused(ServerProcess server, ChannelCredentials credentials)
+  private static void assertRejected(ServerProcess server, ChannelCredentials credentials)
       throws InterruptedException {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.grpcPort(), credentials).build();

@@ -11,18 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds settings that are true or false and are given a word that is neither. */
+/** Finds boolean settings whose value is neither true nor false. */
 final class BooleanChecks {
-  /** What else is not true is taken as false by the one who reads it. */
+  /** SmallRye Config would read any other word that is not true as false. */
   private static final Set<String> FALSE = Set.of("false", "no", "n", "off", "0");
 
   private BooleanChecks() {}
 
-  /**
-   * Returns what is wrong, each problem beginning with the key; empty if nothing is.
-   *
-   * @param given has what the values were made from
-   */
+  /** Returns the problems, each starting with its key. {@code given} has the raw values. */
   static List<String> problems(SmallRyeConfig given, WhenceConfig values) {
     return ConfigMappings.getProperties(ConfigClass.configClass(WhenceConfig.class))
         .entrySet()

@@ -9,8 +9,8 @@ import org.eclipse.microprofile.config.Config;
 import org.jboss.logging.Logger;
 
 /**
- * The settings, once it is sure that they can be used. Whatever is made from them takes this, so
- * that a bad value is named before anything fails of it. Thread safety: immutable.
+ * The validated settings. Beans inject this instead of {@link WhenceConfig}, so that a bad value is
+ * reported by its key before it causes another failure. Thread safety: immutable.
  */
 @Singleton
 public class CheckedConfig {
@@ -38,7 +38,6 @@ public class CheckedConfig {
         : Optional.empty();
   }
 
-  /** Returns the settings. */
   public WhenceConfig values() {
     return values;
   }

@@ -12,16 +12,16 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Checks what the types of the settings leave open. Every problem starts with the key. Thread
- * safety: single-writer.
+ * Validates the ranges and formats that the settings' types do not enforce. Thread safety:
+ * single-writer.
  */
 final class ConfigChecks {
   private static final int MAX_PORT = 65_535;
   private static final int MAX_HISTORY = 100;
-  private static final int MAX_LANES = 64;
+  private static final int MAX_FETCHERS = 64;
   private static final long MIN_BANDWIDTH = 64 << 10;
 
-  /** In UTF-8 they take three bytes each, and Kafka's format has two bytes for the length. */
+  /** A character takes up to three bytes in UTF-8, and Kafka stores the length in an int16. */
   private static final int MAX_METADATA_CHARS = Short.MAX_VALUE / 3;
 
   private static final int MIN_SEGMENT_BYTES = 1 << 20;
@@ -32,7 +32,7 @@ final class ConfigChecks {
 
   private ConfigChecks() {}
 
-  /** Returns what is wrong; empty if nothing is. */
+  /** Returns the problems, each starting with its key. */
   static List<String> problems(WhenceConfig config) {
     ConfigChecks checks = new ConfigChecks();
     checks.limits(config);
@@ -158,7 +158,7 @@ final class ConfigChecks {
     pattern(key + ".exclude", kafka.exclude().orElse(""));
     start(key + ".start", kafka.start());
     indexLimits(key, kafka);
-    between(key + ".lanes", 1, MAX_LANES, kafka.lanes());
+    between(key + ".lanes", 1, MAX_FETCHERS, kafka.lanes());
     positive(key + ".refresh", kafka.refresh());
     positive(key + ".request-timeout", kafka.requestTimeout());
     if (kafka.requestTimeout().compareTo(LONGEST_REQUEST) > 0) {

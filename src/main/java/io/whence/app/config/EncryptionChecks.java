@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks that nothing is said in the clear to other machines unless the operator wants it. Every
- * problem starts with the key. Thread safety: single-writer.
+ * Rejects plaintext on a non-loopback address unless the operator allowed it. Thread safety:
+ * single-writer.
  */
 final class EncryptionChecks {
   private final List<String> problems = new ArrayList<>();
@@ -20,7 +20,7 @@ final class EncryptionChecks {
     this.http = http;
   }
 
-  /** Returns what is wrong; empty if nothing is. */
+  /** Returns the problems, each starting with its key. */
   static List<String> problems(GrpcConfig grpc, HttpConfig http) {
     EncryptionChecks checks = new EncryptionChecks(grpc, http);
     checks.files(grpc.tls());
@@ -59,7 +59,7 @@ final class EncryptionChecks {
 
   private void httpHost() {
     if (http.host().isEmpty() && !isEncrypted()) {
-      return; // What is wrong with it is wrong with the address of gRPC, too.
+      return; // The host is inherited from gRPC, whose check reports the same problem.
     }
     String host = http.host().orElse(grpc.host());
     boolean allowed = http.allowPlaintext() || (http.host().isEmpty() && grpc.allowPlaintext());

@@ -10,19 +10,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds environment variables that are meant as settings and are none. */
+/** Finds {@code WHENCE_*} environment variables that match no setting. */
 public final class EnvironmentChecks {
   private static final String PREFIX = "WHENCE_";
   private static final Pattern NAMED = Pattern.compile("WHENCE_(ARCHIVE|KAFKA)_.*");
   private static final String ANY_ARCHIVE = "whence.archive.*.";
   private static final String ANY_CLUSTER = "whence.kafka.*.";
 
-  /** What Kubernetes sets in every pod when a service is named "whence". */
+  /** The variables that Kubernetes injects into pods for a service named "whence". */
   private static final Pattern SERVICE_LINK =
       Pattern.compile("WHENCE_SERVICE_(HOST|PORT(_.*)?)|WHENCE_PORT(_[0-9]+_(TCP|UDP)(_.*)?)?");
 
-  /** What the launcher and the command line take from the same environment. */
-  private static final Set<String> OF_COMMAND_LINE =
+  /** Variables of the launcher and the CLI, which may share the server's environment. */
+  private static final Set<String> CLI_VARIABLES =
       Set.of(
           "WHENCE_SERVER",
           "WHENCE_TOKEN",
@@ -38,11 +38,12 @@ public final class EnvironmentChecks {
   private EnvironmentChecks() {}
 
   /**
-   * Returns what is wrong; empty if nothing is. Quarkus checks all other origins of settings.
+   * Returns one problem per unknown variable. Quarkus checks the other configuration sources. A
+   * variable alone cannot define a source with a dash in its name, because an underscore could also
+   * be a dot.
    *
-   * @param archives the names of the archives that are set, wherever. A variable can't make one
-   *     whose name has a dash: it says nothing of where words end
-   * @param clusters the names of the clusters that are set, likewise
+   * @param archives the names of all configured archives
+   * @param clusters the names of all configured Kafka sources
    */
   public static List<String> problems(
       Map<String, String> environment, Set<String> archives, Set<String> clusters) {
@@ -55,7 +56,7 @@ public final class EnvironmentChecks {
     return environment.entrySet().stream()
         .filter(entry -> entry.getKey().startsWith(PREFIX))
         .filter(entry -> !isServiceLink(entry))
-        .filter(entry -> !OF_COMMAND_LINE.contains(entry.getKey()))
+        .filter(entry -> !CLI_VARIABLES.contains(entry.getKey()))
         .map(Map.Entry::getKey)
         .filter(name -> matching(known, name).findAny().isEmpty())
         .sorted()

@@ -4,7 +4,7 @@ import io.quarkus.runtime.configuration.MemorySize;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
 
-/** The offsets that groups commit, below {@code whence.groups.}. */
+/** Consumer group offsets, below {@code whence.groups.}. */
 public interface GroupsConfig {
   /**
    * How long an offset is kept after its last commit or, if the group had members, after they left;

@@ -3,7 +3,7 @@ package io.whence.app.config;
 import io.smallrye.config.WithDefault;
 import java.time.Duration;
 
-/** What one call may ask for, below {@code whence.limits.}. */
+/** Request and concurrency limits, below {@code whence.limits.}. */
 public interface LimitsConfig {
   /** Maximum total partitions per lookup, append or commit; positive. */
   @WithDefault("20000")

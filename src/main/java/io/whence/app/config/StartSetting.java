@@ -4,12 +4,9 @@ import io.quarkus.runtime.configuration.DurationConverter;
 import io.whence.source.kafka.replica.StartPoint;
 import java.time.Duration;
 
-/**
- * The text of the setting that says where the following of a cluster begins. Thread safety:
- * thread-safe.
- */
+/** Parses {@code whence.kafka.NAME.start}. */
 public final class StartSetting {
-  /** Begins at the first record that the cluster has. */
+  /** Index each partition from its log start offset. */
   static final String EARLIEST = "earliest";
 
   private static final String LATEST = "latest";
@@ -18,11 +15,7 @@ public final class StartSetting {
 
   private StartSetting() {}
 
-  /**
-   * Reads it.
-   *
-   * @throws IllegalArgumentException if it is none; the message says what is possible
-   */
+  /** Throws an {@link IllegalArgumentException} that lists the valid values for other text. */
   public static StartPoint parse(String text) {
     return switch (text) {
       case EARLIEST -> new StartPoint.Earliest();

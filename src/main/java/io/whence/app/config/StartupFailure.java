@@ -3,17 +3,17 @@ package io.whence.app.config;
 import io.quarkus.runtime.LaunchMode;
 import org.jboss.logging.Logger;
 
-/** The end of a start that can't succeed as the server is set. Thread safety: thread-safe. */
+/** Aborts startup because of a configuration error. */
 public final class StartupFailure {
   private static final Logger LOG = Logger.getLogger("io.whence");
 
   private StartupFailure() {}
 
   /**
-   * Ends the process with code 1 and one line; nothing is open yet that would need closing. Returns
-   * in tests only.
+   * Logs one line and halts with exit code 1; nothing that needs closing is open yet. Returns only
+   * in tests.
    *
-   * @param problem starts with the setting that is wrong
+   * @param problem starts with the invalid setting
    */
   public static IllegalStateException of(String problem) {
     LOG.fatalf("not started: %s", problem);

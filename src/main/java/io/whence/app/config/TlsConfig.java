@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Encryption of gRPC, below {@code whence.grpc.tls.}; without a certificate there is none. */
+/** TLS settings, below {@code whence.grpc.tls.}. TLS is off without a certificate. */
 public interface TlsConfig {
   /** PEM server certificate, followed by its issuers. Enables TLS. */
   Optional<Path> certificate();

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The settings of the server, below {@code whence.}. Unknown keys and bad values fail the start.
- */
+/** The server's settings, below {@code whence.}. Unknown keys and bad values stop startup. */
 @ConfigMapping(prefix = "whence")
 public interface WhenceConfig {
   /** Data directory of the embedded source, created if missing. Servers cannot share it. */
@@ -50,7 +48,7 @@ public interface WhenceConfig {
 
   TracesConfig traces();
 
-  /** Index data that is read from files when it is needed. */
+  /** The cache for index data that is read on demand. */
   interface IndexCacheConfig {
     /**
      * Block index cache shared by all sources; 0 disables it. Serves reads, and lookups in
@@ -60,7 +58,7 @@ public interface WhenceConfig {
     MemorySize memory();
   }
 
-  /** The source whose logs this server owns. */
+  /** The embedded source, which stores its own logs. */
   interface EmbeddedConfig {
     /** Enable the embedded source. If disabled, another source is required. */
     @WithDefault("true")
@@ -79,7 +77,7 @@ public interface WhenceConfig {
     Duration fileDeleteDelay();
   }
 
-  /** A Kafka data directory, or several of one broker. */
+  /** An archive: the log directories of one broker. */
   interface ArchiveConfig {
     /** Required. One broker's {@code log.dirs}, opened read-only. */
     List<Path> dirs();

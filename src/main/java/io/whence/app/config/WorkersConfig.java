@@ -3,9 +3,7 @@ package io.whence.app.config;
 import io.smallrye.config.WithDefault;
 import java.util.OptionalInt;
 
-/**
- * The pools that answer calls, one for lookups and one for writes, below {@code whence.workers.}.
- */
+/** The worker pools for lookups and writes, below {@code whence.workers.}. */
 public interface WorkersConfig {
   /** Lookup threads. Default: twice the CPU count, at least 4. */
   OptionalInt threads();

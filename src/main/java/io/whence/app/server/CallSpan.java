@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The span of one call: tells its source, how many partitions it asked about and what they came to,
- * and nothing of topics, groups or records. Thread safety: thread-safe.
+ * The span of one call. It records the source, the partition count and the outcomes, but no topics,
+ * groups or records. Thread safety: thread-safe.
  */
 final class CallSpan implements CallTrace {
   private final Span span;
@@ -41,7 +41,7 @@ final class CallSpan implements CallTrace {
     outcomes.merge(outcome, count, Long::sum);
   }
 
-  /** Ends it; what comes later is not told. */
+  /** Ends the span. Later events are ignored. */
   void end(Status.Code code) {
     if (ended.compareAndSet(false, true)) {
       describe();
@@ -60,7 +60,7 @@ final class CallSpan implements CallTrace {
     outcomes.forEach((outcome, count) -> span.setAttribute("whence.outcomes." + outcome, count));
   }
 
-  /** What OpenTelemetry's conventions take for an error of a server. */
+  /** The codes that OpenTelemetry's conventions treat as server errors. */
   private static boolean isFault(Status.Code code) {
     return switch (code) {
       case UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE, DATA_LOSS -> true;

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes how each call ended, as its client saw it: on the stream itself, so that what never reaches
- * a service counts too. Thread safety: thread-safe.
+ * Records the status of each call as its client saw it. A stream tracer also sees calls that never
+ * reach a service. Thread safety: thread-safe.
  */
 final class CallStatuses extends ServerStreamTracer.Factory {
   private final CallMetrics metrics;
@@ -38,18 +38,18 @@ final class CallStatuses extends ServerStreamTracer.Factory {
     public void streamClosed(Status status) {
       if (closed.compareAndSet(false, true)) {
         long nanos = System.nanoTime() - startNanos;
-        metrics.ended(rpc(), seen(status.getCode(), nanos).name(), nanos);
+        metrics.ended(rpc(), clientStatus(status.getCode(), nanos).name(), nanos);
       }
     }
 
     private String rpc() {
-      return WhenceServices.have(fullMethodName)
+      return WhenceServices.contains(fullMethodName)
           ? fullMethodName.substring(fullMethodName.indexOf('/') + 1)
           : "";
     }
 
-    /** A client whose deadline passes resets the call as one that gives it up does. */
-    private Status.Code seen(Status.Code code, long nanos) {
+    /** A client resets the stream in the same way for an expired deadline and a cancellation. */
+    private Status.Code clientStatus(Status.Code code, long nanos) {
       return code == Status.Code.CANCELLED && GrpcTimeout.hasPassed(timeout(), nanos)
           ? Status.Code.DEADLINE_EXCEEDED
           : code;

@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** The gRPC server that Quarkus started with our builder. Thread safety: thread-safe. */
+/** Gives access to the gRPC server that Quarkus starts. Thread safety: thread-safe. */
 @Singleton
 public class GrpcServerHandle {
   private static final Logger LOG = Logger.getLogger("io.whence.app.GrpcServerHandle");
-  private static final int LAST_WORDS_MS = 250;
-  private static final int CUT_LIMIT_MS = 1_000;
+  private static final int CANCEL_TIMEOUT_MS = 250;
+  private static final int CLOSE_TIMEOUT_MS = 1_000;
 
   private final OpenConnections connections;
   private final HealthWatches healthWatches;
@@ -50,7 +50,7 @@ public class GrpcServerHandle {
     security = mode;
   }
 
-  /** Returns how its connections are kept from strangers, in a word for the log. */
+  /** Returns {@code plaintext}, {@code tls} or {@code mutual-tls}. */
   public String security() {
     return security;
   }
@@ -59,7 +59,7 @@ public class GrpcServerHandle {
     failure = cause;
   }
 
-  /** Returns why the server doesn't listen; empty if it does. */
+  /** Returns why the server is not listening, or empty if it is. */
   public Optional<String> problem() {
     Throwable cause = failure;
     if (cause != null) {
@@ -69,30 +69,30 @@ public class GrpcServerHandle {
     return port() > 0 ? Optional.empty() : Optional.of("the server did not start");
   }
 
-  /** Returns the port that the server listens on; negative if it doesn't. */
+  /** Returns the bound port, or a negative number if the server is not listening. */
   public int port() {
     Server listening = server;
     return listening == null ? -1 : listening.getPort();
   }
 
   /**
-   * Ends watches of health, refuses new calls, lets those in work end, and cuts what is left after
-   * the grace.
+   * Ends health watches, rejects new calls and waits for running ones. After the grace period, it
+   * cancels them and closes the connections.
    */
   public void drain(Duration grace) throws InterruptedException {
-    healthWatches.drain(); // Nobody else ends them.
+    healthWatches.drain(); // Clients never close them.
     Server listening = server;
     if (listening == null
         || listening.shutdown().awaitTermination(grace.toMillis(), TimeUnit.MILLISECONDS)) {
       return;
     }
-    // Calls end, and their clients are told, as far as they read that at once.
-    if (listening.shutdownNow().awaitTermination(LAST_WORDS_MS, TimeUnit.MILLISECONDS)) {
+    // Cancels the remaining calls. Clients that are reading receive the status.
+    if (listening.shutdownNow().awaitTermination(CANCEL_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
       return;
     }
-    LOG.infof("closed remaining connections: connections=%d", connections.cut());
-    // Else Quarkus waits for it on the loop that has connections to close.
-    if (!listening.awaitTermination(CUT_LIMIT_MS, TimeUnit.MILLISECONDS)) {
+    LOG.infof("closed remaining connections: connections=%d", connections.closeAll());
+    // Otherwise Quarkus would block the event loop that has to close these connections.
+    if (!listening.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
       LOG.warn("exiting with connections still open");
     }
   }

@@ -4,30 +4,30 @@ import io.grpc.Metadata;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The time that a client gives a call, as its headers have it. Thread safety: immutable. */
+/** Interprets the {@code grpc-timeout} header. */
 final class GrpcTimeout {
   static final Metadata.Key<String> HEADER =
       Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** The client's clock began to run a little earlier, by what a busy network or machine takes. */
-  private static final long LEAST_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** The client's timer starts earlier than the server's, by the network and queueing delay. */
+  private static final long MIN_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private static final int TOLERATED_SHARE = 10;
+  private static final int TOLERANCE_DIVISOR = 10;
 
   private static final int MAX_DIGITS = 8;
 
   private GrpcTimeout() {}
 
-  /** Returns whether a call that has taken so long was given no more time, by and large. */
+  /** Returns whether a call that ran for {@code nanos} reached its timeout, within a tolerance. */
   static boolean hasPassed(@Nullable String timeout, long nanos) {
     if (timeout == null) {
       return false;
     }
     long given = parse(timeout);
-    return nanos >= given - Math.max(LEAST_TOLERANCE_NANOS, given / TOLERATED_SHARE);
+    return nanos >= given - Math.max(MIN_TOLERANCE_NANOS, given / TOLERANCE_DIVISOR);
   }
 
-  /** Returns the nanoseconds that a header stands for; as many as there are if it is none. */
+  /** Returns nanoseconds, or {@link Long#MAX_VALUE} for a malformed header. */
   private static long parse(String timeout) {
     int digits = timeout.length() - 1;
     if (digits < 1

@@ -21,8 +21,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryption of gRPC: puts the certificates into Quarkus' TLS registry and has its updater look
- * at the files, so that new ones are taken over. Thread safety: thread-safe.
+ * Registers the server's certificates with Quarkus's TLS registry, whose updater reloads them
+ * periodically. Thread safety: thread-safe.
  */
 @Singleton
 class GrpcTls {
@@ -61,7 +61,7 @@ class GrpcTls {
     }
   }
 
-  /** Returns what encrypts connections; empty if nothing does. */
+  /** Returns the server context, or empty without TLS. */
   Optional<SslContext> context() {
     return Optional.ofNullable(configuration).map(GrpcTlsConfiguration::context);
   }
@@ -80,7 +80,7 @@ class GrpcTls {
     return left.isEmpty() ? Double.NaN : left.get().toSeconds();
   }
 
-  /** Returns how connections are kept from strangers, in a word for the log. */
+  /** Returns the security mode for the startup log. */
   String mode() {
     if (configuration == null) {
       return "plaintext";
@@ -88,7 +88,6 @@ class GrpcTls {
     return configuration.isMutual() ? "mutual-tls" : "tls";
   }
 
-  /** Looks at the files from now on. */
   synchronized void onStart(@Observes StartupEvent event) {
     if (configuration != null) {
       updater = new TlsCertificateUpdater(vertx);
@@ -96,7 +95,6 @@ class GrpcTls {
     }
   }
 
-  /** Looks at the files no more. */
   synchronized void onStop(@Observes ShutdownEvent event) {
     if (updater != null) {
       updater.close();

@@ -12,7 +12,9 @@ import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.TreeSet;
 
-/** What grpc.health.v1 says of every service, and of the server. Thread safety: thread-safe. */
+/**
+ * Sets the grpc.health.v1 status of the server and all its services. Thread safety: thread-safe.
+ */
 @Singleton
 class HealthSwitch {
   private static final List<String> NAMES =
@@ -31,7 +33,6 @@ class HealthSwitch {
     this.storage = storage;
   }
 
-  /** Tells clients and load balancers to send calls, or not to. */
   void serve(boolean serving) {
     TreeSet<String> names = new TreeSet<>(NAMES);
     names.addAll(storage.getStatuses().keySet());

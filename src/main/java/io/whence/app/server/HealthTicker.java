@@ -3,7 +3,7 @@ package io.whence.app.server;
 import io.whence.app.threads.NamedThreads;
 import io.whence.app.threads.PeriodicThread;
 import io.whence.ops.ServerReadiness;
-import io.whence.ops.ServerReadiness.Look;
+import io.whence.ops.ServerReadiness.Status;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Locale;
@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Has gRPC's health say what readiness over HTTP says, at most {@link #INTERVAL} later: that one is
- * worked out when somebody asks, this one is pushed to those who watch. Once told to stop it says
- * NOT_SERVING for good. Thread safety: thread-safe.
+ * Copies readiness to gRPC health every {@link #INTERVAL}. HTTP readiness is computed per request,
+ * but gRPC health must be pushed to watchers. After {@link #stop}, the status stays NOT_SERVING.
+ * Thread safety: thread-safe.
  */
 @Singleton
 public class HealthTicker {
@@ -38,21 +38,21 @@ public class HealthTicker {
     this.health = health;
   }
 
-  /** Says NOT_SERVING, whatever was said before. */
+  /** Sets the initial status, NOT_SERVING. */
   public synchronized void begin() {
     begunNanos = System.nanoTime();
     health.serve(false);
   }
 
-  /** Looks now, so that nobody waits for what is ready, and from now on. */
+  /** Checks readiness immediately and then periodically. */
   public void start() {
-    Look look = look();
+    Status status = check();
     synchronized (this) {
       if (stopped) {
         return;
       }
-      if (!look.ready()) {
-        LOG.infof("not ready yet: sources=%s", states(look));
+      if (!status.ready()) {
+        LOG.infof("not ready yet: sources=%s", states(status));
       }
       ScheduledFuture<?> unused =
           thread.scheduleWithFixedDelay(
@@ -62,47 +62,48 @@ public class HealthTicker {
 
   private void tick() {
     try {
-      Look unused = look();
+      Status unused = check();
     } catch (RuntimeException e) {
-      // Thrown on, it would be the last look.
+      // Keep checking after a failure.
       LOG.error("source health check failed", e);
     }
   }
 
-  /** Looks at the sources and tells what has changed. */
-  Look look() {
-    Look look = readiness.look();
-    tell(look);
-    return look;
+  /** Checks readiness, and publishes and logs a change. */
+  Status check() {
+    Status status = readiness.check();
+    publish(status);
+    return status;
   }
 
-  private synchronized void tell(Look look) {
-    if (stopped || look.ready() == serving) {
+  private synchronized void publish(Status status) {
+    if (stopped || status.ready() == serving) {
       return;
     }
-    serving = look.ready();
+    serving = status.ready();
     health.serve(serving);
     if (!serving) {
-      LOG.warnf("readiness lost: sources=%s", states(look));
+      LOG.warnf("readiness lost: sources=%s", states(status));
     } else if (served) {
-      LOG.infof("ready again: sources=%s", states(look));
+      LOG.infof("ready again: sources=%s", states(status));
     } else {
       served = true;
       LOG.infof(
           "ready: sources=%s ms=%d",
-          look.sources().keySet(), (System.nanoTime() - begunNanos) / 1_000_000);
+          status.sources().keySet(), (System.nanoTime() - begunNanos) / 1_000_000);
     }
   }
 
-  private static Map<String, String> states(Look look) {
+  private static Map<String, String> states(Status status) {
     Map<String, String> states = new TreeMap<>();
-    look.sources()
+    status
+        .sources()
         .forEach(
             (name, source) -> states.put(name, source.state().name().toLowerCase(Locale.ROOT)));
     return states;
   }
 
-  /** Says NOT_SERVING, and never anything else again. */
+  /** Sets NOT_SERVING permanently. */
   public synchronized void stop() {
     stopped = true;
     thread.shutdownNow();

@@ -11,16 +11,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The connections of clients to gRPC, for the end of those that gRPC can't end: before it closes a
- * connection it writes all that is left to a client, however long that doesn't read. Thread safety:
+ * Tracks client connections, so that shutdown can force them closed. gRPC flushes a connection
+ * before closing it, which never finishes if the client has stopped reading. Thread safety:
  * thread-safe.
  */
 @Singleton
 class OpenConnections {
   private final Set<Channel> open = ConcurrentHashMap.newKeySet();
 
-  /** Returns a factory of listening sockets whose connections are known here. */
-  ChannelFactory<ServerChannel> counting(ChannelFactory<? extends ServerChannel> factory) {
+  /** Wraps a factory of listening sockets so that their accepted connections are tracked. */
+  ChannelFactory<ServerChannel> tracking(ChannelFactory<? extends ServerChannel> factory) {
     return () -> {
       ServerChannel listening = factory.newChannel();
       listening.pipeline().addLast(new Accepting());
@@ -28,17 +28,17 @@ class OpenConnections {
     };
   }
 
-  /** Closes what is open, whatever is still to be written; returns how many that were. */
-  int cut() {
-    int cut = 0;
+  /** Closes all connections, discarding unwritten data, and returns their number. */
+  int closeAll() {
+    int count = 0;
     for (Channel connection : open) {
-      cut++;
+      count++;
       connection.eventLoop().execute(() -> close(connection));
     }
-    return cut;
+    return count;
   }
 
-  /** Closes it not through the handlers of gRPC, which would write first. */
+  /** Bypasses gRPC's handlers, which would flush first. */
   private static void close(Channel connection) {
     ChannelHandlerContext first = connection.pipeline().firstContext();
     if (first != null) {
@@ -46,7 +46,7 @@ class OpenConnections {
     }
   }
 
-  /** Sees each connection before anybody else does. */
+  /** Registers each accepted connection before gRPC receives it. */
   private final class Accepting extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {

@@ -2,7 +2,10 @@ package io.whence.app.server;
 
 import io.whence.service.call.CallListener;
 
-/** Tells the span of a call what its listener is told. Thread safety: thread-safe. */
+/**
+ * Forwards a call's events to its listener and records them in its span. Thread safety:
+ * thread-safe.
+ */
 final class SpanListener implements CallListener {
   private final CallSpan span;
   private final CallListener listener;

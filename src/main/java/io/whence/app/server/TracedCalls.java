@@ -20,8 +20,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a span of each call of our services, below the span of its caller where the headers name
- * one (W3C trace context). Thread safety: thread-safe.
+ * Creates a span for each call to a Whence service, as a child of the caller's W3C trace context if
+ * it has one. Thread safety: thread-safe.
  */
 final class TracedCalls {
   private final Tracer tracer;
@@ -30,11 +30,13 @@ final class TracedCalls {
     this.tracer = tracer;
   }
 
-  /** Intercepts a call; not an interceptor by type, or Quarkus would warn that it is unused. */
+  /**
+   * The class does not implement ServerInterceptor, because Quarkus would warn that it is unused.
+   */
   <Q, R> ServerCall.Listener<Q> intercept(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-    if (!WhenceServices.have(method.getFullMethodName())) {
+    if (!WhenceServices.contains(method.getFullMethodName())) {
       return next.startCall(call, headers);
     }
     CallSpan span = new CallSpan(start(method, headers));
@@ -56,7 +58,7 @@ final class TracedCalls {
         .startSpan();
   }
 
-  /** Reads headers as OpenTelemetry wants it. */
+  /** Adapts gRPC metadata to OpenTelemetry's propagator. */
   private enum Headers implements TextMapGetter<Metadata> {
     GETTER;
 

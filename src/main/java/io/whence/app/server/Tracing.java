@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /**
- * Sends traces of calls to an OTLP receiver, where one is set. Where none is, nothing is made, and
- * calls are not even looked at. Thread safety: thread-safe.
+ * Exports call traces over OTLP. Without an endpoint, it creates no SDK and no interceptor. Thread
+ * safety: thread-safe.
  */
 @Singleton
 @Unremovable
@@ -108,12 +108,12 @@ class Tracing {
     return result.build();
   }
 
-  /** Returns what makes a span of each call; none where traces are off. */
+  /** Returns the interceptor that creates spans, or empty if tracing is off. */
   Optional<ServerInterceptor> interceptor() {
     return tracers.map(provider -> new TracedCalls(provider.get("io.whence"))::intercept);
   }
 
-  /** Sends what is left, for as long as a receiver takes that is there. */
+  /** Flushes pending spans, with a timeout in case the collector is unreachable. */
   @PreDestroy
   void close() {
     tracers.ifPresent(provider -> provider.shutdown().join(CLOSE_SECONDS, TimeUnit.SECONDS));

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A server that tells the handle why it could not start; Quarkus would only log it and go on
- * without gRPC. Thread safety: thread-safe.
+ * Reports a startup failure to the handle. Quarkus would only log it and continue without gRPC.
+ * Thread safety: thread-safe.
  */
 final class WatchedServer extends Server {
   private final Server server;

@@ -8,7 +8,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.whence.grpc.SafeParsing;
 
-/** A builder that hands the server that it builds to the handle. Thread safety: single-writer. */
+/** Registers the built server with the handle. Thread safety: single-writer. */
 public final class WatchedServerBuilder extends ForwardingServerBuilder<WatchedServerBuilder> {
   private final NettyServerBuilder builder;
   private final GrpcServerHandle handle;

@@ -31,9 +31,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes the gRPC server for Quarkus: grpc-java on Netty, on Vert.x' event loops, with the settings
- * that Quarkus has no keys for, and remembered so that it can be drained. Loaded as a service, so
- * it fetches the beans it needs. Thread safety: immutable.
+ * Builds the gRPC server for Quarkus: grpc-java with Netty on the Vert.x event loops, with the
+ * options that Quarkus does not expose, and with a handle for draining. It is loaded by
+ * ServiceLoader, so it looks up its beans itself. Thread safety: immutable.
  */
 public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedServerBuilder> {
   private static final int RESET_WINDOW_SECONDS = 30;
@@ -50,7 +50,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
     GrpcServerHandle handle = Arc.container().instance(GrpcServerHandle.class).get();
     VertxInternal internal = (VertxInternal) vertx;
     try {
-      // Checked before the port opens: an address that is not allowed is not listened on at all.
+      // Validate before binding, so that the server never listens on a forbidden address.
       GrpcConfig grpc = Arc.container().instance(CheckedConfig.class).get().values().grpc();
       NettyServerBuilder builder =
           builder(
@@ -60,8 +60,8 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
               internal);
       OpenConnections connections = Arc.container().instance(OpenConnections.class).get();
       builder.channelFactory(
-          connections.counting(internal.transport().serverChannelFactory(false)));
-      // The last one is the first to see a call.
+          connections.tracking(internal.transport().serverChannelFactory(false)));
+      // The interceptor added last runs first.
       Arc.container().instance(Tracing.class).get().interceptor().ifPresent(builder::intercept);
       addPeerService(builder);
       GrpcTls tls = Arc.container().instance(GrpcTls.class).get();
@@ -129,7 +129,7 @@ public final class WhenceServerProvider implements GrpcBuilderProvider<WatchedSe
 
   @Override
   public void postStartup(Server server, ShutdownContext shutdown) {
-    // The stop steps drain it.
+    // ServerLifecycle drains the server.
   }
 
   @Override

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Runs the callbacks of calls on a Vert.x context of the event loop that they come from, as
- * Quarkus' interceptors expect it. Thread safety: thread-safe.
+ * Runs gRPC callbacks on a Vert.x context of the current event loop, as Quarkus's interceptors
+ * require. Thread safety: thread-safe.
  */
 @Singleton
 public final class EventLoopExecutor implements Executor, Supplier<EventLoop> {
@@ -40,7 +40,7 @@ public final class EventLoopExecutor implements Executor, Supplier<EventLoop> {
     current.get().execute(task);
   }
 
-  /** Returns the event loop of the current thread; any, if it is none. */
+  /** Returns the current thread's event loop, or the first loop on any other thread. */
   @Override
   public EventLoop get() {
     return current.get();
@@ -55,12 +55,7 @@ public final class EventLoopExecutor implements Executor, Supplier<EventLoop> {
     return loops.get(0);
   }
 
-  /**
-   * One event loop.
-   *
-   * @param executor the loop itself
-   * @param context a context on it
-   */
+  /** A Netty event loop and a Vert.x context that runs on it. */
   private record Loop(EventExecutor executor, ContextInternal context) implements EventLoop {
     @Override
     public boolean isCurrent() {

@@ -25,7 +25,7 @@ final class FairPool {
   private static final int SMOOTHING_BITS = 4;
 
   /** Limits threads blocked on Kafka, which are additional to the running ones. */
-  private static final int MAX_CLUSTER_WAITS = 256;
+  private static final int MAX_BROKER_WAITS = 256;
 
   private static final int IDLE_SECONDS = 60;
 
@@ -50,7 +50,7 @@ final class FairPool {
   private int busy;
 
   @GuardedBy("lock")
-  private int clusterWaits;
+  private int brokerWaits;
 
   @GuardedBy("lock")
   private long averageNanos;
@@ -203,20 +203,20 @@ final class FairPool {
     @Override
     public void waitBegins() {
       synchronized (lock) {
-        if (clusterWaits >= MAX_CLUSTER_WAITS) {
+        if (brokerWaits >= MAX_BROKER_WAITS) {
           throw WhenceException.of(
               ErrorReason.OVERLOADED,
-              MAX_CLUSTER_WAITS + " calls are already waiting for Kafka brokers; retry later");
+              MAX_BROKER_WAITS + " calls are already waiting for Kafka brokers; retry later");
         }
         boolean begun = false;
-        clusterWaits++;
+        brokerWaits++;
         busy--;
         try {
           startThread();
           begun = true;
         } finally {
           if (!begun) { // Starting a thread failed, so the task keeps its slot.
-            clusterWaits--;
+            brokerWaits--;
             busy++;
           }
         }
@@ -228,7 +228,7 @@ final class FairPool {
     public void waitEnds() {
       nanos += System.nanoTime() - beganNanos;
       synchronized (lock) {
-        clusterWaits--;
+        brokerWaits--;
         busy++;
       }
     }

@@ -4,8 +4,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Makes threads that are named by their role, and that nobody waits for: an error ends the process.
- * Thread safety: thread-safe.
+ * Creates background threads named after their role. An uncaught {@link Error} on one halts the
+ * process. Thread safety: thread-safe.
  */
 public final class NamedThreads implements ThreadFactory {
   private final String role;

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * One thread that does things again and again. Invariant: none of them ends silently. One that
- * fails is told of and done again the next time, and an error ends the process; a scheduler alone
- * would keep both to itself, and never run the task again. Thread safety: thread-safe.
+ * A single-threaded scheduler whose tasks never fail silently. An exception is logged and the task
+ * stays scheduled; an {@link Error} halts the process. A plain scheduler would swallow both and
+ * cancel the task. Thread safety: thread-safe.
  */
 public final class PeriodicThread extends ScheduledThreadPoolExecutor {
   private static final Logger LOG = Logger.getLogger("io.whence");

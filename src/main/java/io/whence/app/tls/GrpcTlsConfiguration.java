@@ -19,9 +19,8 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates of the gRPC server, as Quarkus' TLS registry holds them. What this has passed
- * all checks: files that don't are not taken over, and that is said once. Thread safety:
- * thread-safe.
+ * The server's certificates, as an entry of Quarkus's TLS registry. It holds only validated files.
+ * A reload rejects invalid ones and logs each cause once. Thread safety: thread-safe.
  */
 public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
   /** Its name in the registry. */
@@ -49,21 +48,21 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     credentials.check(clock.instant());
     this.expiry = credentials.expiry();
     this.clientCaExpiry = credentials.clientCaExpiry();
-    this.context = new SwappedSslContext(made(credentials));
+    this.context = new SwappedSslContext(forServer(credentials));
     this.peerContext = new SwappedSslContext(forPeers(credentials));
   }
 
   /**
-   * Reads the files for the first time.
+   * Loads and validates the files.
    *
-   * @param onFailedReload called after each look that found files that can't be used
+   * @param onFailedReload called after each reload that finds unusable files
    */
   public static GrpcTlsConfiguration open(
       TlsFiles files, InstantSource clock, Runnable onFailedReload) throws TlsFault {
     return new GrpcTlsConfiguration(files, clock, onFailedReload);
   }
 
-  /** Returns what connections are encrypted with; it changes with {@link #reload}. */
+  /** Returns the server context, which follows each {@link #reload}. */
   public SslContext context() {
     return context;
   }
@@ -87,7 +86,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     try {
       return credentials.keyStore();
     } catch (TlsFault e) {
-      throw new IllegalStateException(e); // They were read when they were taken over.
+      throw new IllegalStateException(e); // Validated when they were loaded.
     }
   }
 
@@ -96,27 +95,23 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     try {
       return credentials.trustStore();
     } catch (TlsFault e) {
-      throw new IllegalStateException(e); // They were read when they were taken over.
+      throw new IllegalStateException(e); // Validated when they were loaded.
     }
   }
 
-  /** Returns for how long all certificates that are shown are valid; negative: expired. */
+  /** Returns the time until the served chain expires; negative once it has. */
   public Duration validity() {
     return Duration.between(clock.instant(), expiry);
   }
 
-  /**
-   * Returns for how long some certificate of the client CA is valid; negative: all are expired;
-   * empty if clients show none.
-   */
+  /** Returns the time until the last client CA expires, or empty without mutual TLS. */
   public Optional<Duration> clientCaValidity() {
     return clientCaExpiry.map(end -> Duration.between(clock.instant(), end));
   }
 
   /**
-   * Reads the files again, and encrypts new connections with what they hold, if that is something
-   * else that can be used; returns whether it is. What is in use stays so when it expires, without
-   * a word here: {@link #validity} says it.
+   * Applies changed, valid files to new connections, and returns whether it did. Unchanged files
+   * stay in use after they expire, which only {@link #validity} reports.
    */
   @Override
   public synchronized boolean reload() {
@@ -124,7 +119,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
       ServerCredentials read = ServerCredentials.read(files);
       if (!read.equals(credentials)) {
         read.check(clock.instant());
-        takeOver(read);
+        install(read);
         return true;
       }
       lastFault = "";
@@ -134,9 +129,9 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     return false;
   }
 
-  /** All or nothing: what can't be used is as if it had never been read, and is tried again. */
-  private void takeOver(ServerCredentials read) throws TlsFault {
-    SslContext next = made(read);
+  /** Changes nothing on failure, so the next reload tries the files again. */
+  private void install(ServerCredentials read) throws TlsFault {
+    SslContext next = forServer(read);
     SslContext nextForPeers = forPeers(read);
     expiry = read.expiry();
     clientCaExpiry = read.clientCaExpiry();
@@ -155,7 +150,7 @@ public final class GrpcTlsConfiguration extends BaseTlsConfiguration {
     }
   }
 
-  private static SslContext made(ServerCredentials credentials) throws TlsFault {
+  private static SslContext forServer(ServerCredentials credentials) throws TlsFault {
     try {
 
       SslContextBuilder builder =

@@ -22,12 +22,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file of certificates or of a private key, as text between BEGIN and END lines. Equal if
- * setting, file and text are. Immutable.
+ * The contents of a PEM file with certificates or a private key. Immutable.
  *
- * @param setting the setting that names it, for messages
- * @param path where it lies
- * @param text what it holds; never printed
+ * @param setting the setting that names the file, for error messages
+ * @param text the contents, which must never be logged
  */
 record PemFile(String setting, Path path, String text) {
   private static final long MAX_BYTES = 1 << 20;
@@ -42,7 +40,7 @@ record PemFile(String setting, Path path, String text) {
       if (Files.isRegularFile(path) && Files.size(path) > MAX_BYTES) {
         throw new TlsFault(setting, path, "is larger than 1 MiB; expected a PEM file");
       }
-      // In this charset every byte is a character, so what is no text is told from PEM below.
+      // ISO 8859-1 decodes any byte, so a binary file is reported later as not being PEM.
       return new PemFile(setting, path, Files.readString(path, StandardCharsets.ISO_8859_1));
     } catch (NoSuchFileException e) {
       throw fault(setting, path, "no such file", e);
@@ -51,7 +49,7 @@ record PemFile(String setting, Path path, String text) {
     }
   }
 
-  /** Returns its certificates in their order; at least one. */
+  /** Returns at least one certificate, in file order. */
   List<X509Certificate> certificates() throws TlsFault {
     List<X509Certificate> certificates = new ArrayList<>();
     Matcher block = CERTIFICATE.matcher(text);
@@ -82,14 +80,14 @@ record PemFile(String setting, Path path, String text) {
               ? "contains an "
                   + other.group(1)
                   + "; convert it to unencrypted PKCS#8 with openssl pkcs8 -topk8 -nocrypt"
-              : "contains no private key; expected PKCS#8 PEM (-----BEGIN PRIVATE" + " KEY-----)");
+              : "contains no private key; expected PKCS#8 PEM (-----BEGIN PRIVATE KEY-----)");
     }
     PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(decoded(block.group(1)));
     for (String algorithm : KEY_ALGORITHMS) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
       } catch (InvalidKeySpecException e) {
-        continue; // A key of another algorithm, or damaged.
+        continue; // The key uses another algorithm or is corrupt.
       } catch (NoSuchAlgorithmException e) {
         throw new IllegalStateException(e);
       }

@@ -16,13 +16,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the server shows and whom it lets in, as it lies in files. Checked as a whole: the key fits
- * the certificate, every certificate of the chain is valid now and followed by its issuer, and some
- * certificate of the client CA is valid now. Equal if the files hold the same. Immutable.
+ * The contents of the TLS files. Two instances are equal if the files are unchanged. Immutable.
  *
- * @param certificate the file of the chain, the server's own certificate first
- * @param key the file of its private key
- * @param clientCa the file of those who sign certificates of clients; null: clients show none
+ * @param certificate the chain, starting with the server's own certificate
+ * @param clientCa the CAs of client certificates, or null without mutual TLS
  */
 record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile clientCa) {
   static final String CERTIFICATE = "whence.grpc.tls.certificate";
@@ -31,7 +28,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   private static final String ALIAS = "whence";
   private static final byte[] SAMPLE = {1, 2, 3, 4, 5, 6, 7, 8};
 
-  /** Reads the files; what they hold is to be {@link #check checked} before it is used. */
+  /** Reads the files. Call {@link #check} before using the result. */
   static ServerCredentials read(TlsFiles files) throws TlsFault {
     Path clientCa = files.clientCa();
     return new ServerCredentials(
@@ -41,9 +38,8 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
   }
 
   /**
-   * Requires that it can be used as a whole.
-   *
-   * @throws TlsFault that names setting, file and rule
+   * Requires that the key matches the certificate, that every certificate of the chain is valid now
+   * and followed by its issuer, and that at least one client CA is valid now.
    */
   void check(Instant now) throws TlsFault {
     List<X509Certificate> chain = certificate.certificates();
@@ -58,7 +54,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
                 + "; put the server certificate first, followed by each issuer in order");
       }
     }
-    requireFit(key.privateKey(), chain.get(0).getPublicKey());
+    requireMatchingKey(key.privateKey(), chain.get(0).getPublicKey());
     if (clientCa != null) {
       requireAnyValid(clientCa, now);
     }
@@ -72,16 +68,16 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
       issued.verify(issuer.getPublicKey());
       return true;
     } catch (GeneralSecurityException e) {
-      return false; // One of the same name, but not who signed it.
+      return false; // Same subject, but a different key.
     }
   }
 
-  private void requireValid(X509Certificate shown, Instant now) throws TlsFault {
-    if (now.isAfter(shown.getNotAfter().toInstant())) {
-      throw certificate.fault("expired at " + shown.getNotAfter().toInstant());
+  private void requireValid(X509Certificate issued, Instant now) throws TlsFault {
+    if (now.isAfter(issued.getNotAfter().toInstant())) {
+      throw certificate.fault("expired at " + issued.getNotAfter().toInstant());
     }
-    if (now.isBefore(shown.getNotBefore().toInstant())) {
-      throw certificate.fault("is not valid before " + shown.getNotBefore().toInstant());
+    if (now.isBefore(issued.getNotBefore().toInstant())) {
+      throw certificate.fault("is not valid before " + issued.getNotBefore().toInstant());
     }
   }
 
@@ -102,37 +98,37 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
             : "none of its certificates is valid before " + next + ", so no client could connect");
   }
 
-  /** A signature tells, whatever kind of key it is. */
-  private void requireFit(PrivateKey secret, PublicKey shown) throws TlsFault {
+  /** Signs and verifies a sample, which works for every key type. */
+  private void requireMatchingKey(PrivateKey privateKey, PublicKey publicKey) throws TlsFault {
     try {
-      Signature signature = Signature.getInstance(signatureOf(secret));
-      signature.initSign(secret);
+      Signature signature = Signature.getInstance(signatureOf(privateKey));
+      signature.initSign(privateKey);
       signature.update(SAMPLE);
       byte[] signed = signature.sign();
-      signature.initVerify(shown);
+      signature.initVerify(publicKey);
       signature.update(SAMPLE);
       if (signature.verify(signed)) {
         return;
       }
     } catch (GeneralSecurityException e) {
-      throw key.fault(misfit(), e);
+      throw key.fault(mismatch(), e);
     }
-    throw key.fault(misfit());
+    throw key.fault(mismatch());
   }
 
-  private static String signatureOf(PrivateKey secret) {
-    return switch (secret.getAlgorithm()) {
+  private static String signatureOf(PrivateKey privateKey) {
+    return switch (privateKey.getAlgorithm()) {
       case "RSA" -> "SHA256withRSA";
       case "EC" -> "SHA256withECDSA";
       default -> "EdDSA";
     };
   }
 
-  private String misfit() {
+  private String mismatch() {
     return "does not match the certificate in " + certificate.path();
   }
 
-  /** Returns when the first certificate of the chain expires, and all of it with that. */
+  /** Returns the earliest expiry in the chain. */
   Instant expiry() throws TlsFault {
     return certificate.certificates().stream()
         .map(one -> one.getNotAfter().toInstant())
@@ -140,7 +136,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
         .orElseThrow();
   }
 
-  /** Returns when the last certificate of the client CA expires; empty if clients show none. */
+  /** Returns the latest expiry among the client CAs, or empty without mutual TLS. */
   Optional<Instant> clientCaExpiry() throws TlsFault {
     return clientCa == null
         ? Optional.empty()
@@ -160,12 +156,12 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
           certificate.certificates().toArray(X509Certificate[]::new));
       return store;
     } catch (GeneralSecurityException e) {
-      // The chain it is that a store looks at, such as for one that is there twice.
+      // The store validates the chain, and rejects a repeated certificate, for example.
       throw certificate.fault("cannot be used: " + e.getMessage(), e);
     }
   }
 
-  /** Returns those who sign certificates of clients; null if clients show none. */
+  /** Returns the client CAs, or null without mutual TLS. */
   @Nullable KeyStore trustStore() throws TlsFault {
     if (clientCa == null) {
       return null;
@@ -197,7 +193,7 @@ record ServerCredentials(PemFile certificate, PemFile key, @Nullable PemFile cli
       store.load(null, null);
       return store;
     } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalStateException(e); // Nothing is loaded, and every JDK has this kind.
+      throw new IllegalStateException(e); // No file is read, and every JDK supports PKCS12.
     }
   }
 }

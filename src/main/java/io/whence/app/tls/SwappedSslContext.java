@@ -8,9 +8,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * Gives each new connection the context of its time. The context is swapped as a whole, so that no
- * handshake mixes an old certificate with a new key, and nobody resumes a session that a CA let in
- * which counts no more. Thread safety: thread-safe.
+ * Delegates each new connection to the current context. The whole context is swapped atomically, so
+ * a handshake never mixes an old certificate with a new key, and a client cannot resume a session
+ * that a removed CA authenticated. Thread safety: thread-safe.
  */
 final class SwappedSslContext extends SslContext {
   private volatile SslContext current;
@@ -19,7 +19,7 @@ final class SwappedSslContext extends SslContext {
     this.current = first;
   }
 
-  /** Counts for connections from now on. */
+  /** Applies to new connections only. */
   void swap(SslContext next) {
     current = next;
   }
@@ -35,7 +35,7 @@ final class SwappedSslContext extends SslContext {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Abstract there, so it must be answered.
+  @SuppressWarnings("deprecation") // The deprecated method is abstract.
   public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
     return current.applicationProtocolNegotiator();
   }

@@ -4,11 +4,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where certificates and keys of the gRPC server lie. Immutable.
+ * The paths of the server's TLS files. Immutable.
  *
- * @param certificate the chain of the server
- * @param key its private key
- * @param clientCa those who sign certificates of clients; null: clients show none
+ * @param certificate the server's certificate chain
+ * @param clientCa the CAs of client certificates, or null without mutual TLS
  */
 public record TlsFiles(Path certificate, Path key, @Nullable Path clientCa) {
   public boolean isMutual() {

@@ -185,7 +185,7 @@ class ConfigTest {
     "-1h, false",
     "7 days, false",
   })
-  void kafkaStart_nameOrSpan(String start, boolean good) {
+  void kafkaStart_acceptsAKeywordOrADuration(String start, boolean good) {
     List<String> problems =
         ConfigChecks.problems(
             config(
@@ -217,7 +217,7 @@ class ConfigTest {
   }
 
   @Test
-  void noSourceAtAll_refused() {
+  void noSource_isRejected() {
     assertThat(ConfigChecks.problems(config(Map.of("whence.embedded.enabled", "false"))))
         .singleElement()
         .asString()
@@ -239,7 +239,7 @@ class ConfigTest {
   }
 
   @Test
-  void otherAddress_neededToBeAllowed() {
+  void wildcardAddress_isAcceptedWithAllowPlaintext() {
     assertThat(
             ConfigChecks.problems(
                 config(
@@ -255,7 +255,7 @@ class ConfigTest {
     "peer-name=*.example.com, whence.grpc.tls.peer-name: is not a host name",
     "reload=0s, whence.grpc.tls.reload: 0ms is not positive",
   })
-  void tls_whatGoesTogetherNamed(String setting, String problem) {
+  void incompleteTlsSettings_nameTheMissingKey(String setting, String problem) {
     String[] parts = setting.split("=", 2);
     assertThat(ConfigChecks.problems(config(Map.of("whence.grpc.tls." + parts[0], parts[1]))))
         .singleElement()
@@ -275,7 +275,7 @@ class ConfigTest {
     "http.host=0.0.0.0 http.allow-plaintext=true, ''",
     "http.host=::1, ''",
   })
-  void plaintext_neededToBeAllowedBeyondLoopback(String settings, String problem) {
+  void plaintextBeyondLoopback_mustBeAllowedExplicitly(String settings, String problem) {
     Map<String, String> all = new TreeMap<>();
     for (String setting : settings.split(" ")) {
       String[] parts = setting.split("=", 2);
@@ -287,13 +287,13 @@ class ConfigTest {
   }
 
   @Test
-  void permittedPings_areTwiceAsFrequentAsClientsMaySend() {
-    // gRPC's documentation has clients ping every 10 s at the most; jitter must not cut them off.
+  void permittedPingInterval_isHalfOfTheClientMinimum() {
+    // gRPC clients ping at most every 10 s, and jitter must not get them disconnected.
     assertThat(config(Map.of()).grpc().permitKeepAliveTime()).isEqualTo(Duration.ofSeconds(5));
   }
 
   @Test
-  void unknownKey_refused() {
+  void unknownKey_isRejected() {
     assertThatThrownBy(() -> config(Map.of("whence.grpc.prot", "1")))
         .hasMessageContaining("whence.grpc.prot");
   }
@@ -322,7 +322,7 @@ class ConfigTest {
     "WHENCE_KAFKA_OTHER_BOOTSTRAP, 1, false",
     "WHENCE_KAFKA_OLD_DIRS, 1, false",
   })
-  void environment_unknownVariableNamed(String name, String value, boolean good) {
+  void unknownEnvironmentVariable_isReportedByName(String name, String value, boolean good) {
     List<String> problems =
         EnvironmentChecks.problems(
             Map.of(name, value), Set.of("old", "very-old"), Set.of("prod", "very-big"));
@@ -345,7 +345,7 @@ class ConfigTest {
     "ture, false",
     "2, false",
   })
-  void yesOrNo_everyOtherWordNamedByKey(String value, boolean good) {
+  void invalidBoolean_isReportedWithItsKey(String value, boolean good) {
     for (String key :
         List.of(
             "whence.log.json",

@@ -56,7 +56,7 @@ class ConfigurationDocTest {
           entry(PreloadOptions.Mode.class, "enum"));
 
   @Test
-  void tables_areThoseOfTheCode() throws IOException {
+  void documentedSettings_matchTheCode() throws IOException {
     String document = Files.readString(DOCUMENT);
     String expected =
         replaced(
@@ -71,7 +71,7 @@ class ConfigurationDocTest {
   }
 
   @Test
-  void flags_areThoseOfTheLauncher() throws IOException {
+  void documentedFlags_matchServeOptions() throws IOException {
 
     Map<String, String> documented = new TreeMap<>();
     matches(

@@ -19,14 +19,14 @@ class GrpcTimeoutTest {
     "99000000u, 99000",
     "99000000n, 99"
   })
-  void units_areThoseOfTheProtocol(String timeout, long millis) {
+  void everyGrpcTimeoutUnit_isParsed(String timeout, long millis) {
     long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
     assertThat(GrpcTimeout.hasPassed(timeout, nanos)).isTrue();
     assertThat(GrpcTimeout.hasPassed(timeout, nanos / 2)).isFalse();
   }
 
   @Test
-  void nearlyPassed_isPassed() {
+  void timeoutWithinTheTolerance_countsAsExpired() {
     assertThat(GrpcTimeout.hasPassed("10S", TimeUnit.MILLISECONDS.toNanos(9_001))).isTrue();
     assertThat(GrpcTimeout.hasPassed("10S", TimeUnit.MILLISECONDS.toNanos(8_999))).isFalse();
     assertThat(GrpcTimeout.hasPassed("15m", 0)).isTrue();
@@ -35,7 +35,7 @@ class GrpcTimeoutTest {
   @ParameterizedTest
   @NullSource
   @ValueSource(strings = {"", "m", "5", "5x", "-5m", "123456789m", "5 m"})
-  void noTimeout_neverPasses(String timeout) {
+  void missingOrMalformedTimeout_neverExpires(String timeout) {
     assertThat(GrpcTimeout.hasPassed(timeout, TimeUnit.DAYS.toNanos(300))).isFalse();
   }
 }

@@ -60,13 +60,13 @@ class HealthTickerTest {
     return storage.statusForService(service).getStatus();
   }
 
-  private boolean isServingAfterLook() {
-    ticker.look();
+  private boolean isServingAfterCheck() {
+    ticker.check();
     return isServing();
   }
 
   @Test
-  void loadingSource_notServing_untilItHasCome() {
+  void loadingSource_isNotServingUntilItIsReady() {
     set("embedded", State.READY);
     set("prod", State.LOADING);
     ticker.start();
@@ -76,40 +76,42 @@ class HealthTickerTest {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(
-            () -> assertThat(isServing()).isTrue()); // A service may be told before another.
+            () ->
+                assertThat(isServing())
+                    .isTrue()); // The statuses of the services are not updated atomically.
   }
 
   @Test
-  void readySource_servingAtOnce() {
+  void readySource_isServingImmediately() {
     set("embedded", State.READY);
     ticker.start();
     assertThat(isServing()).isTrue();
   }
 
   @Test
-  void sourceThatGoes_servingWhileAnotherAnswers() {
+  void failedSource_keepsServingWhileAnotherSourceServes() {
     set("embedded", State.READY);
     set("prod", State.READY);
-    assertThat(isServingAfterLook()).isTrue();
+    assertThat(isServingAfterCheck()).isTrue();
 
     set("prod", State.NOT_SERVING);
-    assertThat(isServingAfterLook()).isTrue();
+    assertThat(isServingAfterCheck()).isTrue();
     set("prod", State.LOADING);
-    assertThat(isServingAfterLook()).as("what was ready stays so").isTrue();
+    assertThat(isServingAfterCheck()).as("a reloading source does not revoke readiness").isTrue();
 
     set("embedded", State.NOT_SERVING);
-    assertThat(isServingAfterLook()).isFalse();
+    assertThat(isServingAfterCheck()).isFalse();
     set("embedded", State.STALE);
-    assertThat(isServingAfterLook()).isTrue();
+    assertThat(isServingAfterCheck()).isTrue();
   }
 
   @Test
-  void stop_notServingForGood() {
+  void stop_setsNotServingPermanently() {
     set("embedded", State.READY);
     ticker.start();
 
     ticker.stop();
     assertThat(isServing()).isFalse();
-    assertThat(isServingAfterLook()).isFalse();
+    assertThat(isServingAfterCheck()).isFalse();
   }
 }

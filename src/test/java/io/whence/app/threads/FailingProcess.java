@@ -5,30 +5,30 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A process in the background of which something fails; ends with 0 if it goes on all the same. */
+/** A process in which a task fails. It exits with 0 if it survives the failure. */
 final class FailingProcess {
   private static final int LIMIT_SECONDS = 30;
 
   private FailingProcess() {}
 
   public static void main(String[] args) throws InterruptedException {
-    CountDownLatch wentOn = new CountDownLatch(2);
+    CountDownLatch attempts = new CountDownLatch(2);
     Queue<Thread> failed = new ConcurrentLinkedQueue<>();
     Runnable error =
         () -> {
           failed.add(Thread.currentThread());
-          wentOn.countDown();
+          attempts.countDown();
           throw new LinkageError("no such class");
         };
     Runnable exception =
         () -> {
-          wentOn.countDown();
+          attempts.countDown();
           throw new IllegalStateException("odd");
         };
     switch (args[0]) {
       case "thread" -> new NamedThreads("loop").newThread(error).start();
-      case "periodic" -> again(error);
-      case "periodic-exception" -> again(exception);
+      case "periodic" -> schedule(error);
+      case "periodic-exception" -> schedule(exception);
       case "call" -> {
         FairPool pool = new FairPool("call", 1, 2);
         pool.execute("owner", error);
@@ -36,7 +36,7 @@ final class FailingProcess {
       }
       default -> throw new IllegalArgumentException(args[0]);
     }
-    boolean survived = wentOn.await(LIMIT_SECONDS, TimeUnit.SECONDS);
+    boolean survived = attempts.await(LIMIT_SECONDS, TimeUnit.SECONDS);
     // A thread reports its uncaught error as it dies, possibly after the next task has started.
     for (Thread thread : failed) {
       thread.join(TimeUnit.SECONDS.toMillis(LIMIT_SECONDS));
@@ -44,7 +44,7 @@ final class FailingProcess {
     Runtime.getRuntime().halt(survived ? 0 : 1);
   }
 
-  private static void again(Runnable task) {
+  private static void schedule(Runnable task) {
     var unused =
         new PeriodicThread(new NamedThreads("loop"))
             .scheduleWithFixedDelay(task, 1, 1, TimeUnit.MILLISECONDS);

@@ -22,9 +22,9 @@ class FairPoolTest {
   private static final int MAX_WAITS = 256;
   private static final int CALLS = 300;
 
-  private static final int ROOM = 20;
+  private static final int CAPACITY = 20;
 
-  private final FairPool pool = new FairPool("whence-test", 1, ROOM);
+  private final FairPool pool = new FairPool("whence-test", 1, CAPACITY);
   private final CountDownLatch gate = new CountDownLatch(1);
   private final List<String> done = new CopyOnWriteArrayList<>();
 
@@ -35,7 +35,7 @@ class FairPoolTest {
   }
 
   @Test
-  void manyTasksOfOneOwner_keepAnotherWaitingForOneOfThem() throws InterruptedException {
+  void backlogOfOneOwner_delaysAnotherByOneTask() throws InterruptedException {
     block();
     for (int i = 0; i < 5; i++) {
       submit("greedy", "g" + i);
@@ -50,22 +50,22 @@ class FairPoolTest {
   }
 
   @Test
-  void moreThanThereIsRoomFor_refusedAndTheRestIsDone() throws InterruptedException {
+  void fullQueue_rejectsNewTasksAndRunsQueuedOnes() throws InterruptedException {
     block();
-    for (int i = 0; i < ROOM; i++) {
+    for (int i = 0; i < CAPACITY; i++) {
       submit("owner", String.valueOf(i));
     }
 
     assertThatThrownBy(() -> submit("modest", "late"))
         .isInstanceOf(RejectedExecutionException.class);
-    assertThat(pool.waiting()).isEqualTo(ROOM);
+    assertThat(pool.waiting()).isEqualTo(CAPACITY);
 
     release();
-    assertThat(done).hasSize(ROOM).doesNotContain("late");
+    assertThat(done).hasSize(CAPACITY).doesNotContain("late");
   }
 
   @Test
-  void expectedWait_growsWithWhatIsBeforeATask() throws InterruptedException {
+  void expectedWait_growsWithTheOwnersBacklog() throws InterruptedException {
     assertThat(pool.expectedWaitNanos("a")).isZero();
     CountDownLatch slow = new CountDownLatch(1);
     pool.execute("a", () -> spin(TimeUnit.MILLISECONDS.toNanos(20)));
@@ -85,18 +85,18 @@ class FairPoolTest {
   }
 
   @Test
-  void tasksThatWaitForACluster_keepNobodyElseWaiting() throws InterruptedException {
+  void tasksBlockedOnKafka_freeTheirSlots() throws InterruptedException {
     CountDownLatch waiting = new CountDownLatch(5);
     for (int i = 0; i < 5; i++) {
-      pool.execute("greedy", () -> waitForCluster(waiting));
+      pool.execute("greedy", () -> blockOnKafka(waiting));
     }
     assertThat(waiting.await(60, TimeUnit.SECONDS)).isTrue();
     assertThat(pool.busy()).isZero();
     assertThat(pool.expectedWaitNanos("other")).isZero();
 
-    CountDownLatch answered = new CountDownLatch(1);
-    pool.execute("other", answered::countDown);
-    assertThat(answered.await(60, TimeUnit.SECONDS)).isTrue();
+    CountDownLatch completed = new CountDownLatch(1);
+    pool.execute("other", completed::countDown);
+    assertThat(completed.await(60, TimeUnit.SECONDS)).isTrue();
 
     gate.countDown();
     Awaitility.await()
@@ -110,41 +110,41 @@ class FairPoolTest {
   }
 
   @Test
-  void moreThanMayWaitForAClusterAtOnce_areRefusedAndHoldNoPlace() throws InterruptedException {
+  void brokerWaitsBeyondTheLimit_areRejectedWithoutLeakingSlots() throws InterruptedException {
     FairPool large = new FairPool("whence-test", 2, CALLS);
-    AtomicInteger refused = new AtomicInteger();
+    AtomicInteger rejected = new AtomicInteger();
     for (int i = 0; i < CALLS; i++) {
       large.execute(
           "greedy",
           () -> {
             try {
-              waitForCluster(new CountDownLatch(1));
+              blockOnKafka(new CountDownLatch(1));
             } catch (WhenceException e) {
               assertThat(e.reason()).isEqualTo(ErrorReason.OVERLOADED);
-              refused.incrementAndGet();
+              rejected.incrementAndGet();
             }
           });
     }
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> refused.get() == CALLS - MAX_WAITS && large.busy() == 0);
+        .until(() -> rejected.get() == CALLS - MAX_WAITS && large.busy() == 0);
     assertThat(large.waiting()).isZero();
 
-    CountDownLatch answered = new CountDownLatch(1);
-    large.execute("other", answered::countDown);
-    assertThat(answered.await(60, TimeUnit.SECONDS)).isTrue();
+    CountDownLatch completed = new CountDownLatch(1);
+    large.execute("other", completed::countDown);
+    assertThat(completed.await(60, TimeUnit.SECONDS)).isTrue();
 
     gate.countDown();
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(() -> assertThat(done).hasSize(MAX_WAITS));
-    large.execute("greedy", () -> waitForCluster(new CountDownLatch(1)));
+    large.execute("greedy", () -> blockOnKafka(new CountDownLatch(1)));
     large.stop(Duration.ofSeconds(10));
     assertThat(done).hasSize(MAX_WAITS + 1);
     assertThat(large.busy()).isZero();
   }
 
-  private void waitForCluster(CountDownLatch began) {
+  private void blockOnKafka(CountDownLatch began) {
     try (KafkaWait outer = KafkaWait.begin();
         KafkaWait inner = KafkaWait.begin()) {
       began.countDown();
@@ -157,7 +157,7 @@ class FairPoolTest {
   }
 
   @Test
-  void taskThatFails_leavesTheOthersAlone() throws InterruptedException {
+  void failingTask_doesNotAffectOthers() throws InterruptedException {
     block();
     pool.execute(
         "a",
@@ -173,41 +173,41 @@ class FairPoolTest {
   }
 
   @Test
-  void stoppedPool_refusesAndKeepsNothing() throws InterruptedException {
+  void stoppedPool_rejectsTasks() throws InterruptedException {
     pool.stop(Duration.ofSeconds(1));
 
     assertThatThrownBy(() -> submit("a", "late")).isInstanceOf(RejectedExecutionException.class);
     assertThat(pool.waiting()).isZero();
   }
 
-  /** Each task takes a new thread, which is what a stop can come in between of. */
+  /** Each task starts a new thread, which can race with the stop. */
   @Test
-  void whatIsTakenWhileThePoolStops_isDone_andNothingElse() throws Exception {
+  void concurrentStop_runsExactlyTheAcceptedTasks() throws Exception {
     for (int i = 0; i < 100; i++) {
       FairPool stopped = new FairPool("whence-test", 100, 100);
       AtomicInteger ran = new AtomicInteger();
       CountDownLatch begun = new CountDownLatch(1);
-      CompletableFuture<Integer> taken =
-          CompletableFuture.supplyAsync(() -> submitUntilRefused(stopped, ran, begun));
+      CompletableFuture<Integer> accepted =
+          CompletableFuture.supplyAsync(() -> submitUntilRejected(stopped, ran, begun));
       assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
 
       stopped.stop(Duration.ofSeconds(20));
 
-      assertThat(taken.get(10, TimeUnit.SECONDS)).isEqualTo(ran.get());
+      assertThat(accepted.get(10, TimeUnit.SECONDS)).isEqualTo(ran.get());
       assertThat(stopped.waiting()).isZero();
       assertThat(stopped.busy()).isZero();
     }
   }
 
-  private static int submitUntilRefused(FairPool pool, AtomicInteger ran, CountDownLatch begun) {
-    CountDownLatch refused = new CountDownLatch(1);
-    for (int taken = 0; ; taken++) {
+  private static int submitUntilRejected(FairPool pool, AtomicInteger ran, CountDownLatch begun) {
+    CountDownLatch rejected = new CountDownLatch(1);
+    for (int accepted = 0; ; accepted++) {
       try {
-        pool.execute("owner", () -> run(refused, ran));
+        pool.execute("owner", () -> run(rejected, ran));
         begun.countDown();
       } catch (RejectedExecutionException e) {
-        refused.countDown();
-        return taken;
+        rejected.countDown();
+        return accepted;
       }
     }
   }

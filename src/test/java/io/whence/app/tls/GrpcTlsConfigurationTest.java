@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is taken over while the server runs, and what is as if it had never been read. */
+/** A reload applies valid TLS files and ignores invalid ones. */
 class GrpcTlsConfigurationTest {
   private static Path made;
   private static CertificateAuthority ours;
@@ -69,11 +69,11 @@ class GrpcTlsConfigurationTest {
     return GrpcTlsConfiguration.open(files, clock, failures::incrementAndGet);
   }
 
-  private static Certificate shown(GrpcTlsConfiguration configuration) throws KeyStoreException {
+  private static Certificate served(GrpcTlsConfiguration configuration) throws KeyStoreException {
     return configuration.getKeyStore().getCertificate("whence");
   }
 
-  /** A chain that passes all checks, and that no key store takes. */
+  /** Installs a chain that passes validation but that a key store rejects. */
   private void useIssuerTwice() throws IOException {
     use(second);
     Files.writeString(
@@ -82,33 +82,33 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void sameFiles_nothingChanges() throws Exception {
+  void unchangedFiles_areNotReloaded() throws Exception {
     assertThat(open().reload()).isFalse();
     assertThat(failures).hasValue(0);
   }
 
   @Test
-  void newFiles_takenOver() throws Exception {
+  void changedFiles_areReloaded() throws Exception {
     GrpcTlsConfiguration configuration = open();
-    Certificate before = shown(configuration);
+    Certificate before = served(configuration);
     use(second);
 
     assertThat(configuration.reload()).isTrue();
-    assertThat(shown(configuration)).isNotEqualTo(before);
+    assertThat(served(configuration)).isNotEqualTo(before);
     assertThat(configuration.reload()).isFalse();
     assertThat(failures).hasValue(0);
   }
 
   @Test
-  void unusableChain_isNotTakenOverAndTriedAgainEachTime() throws Exception {
+  void unusableChain_isRejectedAtEveryReload() throws Exception {
     GrpcTlsConfiguration configuration = open();
-    Certificate before = shown(configuration);
+    Certificate before = served(configuration);
     useIssuerTwice();
 
     assertThat(configuration.reload()).isFalse();
     assertThat(configuration.reload()).isFalse();
     assertThat(failures).hasValue(2);
-    assertThat(shown(configuration)).isEqualTo(before);
+    assertThat(served(configuration)).isEqualTo(before);
 
     use(second);
     assertThat(configuration.reload()).isTrue();
@@ -116,7 +116,7 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void takenOver_contextAndStoreTogether() throws Exception {
+  void sslContext_changesOnlyWithASuccessfulReload() throws Exception {
     GrpcTlsConfiguration configuration = open();
     SslContext context = configuration.context();
     Object sessions = context.sessionContext();
@@ -131,7 +131,7 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void issuerOfTheSameNameThatDidNotSign_refused() throws Exception {
+  void issuerWithTheSameNameButAnotherKey_isRejected() throws Exception {
     Files.writeString(files.certificate(), first.own() + Files.readString(namesake.file()));
 
     assertThatThrownBy(this::open)
@@ -140,7 +140,7 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void validity_isThatOfTheFirstToExpire_andFollowsReloads() throws Exception {
+  void validity_isTheEarliestExpiry_andFollowsReloads() throws Exception {
     GrpcTlsConfiguration configuration = open();
     Duration atFirst = configuration.validity();
     assertThat(atFirst).isBetween(Duration.ofDays(9), Duration.ofDays(10));
@@ -154,13 +154,13 @@ class GrpcTlsConfigurationTest {
 
   @Test
   void validity_countsTheIssuerToo() throws Exception {
-    // keytool gives a CA 90 days, and does not mind who is signed for longer.
+    // keytool gives a CA 90 days, and lets it sign certificates that outlive it.
     use(longer);
     assertThat(open().validity()).isBetween(Duration.ofDays(88), Duration.ofDays(91));
   }
 
-  /** Takes these certificates for those of the client CA; who signs is not looked at here. */
-  private void letIn(Issued... issuers) throws IOException {
+  /** Uses these certificates as client CAs. Only their validity periods matter here. */
+  private void useClientCas(Issued... issuers) throws IOException {
     Path ca = used.resolve("ca.pem");
     StringBuilder all = new StringBuilder();
     for (Issued issuer : issuers) {
@@ -171,50 +171,50 @@ class GrpcTlsConfigurationTest {
   }
 
   @Test
-  void expiredInUse_staysInUse_isNoFailedReload() throws Exception {
-    letIn(first);
+  void expiryOfUnchangedFiles_isNotAFailedReload() throws Exception {
+    useClientCas(first);
     GrpcTlsConfiguration configuration = open();
     clock.advance(Duration.ofDays(11).toMillis());
 
     assertThat(configuration.reload()).isFalse();
-    assertThat(failures).as("nothing new is there").hasValue(0);
+    assertThat(failures).as("the files are unchanged").hasValue(0);
     assertThat(configuration.clientCaValidity().orElseThrow()).isNegative();
 
     Files.writeString(files.certificate(), Files.readString(first.certificate()) + "\n");
     assertThat(configuration.reload()).isFalse();
-    assertThat(failures).as("others are, and they are expired, too").hasValue(1);
+    assertThat(failures).as("the changed files are also expired").hasValue(1);
   }
 
   @Test
-  void clientCaValidity_isThatOfTheLastToExpire_andFollowsReloads() throws Exception {
+  void clientCaValidity_isTheLatestExpiry_andFollowsReloads() throws Exception {
     assertThat(open().clientCaValidity()).isEmpty();
-    letIn(first);
+    useClientCas(first);
     GrpcTlsConfiguration configuration = open();
     assertThat(configuration.clientCaValidity().orElseThrow())
         .isBetween(Duration.ofDays(9), Duration.ofDays(10));
 
-    letIn(first, second);
+    useClientCas(first, second);
     assertThat(configuration.reload()).isTrue();
     assertThat(configuration.clientCaValidity().orElseThrow())
         .isBetween(Duration.ofDays(19), Duration.ofDays(20));
   }
 
   @Test
-  void clientCaThatIsExpired_orNotValidYet_refused() throws Exception {
+  void expiredOrFutureClientCa_isRejected() throws Exception {
     use(longer);
-    letIn(later);
+    useClientCas(later);
     assertThatThrownBy(this::open)
         .isInstanceOf(TlsFault.class)
         .hasMessageContainingAll("client-ca", "none of its certificates is valid before 20");
 
-    letIn(later, first);
+    useClientCas(later, first);
     GrpcTlsConfiguration configuration = open();
-    letIn(later);
+    useClientCas(later);
     assertThat(configuration.reload()).isFalse();
     assertThat(failures).hasValue(1);
 
     clock.advance(Duration.ofDays(6).toMillis());
-    assertThat(configuration.reload()).as("now it is").isTrue();
+    assertThat(configuration.reload()).as("the CA has become valid").isTrue();
     clock.advance(Duration.ofDays(50).toMillis());
     assertThatThrownBy(this::open)
         .isInstanceOf(TlsFault.class)
