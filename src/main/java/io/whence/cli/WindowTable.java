@@ -67,17 +67,17 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
             TextTable.left("outcome"),
             TextTable.right("start"),
             TextTable.right("end"),
-            TextTable.right("records"),
+            TextTable.right("in window"),
             TextTable.right("outside"),
             TextTable.left("first (" + where + ")"),
-            TextTable.left("last"),
+            TextTable.left("last by offset"),
             TextTable.left("notes"));
     Tally tally = new Tally();
     long records = 0;
     long outside = 0;
     for (WindowAnswer answer : result.getAnswersList()) {
       tally.add(answer.getOutcome());
-      records += answer.getRecordCount();
+      records += inWindow(answer);
       outside += answer.getOutsideCount();
       addRow(table, answer, oneDay);
     }
@@ -107,7 +107,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
             ? new Cell(String.valueOf(answer.getRange().getStartOffset()), Ink.BOLD)
             : Cells.none(),
         found ? new Cell(String.valueOf(answer.getRange().getEndOffset()), Ink.BOLD) : Cells.none(),
-        countCell(answer, answer.getRecordCount()),
+        countCell(answer, inWindow(answer)),
         countCell(answer, answer.getOutsideCount()),
         found ? time(answer.getFirstRecord(), oneDay) : Cells.none(),
         found ? time(answer.getLastRecord(), oneDay) : Cells.none(),
@@ -116,6 +116,11 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
             answer.getStartCut(),
             false,
             BoundedResults.note(answer.getBounded())));
+  }
+
+  /** Returns the number of records that an export of the window prints. */
+  private static long inWindow(WindowAnswer answer) {
+    return answer.getRecordCount() - answer.getOutsideCount();
   }
 
   private static Cell countCell(WindowAnswer answer, long count) {

@@ -162,7 +162,7 @@ class CommandsTest extends CommandFixture {
         .contains("first (2024-03-09 +08:00)")
         .contains("14:00:01.000")
         .contains("none in window")
-        .containsPattern("sum +2 of 3 found +115 +5");
+        .containsPattern("sum +2 of 3 found +110 +5");
   }
 
   @Test
