@@ -19,13 +19,42 @@ import org.jspecify.annotations.Nullable;
 public final class Directories {
   private static final int MANY_FILES = 500;
   private static final int DELETING_THREADS = 16;
+  private static final Path MEMORY = Path.of("/dev/shm");
+  private static final long MIN_MEMORY_BYTES = 6L << 30;
+  private static final boolean IN_MEMORY =
+      System.getProperty("test.fork") != null
+          && !Boolean.getBoolean("whence.test.disk")
+          && isMemoryUsable();
 
   private Directories() {}
 
-  /** Makes an empty temporary directory. */
+  /** Containers often mount a small /dev/shm with noexec, and some tests run scripts. */
+  private static boolean isMemoryUsable() {
+    try {
+      Path probe = Files.createTempFile(MEMORY, "whence-", null);
+      try {
+        return Files.getFileStore(probe).getUsableSpace() >= MIN_MEMORY_BYTES
+            && probe.toFile().setExecutable(true)
+            && Files.isExecutable(probe);
+      } finally {
+        Files.delete(probe);
+      }
+    } catch (IOException unavailable) {
+      return false;
+    }
+  }
+
+  /**
+   * Creates an empty temporary directory. In tests it is in memory if possible, because fsyncs and
+   * deletions otherwise take much of their time. No test depends on data reaching a device: a
+   * killed process loses no page cache, and disk faults are injected. Benchmarks, which do not run
+   * in a test fork, always use {@code java.io.tmpdir}.
+   */
   public static Path temporary(String prefix) {
     try {
-      return Files.createTempDirectory(prefix);
+      return IN_MEMORY
+          ? Files.createTempDirectory(MEMORY, prefix)
+          : Files.createTempDirectory(prefix);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
