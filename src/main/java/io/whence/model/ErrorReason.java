@@ -37,12 +37,13 @@ public enum ErrorReason {
   FALLBACK_NOT_ACCEPTED(false),
   INTERNAL_TOPIC(false),
   LEADER_UNAVAILABLE(true),
-  REGISTRY_UNAVAILABLE(true),
+  
   NOT_AUTHORIZED(false),
   GROUP_ACTIVE(false),
   NOT_FOLLOWED(false),
   UNAUTHENTICATED(false),
-  ACCESS_DENIED(false);
+  ACCESS_DENIED(false),
+  REGISTRY_UNAVAILABLE(true);
 
   private final boolean retriable;
 

@@ -62,7 +62,7 @@ public final class KafkaTopics {
   }
 
   /** Raises a topic's partition count, and waits until every partition has a leader. */
-  static void grow(Admin admin, String topic, int partitions) {
+  public static void grow(Admin admin, String topic, int partitions) {
     get(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions))).all());
     Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
     for (int i = 0; i < partitions; i++) {

@@ -1,0 +1,163 @@
+package io.whence.source.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.Maps;
+import io.whence.log.file.LogEvents;
+import io.whence.log.segment.LogEnvironment;
+import io.whence.model.Cancellation;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicId;
+import io.whence.model.WhenceException;
+import io.whence.source.BrokerWait;
+import io.whence.source.MetadataCheck;
+import io.whence.source.kafka.KafkaMetadataClient.Topic;
+import io.whence.source.kafka.replica.FollowedTopic;
+import io.whence.source.kafka.replica.ReplicaFetchers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The test answers each DescribeTopics request itself. */
+class MetadataChecksTest {
+  private static final TopicId OLD = new TopicId(new UUID(1, 1));
+  private static final TopicId NEW = new TopicId(new UUID(2, 2));
+  private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  private final BlockingQueue<Map<String, CompletableFuture<Optional<Topic>>>> sent =
+      new LinkedBlockingQueue<>();
+  private final BrokerWait wait =
+      new BrokerWait(Cancellation.NONE, Runnable::run, new Semaphore(100));
+  private KafkaTopicCache topics;
+  private MetadataChecks checks;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    LogEnvironment environment =
+        new LogEnvironment(
+            InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
+    topics =
+        new KafkaTopicCache(
+            "prod", directory, environment, null, new ReplicaFetchers(List.of()), id -> false);
+    topics.update(Map.of("t", new Topic(OLD, 2, System.nanoTime() - MINUTE_NANOS)), () -> false);
+    checks =
+        new MetadataChecks(
+            topics,
+            names -> {
+              Map<String, CompletableFuture<Optional<Topic>>> responses =
+                  Maps.toMap(names, name -> new CompletableFuture<>());
+              sent.add(responses);
+              return responses;
+            },
+            name -> !name.equals("excluded"),
+            () -> {},
+            LIMIT,
+            Thread::new);
+    checks.start();
+  }
+
+  @AfterEach
+  void close() {
+    checks.close();
+  }
+
+  @Test
+  void newId_invalidatesTheTopicAtOnce_andAnOutdatedResponseCannotRestoreIt() throws Exception {
+    FollowedTopic old = topic();
+    checks.observed("t", NEW, 1);
+    assertThat(old.invalidation().reason()).isEqualTo(ErrorReason.STALE_TOPIC);
+
+    var first = request();
+    var checked = check(MetadataCheck.CURRENT, "t");
+    first.complete(Optional.of(new Topic(OLD, 2, System.nanoTime() - MINUTE_NANOS)));
+    var second = request();
+    assertThat(old.invalidation()).isNotNull();
+    second.complete(Optional.of(new Topic(NEW, 1)));
+    assertThat(checked.join()).isEmpty();
+    assertThat(topic().id()).isEqualTo(NEW);
+
+    checks.observed("t", OLD, 2);
+    topics.update(Map.of("t", new Topic(OLD, 2)), () -> false);
+    assertThat(topic().id()).isEqualTo(NEW);
+    assertThat(topic().invalidation()).isNull();
+  }
+
+  @Test
+  void check_neverJoinsARequestThatWasAlreadySent() throws Exception {
+    var early = check(MetadataCheck.CURRENT, "t");
+    var first = request();
+    var late = check(MetadataCheck.CURRENT, "t");
+    var alsoLate = check(MetadataCheck.CURRENT, "t");
+    first.complete(Optional.of(new Topic(OLD, 2)));
+    assertThat(early.join()).isEmpty();
+
+    var second = request();
+    assertThat(late).isNotDone();
+    second.complete(Optional.of(new Topic(OLD, 4)));
+    assertThat(late.join()).isEmpty();
+    assertThat(alsoLate.join()).isEmpty();
+    assertThat(topic().count()).isEqualTo(4);
+  }
+
+  @Test
+  void failedCheck_namesTheTopic_andOptionalChecksStopWaiting() throws Exception {
+    var checked = check(MetadataCheck.CURRENT, "t");
+    request().completeExceptionally(new TopicAuthorizationException(Set.of("t")));
+    assertThat(checked.join().get("t"))
+        .hasMessageContaining("topic 't'")
+        .extracting("reason")
+        .isEqualTo(ErrorReason.NOT_AUTHORIZED);
+    assertThat(topic().invalidation()).isNull();
+
+    await().until(() -> check(MetadataCheck.RECENT, "t").isDone());
+  }
+
+  @Test
+  void missingTopic_isInvalid_untilKafkaReportsItAgainLater() throws Exception {
+    var checked = check(MetadataCheck.CURRENT, "t");
+    request().complete(Optional.empty());
+    assertThat(checked.join()).isEmpty();
+    assertThat(topic().invalidation().reason()).isEqualTo(ErrorReason.UNKNOWN_TOPIC);
+
+    request().complete(Optional.of(new Topic(OLD, 2, System.nanoTime() + MINUTE_NANOS)));
+    await().until(() -> topic().invalidation() == null);
+  }
+
+  @Test
+  void recentMetadataAndExcludedTopics_needNoRequest() {
+    topic().status().confirm(System.nanoTime());
+
+    assertThat(check(new MetadataCheck(LIMIT.toMillis() * 10, true), "t"))
+        .isCompletedWithValue(Map.of());
+    assertThat(check(MetadataCheck.CURRENT, "excluded")).isCompletedWithValue(Map.of());
+  }
+
+  private FollowedTopic topic() {
+    return topics.find("t").orElseThrow();
+  }
+
+  private CompletableFuture<Optional<Topic>> request() throws InterruptedException {
+    return sent.poll(LIMIT.toSeconds(), TimeUnit.SECONDS).get("t");
+  }
+
+  private CompletableFuture<Map<String, WhenceException>> check(MetadataCheck check, String name) {
+    return checks.check(List.of(name), check, LIMIT, wait).subscribeAsCompletionStage();
+  }
+}
