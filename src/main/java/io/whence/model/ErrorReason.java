@@ -37,7 +37,7 @@ public enum ErrorReason {
   FALLBACK_NOT_ACCEPTED(false),
   INTERNAL_TOPIC(false),
   LEADER_UNAVAILABLE(true),
-  
+
   NOT_AUTHORIZED(false),
   GROUP_ACTIVE(false),
   NOT_FOLLOWED(false),
