@@ -44,7 +44,7 @@ final class InputLines {
                 + lineNumber
                 + " of standard input exceeds the limit of "
                 + maxMebibytes
-                + " MiB");
+                + " MiB; split it into shorter lines");
       }
       if (position < limit) {
         afterCarriageReturn = buffer[position++] == '\r';

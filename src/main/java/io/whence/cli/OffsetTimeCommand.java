@@ -15,6 +15,7 @@ import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TextTable;
 import io.whence.cli.output.TimeDisplay;
@@ -74,6 +75,7 @@ final class OffsetTimeCommand implements Callable<Integer> {
         new LookupCsv(output, times).print(response);
       }
       output.warnOfRetention(trimmed(response));
+      staleness(response).print(output);
       tally.printFailures(output);
       return tally.exitCode();
     }
@@ -144,6 +146,19 @@ final class OffsetTimeCommand implements Callable<Integer> {
         Ink.BOLD);
     output.line("");
     output.table(table);
+  }
+
+  private static StalenessNotes staleness(ResolveOffsetResponse response) {
+    StalenessNotes notes = new StalenessNotes();
+    for (OffsetQueryResult result : response.getResultsList()) {
+      result.getAnswersList().stream()
+          .filter(OffsetAnswer::hasCompactionCheckAgeMs)
+          .forEach(
+              answer ->
+                  notes.addCompacted(
+                      result.getTopic(), result.getPartition(), answer.getCompactionCheckAgeMs()));
+    }
+    return notes;
   }
 
   private static PartitionSet trimmed(ResolveOffsetResponse response) {

@@ -7,12 +7,14 @@ import io.whence.cli.options.PositionChoice;
 import io.whence.cli.options.QueryOptions;
 import io.whence.cli.options.ServerOptions;
 import io.whence.cli.options.TimeOptions;
+import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.SeekOffsets;
+import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.Position;
@@ -22,6 +24,7 @@ import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQuery;
 import io.whence.v1.TimestampQueryResult;
 import io.whence.v1.TopicPartitions;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -48,13 +51,15 @@ final class ResolveCommand implements Callable<Integer> {
   @ArgGroup(exclusive = true, multiplicity = "1")
   private PositionChoice position = new PositionChoice();
 
+  private final StalenessNotes staleness = new StalenessNotes();
+
   @Override
   public Integer call() {
     Position target = position.position(times);
     TimeDisplay display = times.display();
     try (Client client = server.connect()) {
       ResolveTimestampRequest request = request(client, target);
-      ResolveTimestampResponse response = client.resolver(r -> r.resolveTimestamp(request));
+      ResolveTimestampResponse response = resolve(client, request);
       if (exactness.exact()) {
         response = new ExactScan(client, output).complete(request, response);
       }
@@ -63,6 +68,42 @@ final class ResolveCommand implements Callable<Integer> {
       }
       return print(response, display);
     }
+  }
+
+  /** A lookup does not wait for a current partition list unless its request sets a limit. */
+  private ResolveTimestampResponse resolve(Client client, ResolveTimestampRequest request) {
+    ResolveTimestampResponse first = client.resolver(r -> r.resolveTimestamp(request));
+    List<TimestampQueryResult> outdated =
+        first.getResultsList().stream()
+            .filter(result -> request.getQueries(result.getQueryIndex()).getPartitionsCount() == 0)
+            .filter(result -> result.getPartitionListAgeMs() > StalenessNotes.MAX_LIST_AGE_MS)
+            .toList();
+    if (outdated.isEmpty()) {
+      return first;
+    }
+    ResolveTimestampRequest limited =
+        request.toBuilder().setMaxStalenessMs(StalenessNotes.MAX_LIST_AGE_MS).build();
+    try {
+      ResolveTimestampResponse second = client.resolver(r -> r.resolveTimestamp(limited));
+      if (failures(second) <= failures(first)) {
+        return second;
+      }
+    } catch (CallFailedException e) {
+      // The first result is still valid for the partitions that it has.
+    }
+    outdated.forEach(
+        result -> staleness.addPartitionList(result.getTopic(), result.getPartitionListAgeMs(), 0));
+    return first;
+  }
+
+  private static long failures(ResolveTimestampResponse response) {
+    return response.getResultsList().stream()
+        .mapToLong(
+            result ->
+                result.hasError()
+                    ? 1
+                    : result.getAnswersList().stream().filter(TimestampAnswer::hasError).count())
+        .sum();
   }
 
   private int print(ResolveTimestampResponse response, TimeDisplay display) {
@@ -86,6 +127,15 @@ final class ResolveCommand implements Callable<Integer> {
     }
     BoundedResults.printCaveat(response.getResultsList().stream().map(BoundedResults::of), output);
     output.warnOfRetention(trimmed(response));
+    for (TimestampQueryResult result : response.getResultsList()) {
+      result.getAnswersList().stream()
+          .filter(TimestampAnswer::hasCompactionCheckAgeMs)
+          .forEach(
+              answer ->
+                  staleness.addCompacted(
+                      result.getTopic(), answer.getPartition(), answer.getCompactionCheckAgeMs()));
+    }
+    staleness.print(output);
     tally.printFailures(output);
     return tally.exitCode();
   }

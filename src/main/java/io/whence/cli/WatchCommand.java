@@ -77,7 +77,7 @@ final class WatchCommand implements Callable<Integer> {
     if (!time.note().isEmpty()) {
       output.echo(time.note());
     }
-    if (output.commandSpec().commandLine().getParseResult().hasMatchedOption("--timeout")) {
+    if (output.wasGiven("--timeout")) {
       output.warn("--timeout does not limit the wait; use --for DURATION");
     }
     try (Client client = server.connect()) {

@@ -8,11 +8,13 @@ import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
+import io.whence.cli.output.TopicWords;
 import io.whence.v1.Outcome;
 import io.whence.v1.TimePoint;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.WatchDone;
 import io.whence.v1.WatchProgress;
+import io.whence.v1.WatchQuery;
 import io.whence.v1.WatchStarted;
 import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
@@ -20,6 +22,7 @@ import io.whence.v1.WatchedPartition;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What has been told of one watch, over any number of connections: each partition is printed once.
@@ -34,6 +37,7 @@ final class WatchSession {
   private WatchTimestampRequest request;
   private int partitionCount;
   private boolean begun;
+  private int unwatchedCount;
 
   /** Makes a session of a request that has not been sent. */
   WatchSession(
@@ -166,9 +170,10 @@ final class WatchSession {
   }
 
   private void done(WatchTimestampResponse event) {
+    unwatchedCount = event.getDone().getUnwatchedCount();
     if (output.json()) {
       WatchDone own =
-          WatchDone.newBuilder()
+          event.getDone().toBuilder()
               .setReachedCount(tally.found())
               .setFailedCount(tally.answers() - tally.found())
               .build();
@@ -176,6 +181,16 @@ final class WatchSession {
     } else {
       output.line(tally.found() + " of " + partitionCount + " partitions reached", Ink.BOLD);
       tally.printFailures(output);
+    }
+    if (unwatchedCount > 0) {
+      output.warn(
+          "did not watch %s added to %s in the meantime; run the command again"
+              .formatted(
+                  TopicWords.count(unwatchedCount, "partition"),
+                  request.getQueriesList().stream()
+                      .filter(query -> query.getPartitionsCount() == 0)
+                      .map(WatchQuery::getTopic)
+                      .collect(Collectors.joining(" or "))));
     }
   }
 
@@ -201,7 +216,7 @@ final class WatchSession {
 
   /** Returns the exit code for all that was told. */
   int exitCode() {
-    return tally.exitCode();
+    return unwatchedCount > 0 ? ExitCode.SOME_FAILED : tally.exitCode();
   }
 
   /** Which partition of which query. */

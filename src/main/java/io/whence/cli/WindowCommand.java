@@ -14,6 +14,7 @@ import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
 import io.whence.cli.output.SeekOffsets;
+import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.ResolveWindowRequest;
@@ -23,6 +24,7 @@ import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQuery;
 import io.whence.v1.WindowQueryResult;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -49,13 +51,34 @@ final class WindowCommand implements Callable<Integer> {
     TimeDisplay display = times.display();
     try (Client client = server.connect()) {
       ResolveWindowRequest request = request(client, window);
+      long startNanos = System.nanoTime();
       ResolveWindowResponse response = client.resolver(r -> r.resolveWindow(request));
+      long callMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
       if (exactness.exact()) {
         response = new ExactScan(client, output).complete(request, response);
       }
       window.notes().forEach(output::echo);
-      return print(response, display);
+      int exitCode = print(response, display);
+      staleness(request, response, callMs).print(output);
+      return exitCode;
     }
+  }
+
+  private static StalenessNotes staleness(
+      ResolveWindowRequest request, ResolveWindowResponse response, long callMs) {
+    StalenessNotes notes = new StalenessNotes();
+    for (WindowQueryResult result : response.getResultsList()) {
+      if (request.getQueries(result.getQueryIndex()).getPartitionsCount() == 0) {
+        notes.addPartitionList(result.getTopic(), result.getPartitionListAgeMs(), callMs);
+      }
+      result.getAnswersList().stream()
+          .filter(WindowAnswer::hasCompactionCheckAgeMs)
+          .forEach(
+              answer ->
+                  notes.addCompacted(
+                      result.getTopic(), answer.getPartition(), answer.getCompactionCheckAgeMs()));
+    }
+    return notes;
   }
 
   private int print(ResolveWindowResponse response, TimeDisplay display) {

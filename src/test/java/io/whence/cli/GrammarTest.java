@@ -60,9 +60,10 @@ class GrammarTest extends CommandFixture {
       quoteCharacter = '~',
       textBlock =
           """
-          t-* | t-eu[0, 1] t-us[0]
+          t-* | t-eu[] t-us[]
+          t-eu:0 t-* | t-eu[0] t-eu[1] t-us[]
           --topic t-.*:1 | t-eu[1]
-          t-eu t-?? | t-eu[] t-us[0]
+          t-eu t-?? | t-eu[] t-us[]
           --all-topics --exclude-internal-topics -p 0 | t[0] t-eu[0] t-us[0]
           --topic-partitions t:0-2,t-.*:1- | t[0, 1] t-eu[1]
           --topic-partitions :2,t-eu:-1 | __consumer_offsets[2] t[2] t-eu[0]

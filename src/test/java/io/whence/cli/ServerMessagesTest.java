@@ -3,11 +3,17 @@ package io.whence.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
+import io.whence.resolve.WrittenLog;
 import io.whence.v1.CommitOffsetResponse;
 import io.whence.v1.CommitResult;
 import io.whence.v1.PartitionError;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -58,6 +64,28 @@ class ServerMessagesTest extends CommandFixture {
 
     assertThat(run("commit", "dry_run", "t:0=1")).isEqualTo(1);
     assertThat(out.toString()).contains(data + ": wait 1m30s or set --allow-rewind.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "resolve t --at-or-after 0, use --earliest",
+    "resolve t --at-or-before -3, use --max-timestamp",
+    "window t --from -2 --to now, use --from earliest",
+    "histogram t --from 1h --to -1, use --to latest",
+    "reset g --topic t --to-time 0, use --to-earliest",
+    "reset g --topic t --shift-by 0, use --to-current",
+    "resolve t --time earliest-local, query a Kafka source (",
+    "create u, 'writing needs a server, selected with --server'",
+    "describe missing, Pass it the same --dir."
+  })
+  void realServerAdvice_namesWhatTheCommandAccepts(String line, String advice, @TempDir Path logs)
+      throws IOException {
+    new WrittenLog(Files.createDirectories(logs.resolve("t-0"))).write("0:1000");
+
+    String[] args = (line + " --dir " + logs).split(" ", -1);
+    assertThat(Whence.run(args, new PrintWriter(out), new PrintWriter(err))).isIn(1, 2);
+
+    assertThat(out + "" + err).contains(advice);
   }
 
   @Test

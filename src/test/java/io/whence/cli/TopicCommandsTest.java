@@ -214,7 +214,7 @@ class TopicCommandsTest extends CommandFixture {
                 + " from offset 5 are held back from time-based retention\\n")
         .containsPattern("\\n +3 +no timestamp +2 +200 +8 +.* 9 .* skipped by timestamp lookups\\n")
         .contains("1 of 2 partitions have records with unusual timestamps");
-    assertThat(out + "" + err).contains("timestamps of partition 5").contains("is corrupt");
+    assertThat(out + "" + err).contains("timestamps of orders partition 5").contains("is corrupt");
   }
 
   private static TimestampReport unusual() {

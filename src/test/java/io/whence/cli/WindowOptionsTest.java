@@ -75,7 +75,7 @@ class WindowOptionsTest {
   @ParameterizedTest
   @CsvSource({
     "--from 0, use --from earliest",
-    "--from 0 --to now, use earliest",
+    "--from 0 --to now, use --from earliest",
     "--from 1709949600, --unit",
     "--to 1709949600, --unit",
     "--from 1709949600 --for 1h, --unit",

@@ -18,6 +18,7 @@ import io.whence.cli.output.Formats;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.GetHistogramRequest;
@@ -66,11 +67,7 @@ public final class HistogramCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (output
-        .commandSpec()
-        .commandLine()
-        .getParseResult()
-        .hasMatchedOption("--bootstrap-server")) {
+    if (output.wasGiven("--bootstrap-server")) {
       throw new BadInputException(
           "",
           "histogram needs an index: use --server or --dir, or count one period with 'whence window'");
@@ -80,26 +77,48 @@ public final class HistogramCommand implements Callable<Integer> {
     GetHistogramRequest.Builder selection = request();
     try (Client client = server.connect()) {
       GetHistogramRequest request = new HistogramPeriod(client, selection).apply(window);
+      long startNanos = System.nanoTime();
       GetHistogramResponse response = fetch(client, request);
       if (output.isTable()
           && maxBuckets == null
           && (request.getFrom().hasAgo() || window.startsAtEarliest())) {
         response = aligned(client, request, response, display);
       }
+      long callMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
       window.notes().forEach(output::echo);
-      switch (output.format()) {
-        case json -> output.document(response);
-        case csv -> new LookupCsv(output, display).print(response);
-        default -> new HistogramChart(output, display).print(response, isolation.words());
-      }
-      printCaveats(response);
-      if (response.getIncompleteBuckets() > 0) {
-        return ExitCode.SOME_FAILED;
-      }
-      return response.getTotalsList().stream().anyMatch(count -> count > 0)
-          ? ExitCode.ANSWERED
-          : ExitCode.NOTHING_FOUND;
+      int exitCode = print(response, display);
+      staleness(response, callMs).print(output);
+      return exitCode;
     }
+  }
+
+  private int print(GetHistogramResponse response, TimeDisplay display) {
+    switch (output.format()) {
+      case json -> output.document(response);
+      case csv -> new LookupCsv(output, display).print(response);
+      default -> new HistogramChart(output, display).print(response, isolation.words());
+    }
+    printCaveats(response);
+    if (response.getIncompleteBuckets() > 0) {
+      return ExitCode.SOME_FAILED;
+    }
+    return response.getTotalsList().stream().anyMatch(count -> count > 0)
+        ? ExitCode.ANSWERED
+        : ExitCode.NOTHING_FOUND;
+  }
+
+  private StalenessNotes staleness(GetHistogramResponse response, long callMs) {
+    StalenessNotes notes = new StalenessNotes();
+    if (topic.partitions().isEmpty()) {
+      notes.addPartitionList(response.getTopic(), response.getPartitionListAgeMs(), callMs);
+    }
+    response.getPartitionsList().stream()
+        .filter(PartitionHistogram::hasCompactionCheckAgeMs)
+        .forEach(
+            result ->
+                notes.addCompacted(
+                    response.getTopic(), result.getPartition(), result.getCompactionCheckAgeMs()));
+    return notes;
   }
 
   /** The server resolves the period, so rounding the default width takes a second request. */

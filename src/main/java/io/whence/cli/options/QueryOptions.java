@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -113,10 +114,20 @@ public final class QueryOptions implements ConditionalOptions {
                   named.getPartitionsCount() == 0 || named.getPartitionsList().contains(partition));
     }
     matches.values().removeIf(Set::isEmpty);
+    Set<String> explicit =
+        scopes.stream().map(TopicPartitions::getTopic).collect(Collectors.toSet());
     matches.forEach(
-        (topic, partitions) ->
-            scopes.add(
-                TopicPartitions.newBuilder().setTopic(topic).addAllPartitions(partitions).build()));
+        (topic, partitions) -> {
+          // The listing may lack new partitions, so the server expands a whole topic.
+          boolean whole =
+              !explicit.contains(topic)
+                  && patterns.stream().anyMatch(pattern -> pattern.selectsWhole(topic));
+          scopes.add(
+              TopicPartitions.newBuilder()
+                  .setTopic(topic)
+                  .addAllPartitions(whole ? Set.of() : partitions)
+                  .build());
+        });
   }
 
   public IsolationLevel isolationLevel() {

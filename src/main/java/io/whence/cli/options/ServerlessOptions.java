@@ -80,7 +80,7 @@ final class ServerlessOptions {
             name
                 + " cannot be combined with "
                 + mode
-                + (name.startsWith("--tls")
+                + (bootstrap != null && name.startsWith("--tls")
                     ? "; configure TLS for Kafka in --command-config"
                     : ""));
       }

@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
  *
  * @param text the pattern as typed
  */
-record TopicPattern(String field, String text, Pattern names, IntPredicate partitions) {
+record TopicPattern(
+    String field, String text, Pattern names, IntPredicate partitions, boolean allPartitions) {
   private static final Pattern KAFKA_SPEC =
       Pattern.compile("([^:]*)(?::(?:(\\d{1,9})|(\\d{1,9})?-(\\d{1,9})?)?)?");
 
@@ -39,7 +40,8 @@ record TopicPattern(String field, String text, Pattern names, IntPredicate parti
         field,
         text,
         compile(field, regex),
-        partition -> selected.isEmpty() || selected.contains(partition));
+        partition -> selected.isEmpty() || selected.contains(partition),
+        selected.isEmpty());
   }
 
   /**
@@ -62,7 +64,12 @@ record TopicPattern(String field, String text, Pattern names, IntPredicate parti
         field,
         text,
         compile(field, spec.group(1).isEmpty() ? ".*" : spec.group(1)),
-        partition -> partition >= start && partition < end);
+        partition -> partition >= start && partition < end,
+        start == 0 && end == Integer.MAX_VALUE);
+  }
+
+  boolean selectsWhole(String topic) {
+    return allPartitions && names.matcher(topic).matches();
   }
 
   /**

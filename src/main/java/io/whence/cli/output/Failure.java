@@ -134,6 +134,9 @@ public record Failure(
     if (!hint.isEmpty()) {
       err.println("  " + hint);
     }
+    new Remedies(command)
+        .sameConnection(message + hint)
+        .ifPresent(note -> err.println("  " + note));
   }
 
   /** Returns the JSON document for programs. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -202,6 +203,16 @@ public final class OutputOptions {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot serialize the response as JSON", e);
     }
+  }
+
+  boolean offersJson() {
+    OptionSpec option = commandSpec().findOption("--format");
+    return option != null && option.type() == Format.class;
+  }
+
+  /** Returns whether the command line has the option. */
+  public boolean wasGiven(String option) {
+    return commandSpec().commandLine().getParseResult().hasMatchedOption(option);
   }
 
   /** Returns the running command. */

@@ -80,21 +80,8 @@ record ServerMessages(CommandSpec command) {
     String name = prefix.isEmpty() ? "" : option(leading.group(1)).orElse(leading.group(1));
     return (name.isEmpty() || isSyntax(name) ? "" : name + ": ")
         + TOKEN
-            .matcher(shortenScanRemedy(message.substring(prefix.length())))
+            .matcher(new Remedies(command).rewrite(message.substring(prefix.length())))
             .replaceAll(token -> Matcher.quoteReplacement(translateToken(token.group(), metadata)));
-  }
-
-  /** The server lists the remedies for every client; keep those that this command offers. */
-  private String shortenScanRemedy(String message) {
-    int start = message.indexOf("Raise scan.max_bytes, set scan.allow_bounded");
-    if (start < 0 || command.findOption("--scan-budget") == null) {
-      return message;
-    }
-    OptionSpec exact = command.findOption("--exact");
-    return message.substring(0, start)
-        + (exact != null && !Boolean.TRUE.equals(exact.getValue())
-            ? "Use --exact to finish the scan, or raise --scan-budget"
-            : "Raise --scan-budget, or index this range");
   }
 
   private String translateToken(String token, Map<String, String> metadata) {

@@ -97,7 +97,9 @@ public final class Tally {
             line(group, group.get(0).error().getMessage(), output)
                 + " [first of "
                 + group.size()
-                + " similar errors; --format json lists all]");
+                + (output.offersJson()
+                    ? " similar errors; --format json lists all]"
+                    : " similar errors]"));
       } else {
         equal.forEach(
             (shared, same) ->

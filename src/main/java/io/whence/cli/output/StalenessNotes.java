@@ -1,0 +1,49 @@
+package io.whence.cli.output;
+
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Collects the results that rest on an earlier check of Kafka, to warn once. Not thread-safe. */
+public final class StalenessNotes {
+  /** A server rechecks the partition list of a topic that it is serving more often than this. */
+  public static final long MAX_LIST_AGE_MS = 3_000;
+
+  private final PartitionSet compacted = new PartitionSet();
+  private final Set<String> outdatedLists = new TreeSet<>();
+  private long compactionAgeMs;
+  private long listAgeMs;
+
+  /** Adds a result that has {@code compaction_check_age_ms}. */
+  public void addCompacted(String topic, int partition, long checkAgeMs) {
+    compacted.add(topic, partition);
+    compactionAgeMs = Math.max(compactionAgeMs, checkAgeMs);
+  }
+
+  /** Adds a whole-topic query. A list that was current when the call began is not outdated. */
+  public void addPartitionList(String topic, long ageMs, long callMs) {
+    if (ageMs - callMs > MAX_LIST_AGE_MS) {
+      outdatedLists.add(topic);
+      listAgeMs = Math.max(listAgeMs, ageMs);
+    }
+  }
+
+  /** Warns on standard error, unless the output is JSON, which has these fields. */
+  public void print(OutputOptions output) {
+    if (output.json()) {
+      return;
+    }
+    if (!compacted.isEmpty()) {
+      output.warn(
+          "results may include records that compaction has removed from "
+              + compacted
+              + (compactionAgeMs == Long.MAX_VALUE
+                  ? "; not checked since the server started"
+                  : "; last checked up to " + TimeDisplay.span(compactionAgeMs) + " ago"));
+    }
+    if (!outdatedLists.isEmpty()) {
+      output.warn(
+          "partitions added to %s in the last %s would be missing, because Kafka has not confirmed the partition list"
+              .formatted(String.join(", ", outdatedLists), TimeDisplay.span(listAgeMs)));
+    }
+  }
+}
