@@ -121,6 +121,12 @@ class RecipesIT {
       assertThat(status(ca, topics, "-d{}")).isEqualTo("401");
       assertThat(status(ca, topics, "-d{}", "-HAuthorization: Bearer secret-oncall"))
           .isEqualTo("200");
+      String large = "-HAuthorization: Bearer " + "x".repeat(24_000);
+      for (String version : List.of("--http1.1", "--http2")) {
+        assertThat(status(ca, topics, "-d{}", large, version))
+            .as("a large token reaches authentication with %s", version)
+            .isEqualTo("401");
+      }
       assertThat(server.get("/").statusCode()).as("the plaintext port").isEqualTo(404);
     }
   }
