@@ -21,8 +21,10 @@
     <!-- The protos live at the top level; Quarkus reads this Maven property, not application.properties. -->
     <quarkus.grpc.codegen.proto-directory>${project.basedir}/proto</quarkus.grpc.codegen.proto-directory>
     <argLine/>
+    <!-- Tests provoke many warnings. Their output goes to target/*-reports, and the console shows progress and failures. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Test JVMs are too short-lived to repay C2. Huge pages speed up virtual machines, and exist only on Linux. -->
-    <test.jvm.options>-Xms512m -Xmx2g -XX:+ExitOnOutOfMemoryError -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.options>
+    <test.jvm.options>-Xms512m -Xmx2g -XX:+ExitOnOutOfMemoryError -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Djunit.jupiter.tempdir.factory.default=io.whence.testkit.TestDirectoryFactory</test.jvm.options>
     <!-- The constants of io.whence.testkit.Tags. Tests with these tags run only with -Pextended. -->
     <extended.tags>external-tools | root | slow</extended.tags>
     <excludedGroups>${extended.tags} | endurance | campaign</excludedGroups>
@@ -672,6 +674,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Shows the output of tests that -Dtest selects. -->
+    <profile>
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+      </properties>
     </profile>
     <!-- Builds a runnable server without compiling the tests. The ./whence wrapper uses it. -->
     <profile>

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's tools and a real broker read the offsets that we wrote, and we read a broker's. */
-@Tag(Tags.ENDURANCE)
+@Tag(Tags.SLOW)
 class KafkaOffsetsIT {
   private static final List<String> GROUPS =
       List.of("billing", "größe-✓", "\uD83D\uDE80 rockets", "a", "b", "test", "polygenelubricants");
@@ -299,6 +299,7 @@ class KafkaOffsetsIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void offsetsWrittenByABroker_areThoseThatAnArchiveHas() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of("offsets.topic.num.partitions", "50"));
         Admin admin = broker.admin()) {

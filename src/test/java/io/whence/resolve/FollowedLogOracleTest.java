@@ -15,28 +15,37 @@ import org.junit.jupiter.api.Test;
  * Compares every kind of answer of followed logs with a brute-force scan of what their leaders
  * have, step by step. The seed and the log are set as for {@link RandomLogs}.
  */
-@Tag(Tags.ENDURANCE)
 class FollowedLogOracleTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final int ONLY_LOG = Integer.getInteger("whence.oracle.log", -1);
-  private static final int LOGS = Integer.getInteger("whence.oracle.followed", 200);
   private static final int THREADS = 2;
 
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
   private final AtomicLong questions = new AtomicLong();
 
   @Test
-  void followedLogs_everyQuestionAfterEachStep_equalBruteForce() {
-    System.out.println("FollowedLogOracleTest seed=" + SEED + " logs=" + LOGS);
-
-    IntStream.range(0, THREADS).parallel().forEach(this::followLogs);
-
-    assertThat(failures).isEmpty();
-    assertThat(questions.get()).isGreaterThan(ONLY_LOG < 0 ? 500L * LOGS : 0);
+  @Tag(Tags.SLOW)
+  void replicas_everyQueryAfterEachStep_equalBruteForce() {
+    check(Integer.getInteger("whence.oracle.followed", 40));
   }
 
-  private void followLogs(int thread) {
-    for (int index = thread; index < LOGS && failures.isEmpty(); index += THREADS) {
+  @Test
+  @Tag(Tags.ENDURANCE)
+  void manyReplicas_everyQueryAfterEachStep_equalBruteForce() {
+    check(200);
+  }
+
+  private void check(int logs) {
+    System.out.println("FollowedLogOracleTest seed=" + SEED + " logs=" + logs);
+
+    IntStream.range(0, THREADS).parallel().forEach(thread -> followLogs(thread, logs));
+
+    assertThat(failures).isEmpty();
+    assertThat(questions.get()).isGreaterThan(ONLY_LOG < 0 ? 500L * logs : 0);
+  }
+
+  private void followLogs(int thread, int logs) {
+    for (int index = thread; index < logs && failures.isEmpty(); index += THREADS) {
       if (ONLY_LOG < 0 || ONLY_LOG == index) {
         follow(index);
       }

@@ -9,14 +9,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares plans with what a brute-force scan says, over logs and offsets that were made up. */
-@Tag(Tags.ENDURANCE)
 class ResetOracleTest {
-  private static final int LOGS = 1_000;
   private static final int LEAST_PLANS = 100;
 
   @Test
+  @Tag(Tags.SLOW)
   void randomLogs_everyTarget_equalBruteForce() {
-    RandomLogs.check("ResetOracleTest", LOGS, LEAST_PLANS, ResetOracleTest::check);
+    RandomLogs.check("ResetOracleTest", 100, LEAST_PLANS, ResetOracleTest::check);
+  }
+
+  @Test
+  @Tag(Tags.ENDURANCE)
+  void manyRandomLogs_everyTarget_equalBruteForce() {
+    RandomLogs.check("ResetOracleTest", 1_000, LEAST_PLANS, ResetOracleTest::check);
   }
 
   private static long check(RandomLog log, LogSnapshot snapshot, long seed) {

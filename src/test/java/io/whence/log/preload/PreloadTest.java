@@ -211,7 +211,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  @Tag(Tags.ENDURANCE)
+  @Tag(Tags.SLOW)
   void budget_underRandomAppendsTrimsAndRetention_isNeverExceeded() throws InterruptedException {
     long seed = System.nanoTime();
     System.out.println("PreloadTest seed=" + seed);

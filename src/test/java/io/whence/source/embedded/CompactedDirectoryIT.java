@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's own classes and tools read what a compaction leaves. */
-@Tag(Tags.ENDURANCE)
+@Tag(Tags.SLOW)
 class CompactedDirectoryIT {
   private static final String NAME = "__consumer_offsets";
   private static final int BATCHES = 150;

@@ -2,7 +2,6 @@ package io.whence.source.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.ErrorReason;
@@ -15,6 +14,7 @@ import io.whence.source.TopicInfo;
 import io.whence.testkit.ExactResults;
 import io.whence.testkit.OracleRecord;
 import io.whence.testkit.Tags;
+import io.whence.testkit.Tmpfs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -41,13 +41,8 @@ class FullDiskTest {
   @Tag(Tags.ROOT)
   void append_diskFull_isRefusedReadsGoOnAndFreeingIsEnough() throws Exception {
     Path mount = Files.createDirectories(given.resolve("mount"));
-    assumeThat(run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", mount.toString()))
-        .as("mount needs root")
-        .isZero();
-    try {
-      fillAndFree(mount);
-    } finally {
-      run("umount", "--lazy", mount.toString());
+    try (Tmpfs tmpfs = Tmpfs.mount(mount, 2)) {
+      fillAndFree(tmpfs.directory());
     }
   }
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real broker opens what we wrote, and answers the same; so it does for what it wrote itself. */
-@Tag(Tags.ENDURANCE)
+@Tag(Tags.SLOW)
 class WhenceDirectoryIT {
   private static final LogResolver RESOLVER = new LogResolver();
   private static final long BASE_MS = 1_700_000_000_000L;
@@ -200,6 +200,7 @@ class WhenceDirectoryIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void records_producedToABrokerAndAppendedHere_areFoundAlike() throws Exception {
     CompressionCodec[] codecs = CompressionCodec.values();
     try (KafkaBroker broker = KafkaBroker.start(Map.of("log.index.interval.bytes", "500"));
