@@ -32,8 +32,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Appends one record, or each line of standard input as one. Batches are sent one after the other;
- * the first that is refused ends it. Single-writer.
+ * Appends one record, or one per line of standard input. Sends batches sequentially and stops at
+ * the first rejected one. Single-writer.
  */
 @Command(
     name = "append",
@@ -174,7 +174,7 @@ final class AppendCommand implements Callable<Integer> {
     failures.printFailures(output);
   }
 
-  /** Other writers may come in between, so only the first and the last offset are told. */
+  /** Reports only the first and last offset, because other producers may write in between. */
   private String offsets(AppendResponse.Builder results) {
     long first = -1;
     long end = -1;

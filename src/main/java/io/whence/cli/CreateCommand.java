@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Makes a topic. Single-writer. */
+/** Creates a topic. Single-writer. */
 @Command(
     name = "create",
     description = "Create a topic in the embedded source or a writable Kafka source.",

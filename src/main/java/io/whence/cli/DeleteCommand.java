@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Removes a topic. Single-writer. */
+/** Deletes a topic after confirmation. Single-writer. */
 @Command(
     name = "delete",
     description = "Delete a topic and all its records.",

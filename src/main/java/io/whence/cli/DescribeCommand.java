@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows one topic in full. Single-writer. */
+/** Describes one topic and its partitions. Single-writer. */
 @Command(
     name = "describe",
     description = "Show a topic's configuration, offsets, timestamp range and corruption.",

@@ -17,10 +17,9 @@ import io.whence.v1.SegmentDescription;
 import io.whence.v1.TimestampHealth;
 import java.util.TreeMap;
 
-/** Prints one topic in full. Immutable. */
+/** Prints a DescribeTopic response as tables. Immutable. */
 record DescribeTables(OutputOptions output, TimeDisplay times) {
 
-  /** Prints the topic, its settings, its partitions, and what is wrong with them. */
   void print(DescribeTopicResponse response) {
     output.line(TopicWords.of(response.getTopic()), Ink.BOLD);
     new TreeMap<>(response.getConfigMap())
@@ -37,7 +36,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
         failures.failed(
             response.getTopic().getTopic(), partition.getPartition(), partition.getError());
       }
-      partition.getDamagesList().forEach(damage -> printDamage(partition, damage));
+      partition.getDamagesList().forEach(damage -> printCorruption(partition, damage));
       if (partition.getSegmentsCount() > 0) {
         output.line("");
         output.line("partition " + partition.getPartition(), Ink.BOLD);
@@ -66,12 +65,12 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
             TextTable.left("notes"));
     for (PartitionDescription partition : response.getPartitionsList()) {
       TimestampHealth health = partition.getTimestamps();
-      boolean decided = partition.getLastStableOffset() == partition.getHighWatermark();
+      boolean allStable = partition.getLastStableOffset() == partition.getHighWatermark();
       table.add(
           partition.getPartition(),
           partition.getLogStartOffset(),
           partition.getHighWatermark(),
-          decided ? "" : partition.getLastStableOffset(),
+          allStable ? "" : partition.getLastStableOffset(),
           IndexTable.isUnindexed(partition) ? "" : health.getRecordCount(),
           IndexTable.isUnindexed(partition) ? "" : partition.getSizeBytes(),
           partition.getSegmentCount(),
@@ -144,7 +143,7 @@ record DescribeTables(OutputOptions output, TimeDisplay times) {
     return without == 0 ? Cell.of("") : new Cell(without + " without timestamp", Ink.YELLOW);
   }
 
-  private void printDamage(PartitionDescription partition, DamagedRange damage) {
+  private void printCorruption(PartitionDescription partition, DamagedRange damage) {
     output.line(
         DisplayText.printable(
             "  partition "

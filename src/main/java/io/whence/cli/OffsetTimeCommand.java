@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Asks when offsets were written. Single-writer. */
+/** Looks up the record timestamps at given offsets. Single-writer. */
 @Command(
     name = "offset-time",
     description = "Look up the record timestamps at given offsets.",

@@ -30,7 +30,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Asks for one position in many partitions. Single-writer. */
+/** Resolves one position in many partitions. Single-writer. */
 @Command(
     name = "resolve",
     description = "Resolve a timestamp to an offset in each partition.",

@@ -15,12 +15,11 @@ import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQueryResult;
 import java.util.Locale;
 
-/** Prints the answers of one query of ResolveTimestamp. Immutable. */
+/** Prints the results of one ResolveTimestamp query. Immutable. */
 record ResolveTable(OutputOptions output, TimeDisplay times) {
 
   private static final String BY_BROKER = "from the broker";
 
-  /** Counts the answers and failures of a query. */
   static void count(TimestampQueryResult result, Tally tally) {
     if (result.hasError()) {
       tally.failed("topic " + result.getTopic(), result.getError());
@@ -33,7 +32,7 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
     }
   }
 
-  /** Prints one query: which instant was used, and the answer for each partition. */
+  /** Prints the resolved time and a row per partition. */
   void print(
       ResolveTimestampResponse response,
       TimestampQueryResult result,
@@ -48,10 +47,10 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
             .name()
             .replaceFirst("^POSITION_KIND_", "")
             .toLowerCase(Locale.ROOT);
-    String moment =
+    String target =
         result.hasTargetTimestampMs() ? " " + times.moment(result.getTargetTimestampMs()) : "";
     output.line(
-        DisplayText.printable(result.getTopic()) + ": " + kind.replace('_', ' ') + moment,
+        DisplayText.printable(result.getTopic()) + ": " + kind.replace('_', ' ') + target,
         Ink.BOLD);
     if (!note.isEmpty()) {
       output.line("  " + note, Ink.PLAIN);
@@ -89,23 +88,23 @@ record ResolveTable(OutputOptions output, TimeDisplay times) {
               answer.getRecord(),
               answer.getStartCut(),
               answer.getFutureTimestamp(),
-              more(answer),
+              extraNotes(answer),
               BoundedResults.note(answer.getBounded())));
     }
     return table;
   }
 
-  private static String more(TimestampAnswer answer) {
-    boolean apart =
+  private static String extraNotes(TimestampAnswer answer) {
+    boolean boundaryDiffers =
         answer.hasBoundaryOffset()
             && !(answer.hasOffset() && answer.getOffset() == answer.getBoundaryOffset());
-    if (apart) {
+    if (boundaryDiffers) {
       return "boundary " + answer.getBoundaryOffset();
     }
-    String readOn = answer.getOutcome() == Outcome.OUTCOME_AFTER_END ? "resume at log end" : "";
+    String resume = answer.getOutcome() == Outcome.OUTCOME_AFTER_END ? "resume at log end" : "";
     if (answer.getOrigin() != Origin.ORIGIN_BROKER) {
-      return readOn;
+      return resume;
     }
-    return readOn.isEmpty() ? BY_BROKER : BY_BROKER + ", " + readOn;
+    return resume.isEmpty() ? BY_BROKER : BY_BROKER + ", " + resume;
   }
 }

@@ -19,7 +19,7 @@ import java.util.List;
 /** Prints which records of a topic have unusual timestamps. Immutable. */
 record TimestampTable(OutputOptions output, TimeDisplay times) {
 
-  /** Prints the reports, if there are any; those that failed go to the tally. */
+  /** Prints the timestamp reports, and adds the failed ones to the tally. */
   void print(DescribeTopicResponse response, Tally failures) {
     List<PartitionDescription> reported = new ArrayList<>();
     for (PartitionDescription partition : response.getPartitionsList()) {

@@ -48,8 +48,8 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /**
- * Runs the usual commands against a server of its own with canned answers, so that the launcher can
- * archive the classes that these load: later starts then take half the time. Immutable.
+ * Runs common commands against an in-process server with fixed responses, so that the launcher can
+ * archive the classes that they load. The archive halves the startup time.
  */
 @Command(name = "warm-up", hidden = true, description = "Load classes for the CDS archive.")
 final class WarmUpCommand implements Callable<Integer> {
@@ -95,11 +95,11 @@ final class WarmUpCommand implements Callable<Integer> {
   }
 
   private static void run(String... args) {
-    PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-    Whence.run(args, nowhere, nowhere);
+    PrintWriter discard = new PrintWriter(Writer.nullWriter());
+    Whence.run(args, discard, discard);
   }
 
-  private static <T> void answer(StreamObserver<T> observer, T response) {
+  private static <T> void respond(StreamObserver<T> observer, T response) {
     observer.onNext(response);
     observer.onCompleted();
   }
@@ -107,7 +107,7 @@ final class WarmUpCommand implements Callable<Integer> {
   private static final class CannedLogService extends LogServiceImplBase {
     @Override
     public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> observer) {
-      answer(
+      respond(
           observer,
           ListTopicsResponse.newBuilder()
               .addTopics(TopicSummary.newBuilder().setSource("s").setTopic("t"))
@@ -118,7 +118,7 @@ final class WarmUpCommand implements Callable<Integer> {
   private static final class CannedGroupService extends GroupOffsetsServiceImplBase {
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> observer) {
-      answer(
+      respond(
           observer,
           ListGroupsResponse.newBuilder()
               .addGroups(GroupSummary.newBuilder().setGroup("g"))
@@ -131,7 +131,7 @@ final class WarmUpCommand implements Callable<Integer> {
       GroupOffsetsResult.Builder result =
           GroupOffsetsResult.newBuilder()
               .addOffsets(OffsetResult.newBuilder().setCommitted(CommittedOffset.newBuilder()));
-      answer(observer, FetchOffsetResponse.newBuilder().addResults(result).build());
+      respond(observer, FetchOffsetResponse.newBuilder().addResults(result).build());
     }
 
     @Override
@@ -139,20 +139,20 @@ final class WarmUpCommand implements Callable<Integer> {
         GetGroupLagRequest request, StreamObserver<GetGroupLagResponse> observer) {
       GroupLag.Builder lag =
           GroupLag.newBuilder().addPartitions(PartitionLag.newBuilder().setStalenessMs(1));
-      answer(observer, GetGroupLagResponse.newBuilder().addResults(lag).build());
+      respond(observer, GetGroupLagResponse.newBuilder().addResults(lag).build());
     }
 
     @Override
     public void commitOffset(
         CommitOffsetRequest request, StreamObserver<CommitOffsetResponse> observer) {
-      answer(
+      respond(
           observer,
           CommitOffsetResponse.newBuilder().addResults(CommitResult.newBuilder()).build());
     }
 
     @Override
     public void planReset(PlanResetRequest request, StreamObserver<PlanResetResponse> observer) {
-      answer(
+      respond(
           observer,
           PlanResetResponse.newBuilder().addPartitions(PlannedReset.newBuilder()).build());
     }
@@ -166,7 +166,7 @@ final class WarmUpCommand implements Callable<Integer> {
           TimestampQueryResult.newBuilder()
               .setTargetTimestampMs(1)
               .addAnswers(TimestampAnswer.newBuilder().setOffset(1).setDistanceMs(1));
-      answer(observer, ResolveTimestampResponse.newBuilder().addResults(result).build());
+      respond(observer, ResolveTimestampResponse.newBuilder().addResults(result).build());
     }
 
     @Override
@@ -174,7 +174,7 @@ final class WarmUpCommand implements Callable<Integer> {
         ResolveWindowRequest request, StreamObserver<ResolveWindowResponse> observer) {
       WindowQueryResult.Builder result =
           WindowQueryResult.newBuilder().setToMs(1).addAnswers(WindowAnswer.newBuilder());
-      answer(observer, ResolveWindowResponse.newBuilder().addResults(result).build());
+      respond(observer, ResolveWindowResponse.newBuilder().addResults(result).build());
     }
   }
 }

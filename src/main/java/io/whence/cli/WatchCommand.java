@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Waits until a moment has been reached in many partitions. Single-writer. */
+/** Waits until every selected partition reaches a timestamp. Single-writer. */
 @Command(
     name = "watch",
     description = "Wait until each partition reaches a timestamp, and print its offset.",
@@ -39,7 +39,7 @@ final class WatchCommand implements Callable<Integer> {
   private static final Duration LONGEST = Duration.ofDays(365);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** How often in a row a connection is made anew that tells nothing. */
+  /** The limit on consecutive reconnects that deliver no new result. */
   private static final int MAX_TRIES = 30;
 
   @Mixin private ServerOptions server = new ServerOptions();
@@ -85,21 +85,21 @@ final class WatchCommand implements Callable<Integer> {
           new WatchSession(request(client, time), output, display, query.isolationWords());
       int tries = 0;
       while (true) {
-        long told = session.toldCount();
+        long reported = session.reportedCount();
         try {
           Duration left = Duration.ofNanos(Math.max(1, endNanos - System.nanoTime()));
-          client.watch(session.request(), left, session::take);
+          client.watch(session.request(), left, session::accept);
           return session.exitCode();
         } catch (CallFailedException e) {
-          tries = session.toldCount() > told ? 1 : tries + 1;
-          if (isOver(e, endNanos)) {
-            return session.giveUp();
+          tries = session.reportedCount() > reported ? 1 : tries + 1;
+          if (hasTimedOut(e, endNanos)) {
+            return session.reportTimeout();
           }
-          if (!session.hasBegun() || !isBroken(e) || tries > MAX_TRIES) {
+          if (!session.hasStarted() || !isDisconnect(e) || tries > MAX_TRIES) {
             throw e;
           }
           if (tries == 1) {
-            session.lost(e);
+            session.reportDisconnect(e);
           }
         }
         pause.await(PAUSE);
@@ -145,12 +145,12 @@ final class WatchCommand implements Callable<Integer> {
                         + " to 365d, such as 10s"));
   }
 
-  /** The server stops or is gone, or the connection got too old: the next one may go on. */
-  private static boolean isBroken(CallFailedException e) {
+  /** A shutdown, a crash or the maximum connection age ended the call, so reconnecting may help. */
+  private static boolean isDisconnect(CallFailedException e) {
     return e.failure().getStatus().getCode() == Status.Code.UNAVAILABLE;
   }
 
-  private boolean isOver(CallFailedException e, long endNanos) {
+  private boolean hasTimedOut(CallFailedException e, long endNanos) {
     return limit != null
         && (e.failure().getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
             || System.nanoTime() - endNanos >= 0);

@@ -24,22 +24,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * What has been told of one watch, over any number of connections: each partition is printed once.
- * Single-writer.
- */
+/** The state of one watch across reconnects, which prints each partition once. Single-writer. */
 final class WatchSession {
   private final OutputOptions output;
   private final TimeDisplay times;
   private final String isolation;
-  private final Set<Told> told = new HashSet<>();
+  private final Set<PartitionKey> reported = new HashSet<>();
   private final Tally tally = new Tally();
   private WatchTimestampRequest request;
   private int partitionCount;
-  private boolean begun;
+  private boolean hasStarted;
   private int unwatchedCount;
 
-  /** Makes a session of a request that has not been sent. */
   WatchSession(
       WatchTimestampRequest request, OutputOptions output, TimeDisplay times, String isolation) {
     this.request = request;
@@ -48,27 +44,27 @@ final class WatchSession {
     this.isolation = isolation;
   }
 
-  /** Returns what to ask for: once it has begun, with the moments as they were read then. */
+  /** Returns the request. After the first event, its times are absolute. */
   WatchTimestampRequest request() {
     return request;
   }
 
-  boolean hasBegun() {
-    return begun;
+  boolean hasStarted() {
+    return hasStarted;
   }
 
-  long toldCount() {
-    return told.size();
+  long reportedCount() {
+    return reported.size();
   }
 
-  /** Takes an event; returns whether somebody still reads what is printed. */
-  boolean take(WatchTimestampResponse event) {
+  /** Prints an event, and returns whether standard output is still open. */
+  boolean accept(WatchTimestampResponse event) {
     switch (event.getEventCase()) {
       case STARTED -> started(event);
       case PARTITION -> partition(event);
       case PROGRESS -> progress(event);
       case DONE -> done(event);
-      case EVENT_NOT_SET -> {} // Of a newer server.
+      case EVENT_NOT_SET -> {} // An event type from a newer server.
     }
     return !output.out().checkError();
   }
@@ -76,18 +72,18 @@ final class WatchSession {
   private void started(WatchTimestampResponse event) {
     WatchStarted started = event.getStarted();
     partitionCount = started.getPartitionCount();
-    if (begun) {
+    if (hasStarted) {
       return;
     }
-    begun = true;
-    fixMoments(started);
+    hasStarted = true;
+    pinTimes(started);
     if (output.json()) {
       output.documentLine(event);
       return;
     }
-    Set<String> moments = new TreeSet<>();
-    started.getTargetTimestampMsList().forEach(ms -> moments.add(times.moment(ms)));
-    output.line("watching " + String.join(", ", moments), Ink.BOLD);
+    Set<String> targets = new TreeSet<>();
+    started.getTargetTimestampMsList().forEach(ms -> targets.add(times.moment(ms)));
+    output.line("watching " + String.join(", ", targets), Ink.BOLD);
     output.line(
         "  source "
             + DisplayText.printable(started.getSource())
@@ -99,8 +95,8 @@ final class WatchSession {
         Ink.DIM);
   }
 
-  /** So that a span before the server's clock means the same moment on the next connection. */
-  private void fixMoments(WatchStarted started) {
+  /** Keeps a relative time from moving when the client reconnects. */
+  private void pinTimes(WatchStarted started) {
     WatchTimestampRequest.Builder fixed = request.toBuilder().setAllowUnusualTime(true);
     for (int i = 0; i < started.getTargetTimestampMsCount() && i < fixed.getQueriesCount(); i++) {
       fixed
@@ -113,7 +109,7 @@ final class WatchSession {
   private void partition(WatchTimestampResponse event) {
     WatchedPartition partition = event.getPartition();
     TimestampAnswer answer = partition.getAnswer();
-    if (!told.add(new Told(partition.getQueryIndex(), answer.getPartition()))) {
+    if (!reported.add(new PartitionKey(partition.getQueryIndex(), answer.getPartition()))) {
       return;
     }
     tally.add(answer.getOutcome());
@@ -172,12 +168,12 @@ final class WatchSession {
   private void done(WatchTimestampResponse event) {
     unwatchedCount = event.getDone().getUnwatchedCount();
     if (output.json()) {
-      WatchDone own =
+      WatchDone totals =
           event.getDone().toBuilder()
               .setReachedCount(tally.found())
               .setFailedCount(tally.answers() - tally.found())
               .build();
-      output.documentLine(event.toBuilder().setDone(own).build());
+      output.documentLine(event.toBuilder().setDone(totals).build());
     } else {
       output.line(tally.found() + " of " + partitionCount + " partitions reached", Ink.BOLD);
       tally.printFailures(output);
@@ -194,15 +190,14 @@ final class WatchSession {
     }
   }
 
-  /** Says that the connection is away, and that it is made anew. */
-  void lost(CallFailedException failure) {
+  void reportDisconnect(CallFailedException failure) {
     Failure.of(failure).print(output.commandSpec());
     output.err().println("whence: connection lost; retrying every second");
     output.err().flush();
   }
 
-  /** Says what is missing when time is up; returns the exit code. */
-  int giveUp() {
+  /** Reports how many partitions are still pending, and returns the exit code. */
+  int reportTimeout() {
     output
         .err()
         .println(
@@ -214,11 +209,9 @@ final class WatchSession {
     return tally.found() > 0 ? ExitCode.SOME_FAILED : ExitCode.NOTHING_FOUND;
   }
 
-  /** Returns the exit code for all that was told. */
   int exitCode() {
     return unwatchedCount > 0 ? ExitCode.SOME_FAILED : tally.exitCode();
   }
 
-  /** Which partition of which query. */
-  private record Told(int queryIndex, int partition) {}
+  private record PartitionKey(int queryIndex, int partition) {}
 }

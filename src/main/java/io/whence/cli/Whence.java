@@ -28,7 +28,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.Spec;
 
-/** The command line as a whole: its commands, and what the exit codes mean. Immutable. */
+/** The entry point of the CLI, which lists its commands and exit codes. */
 @Command(
     name = "whence",
     synopsisSubcommandLabel = "COMMAND",
@@ -78,7 +78,7 @@ import picocli.CommandLine.Spec;
       "{\"error\": ...} if the whole request failed. 'watch' prints one document per event."
     })
 public final class Whence implements Runnable {
-  /** Held, or its level would be lost; what gRPC has to say comes as the failure of a call. */
+  /** Referenced so that its level is not garbage collected. Failed calls report gRPC's errors. */
   private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
   @Spec private @Nullable CommandSpec spec;
@@ -139,7 +139,7 @@ public final class Whence implements Runnable {
             .setParameterExceptionHandler(failures)
             .execute(args);
     err.flush();
-    // An export that is cut off must not look like one that is whole.
+    // Truncated output must not exit with success.
     return out.checkError() && exitCode == ExitCode.ANSWERED ? ExitCode.SOME_FAILED : exitCode;
   }
 
@@ -165,7 +165,7 @@ public final class Whence implements Runnable {
     return new CommandLine(command);
   }
 
-  /** Whatever the locale: tables have characters that ASCII doesn't. */
+  /** Ignores the locale, because tables contain characters outside ASCII. */
   private static PrintWriter utf8(PrintStream stream) {
     return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8));
   }

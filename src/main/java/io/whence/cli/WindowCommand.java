@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Asks which offsets hold the records of a time window. Single-writer. */
+/** Finds the offset ranges of a time window. Single-writer. */
 @Command(
     name = "window",
     description = "Find the offset range and record count of a time window.",

@@ -12,10 +12,10 @@ import io.whence.v1.RecordInfo;
 import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQueryResult;
 
-/** Prints the answers of one query of ResolveWindow. Immutable. */
+/** Prints the results of one ResolveWindow query. Immutable. */
 public record WindowTable(OutputOptions output, TimeDisplay times) {
 
-  /** Counts the answers and failures of a query. */
+  /** Adds the results and failures of a query to the tally. */
   public static void count(WindowQueryResult result, Tally tally) {
     if (result.hasError()) {
       tally.failed("topic " + result.getTopic(), result.getError());
@@ -28,7 +28,7 @@ public record WindowTable(OutputOptions output, TimeDisplay times) {
     }
   }
 
-  /** Prints one query: which instants were used, the answer for each partition, and the sums. */
+  /** Prints the resolved window, a row per partition and the totals. */
   public void print(String source, WindowQueryResult result, String isolation) {
     if (result.hasError()) {
       return;

@@ -11,7 +11,7 @@ import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQueryResult;
 import io.whence.v1.WindowAnswer;
 
-/** Answers that several tests let the fake server give. */
+/** Responses that several tests queue in a {@link FakeServer}. */
 final class Answers {
   private Answers() {}
 

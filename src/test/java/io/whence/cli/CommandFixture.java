@@ -6,9 +6,9 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Commands run against a server that gives the answers it is told. */
+/** Runs commands against a {@link FakeServer}. */
 public abstract class CommandFixture {
-  /** Says that questions can be asked. */
+  /** The system property that marks standard input as a terminal. */
   public static final String ASKS = "whence.asks";
 
   private final InputStream console = System.in;

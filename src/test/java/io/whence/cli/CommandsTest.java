@@ -60,7 +60,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void answersOfBrokers_areMarked() {
+  void resultsFromBrokers_areMarked() {
     server.answer(
         Answers.timestamps(
             Answers.found(0, 42).setOrigin(Origin.ORIGIN_BROKER),
@@ -107,7 +107,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void negativeTime_sentForTheServerToRefuse() {
+  void negativeTime_isLeftForTheServerToReject() {
     server.fail(
         FakeServer.failure(
             Code.INVALID_ARGUMENT, "INVALID_TIME", "-5 is negative", Map.of("field", "epoch_ms")));
@@ -119,7 +119,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void unitNamed_echoesWhatWasRead() {
+  void explicitUnit_echoesTheInterpretedTime() {
     server.answer(Answers.timestamps(Answers.found(0, 1)));
 
     run("resolve", "--topic", "t", "--at-or-after", "1622505600", "--unit", "s");
@@ -166,7 +166,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void offsetTime_asksInOrderAndNamesMovedRecords() {
+  void offsetTime_keepsTheOrderAndMarksInexactOffsets() {
     server.answer(
         ResolveOffsetResponse.newBuilder()
             .addResults(
@@ -188,7 +188,7 @@ class CommandsTest extends CommandFixture {
   }
 
   @Test
-  void appendOfLines_sendsBatchesAndReportsOffsets() {
+  void appendFromStdin_sendsBatchesAndReportsOffsets() {
     server.answer(Answers.appended(0, 1_000)).answer(Answers.appended(1_000, 1_001));
     InputStream console = System.in;
     try {

@@ -86,7 +86,7 @@ class ExitCodesTest extends CommandFixture {
   }
 
   @Test
-  void nothingListens_exit3AndSaysHowToStart() throws IOException {
+  void connectionRefused_exits3AndSuggestsServe() throws IOException {
     int port;
     try (ServerSocket socket = new ServerSocket(0)) {
       port = socket.getLocalPort();
@@ -107,7 +107,7 @@ class ExitCodesTest extends CommandFixture {
     "DEADLINE_EXCEEDED, DEADLINE_EXCEEDED, 5",
     "INTERNAL, INTERNAL, 5"
   })
-  void callFailed_exitCodeSaysWhetherToRetry(Code code, String reason, int exitCode) {
+  void failedCall_exitCodeIndicatesWhetherToRetry(Code code, String reason, int exitCode) {
     server.fail(FakeServer.failure(code, reason, "it did not work", Map.of("topic", "t")));
 
     assertThat(run("topics")).isEqualTo(exitCode);
@@ -132,7 +132,7 @@ class ExitCodesTest extends CommandFixture {
         "topics --nonsense|--nonsense",
         "nonsense|nonsense"
       })
-  void wrongCommandLine_exit2AndSaysWhatIsWrong(String line, String message) {
+  void invalidCommandLine_exits2WithTheCause(String line, String message) {
     assertThat(Whence.run(line.split(" "), new PrintWriter(out), new PrintWriter(err)))
         .isEqualTo(2);
     assertThat(err.toString()).contains(message);
@@ -140,7 +140,7 @@ class ExitCodesTest extends CommandFixture {
   }
 
   @Test
-  void readOfNothing_exit4() {
+  void emptyRead_exits4() {
     server.answer(ReadResponse.getDefaultInstance());
 
     assertThat(run("read", "--topic", "t", "--partition", "0")).isEqualTo(4);

@@ -72,7 +72,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** A server on a free loopback port that gives the answers it was told, and keeps the requests. */
+/** A loopback gRPC server that returns queued responses and records the requests. */
 public final class FakeServer implements AutoCloseable {
   private final Deque<Supplier<Object>> answers = new ArrayDeque<>();
   private final List<Object> requests = new CopyOnWriteArrayList<>();
@@ -121,7 +121,7 @@ public final class FakeServer implements AutoCloseable {
     return "127.0.0.1:" + server.getPort();
   }
 
-  /** Gives this answer to the next call that no earlier answer is kept for. */
+  /** Queues a response. */
   public synchronized FakeServer answer(Object response) {
     answers.add(() -> response);
     return this;
@@ -138,7 +138,7 @@ public final class FakeServer implements AutoCloseable {
     return List.copyOf(deadlineHours);
   }
 
-  /** Fails the next call that no earlier answer is kept for. */
+  /** Queues a failure. */
   public synchronized FakeServer fail(RuntimeException failure) {
     answers.add(
         () -> {
@@ -163,7 +163,7 @@ public final class FakeServer implements AutoCloseable {
   public void close() {
     server.shutdownNow();
     try {
-      // Until then, a connection may still be taken and cut.
+      // Until it terminates, the server may still accept and then reset a connection.
       server.awaitTermination(10, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -185,7 +185,7 @@ public final class FakeServer implements AutoCloseable {
     }
   }
 
-  /** Gives all answers up to a failure, which ends the call. */
+  /** Streams the queued responses. A queued failure ends the call. */
   @SuppressWarnings("unchecked")
   private synchronized <T> void stream(Object request, StreamObserver<T> observer) {
     record(request);

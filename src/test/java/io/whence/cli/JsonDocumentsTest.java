@@ -28,7 +28,7 @@ class JsonDocumentsTest extends CommandFixture {
   }
 
   @Test
-  void jsonOfFailedCall_isOneDocumentOnStandardOutput() throws InvalidProtocolBufferException {
+  void failedCall_printsOneJsonDocument() throws InvalidProtocolBufferException {
     server.fail(
         FakeServer.failure(Code.NOT_FOUND, "UNKNOWN_TOPIC", "no \"x\"", Map.of("topic", "x")));
 
@@ -40,8 +40,7 @@ class JsonDocumentsTest extends CommandFixture {
   }
 
   @Test
-  void jsonOfWrongCommandLine_isOneDocumentOnStandardOutput()
-      throws InvalidProtocolBufferException {
+  void invalidCommandLine_printsOneJsonDocument() throws InvalidProtocolBufferException {
     int exitCode = run("topics", "--format", "json", "--nonsense");
 
     assertThat(exitCode).isEqualTo(2);

@@ -57,7 +57,7 @@ class TimeTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"2024-03-09T14:00:00", "2024-03-09", "2024-03-09 14:00"})
-  void localTextWithoutZone_refusedWithTheWayOut(String text) {
+  void localTextWithoutZone_isRejectedWithTheRemedy(String text) {
     assertThatThrownBy(() -> point(text))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("no time zone")
@@ -77,7 +77,7 @@ class TimeTextTest {
     "now, 0",
     "P1DT1H, 90000"
   })
-  void spans_sentAsAgo(String text, long seconds) {
+  void durations_areSentAsAgo(String text, long seconds) {
     TimePoint point = point(text);
 
     assertThat(point.hasAgo()).isTrue();
@@ -86,7 +86,7 @@ class TimeTextTest {
 
   @ParameterizedTest
   @CsvSource({"1709964000000", "1622505600", "-5", "0", "9223372036854775807"})
-  void digits_sentAsMillisecondsForTheServerToJudge(long value) {
+  void digits_areSentAsEpochMillisForTheServerToValidate(long value) {
     assertThat(point(String.valueOf(value)).getEpochMs()).isEqualTo(value);
     assertThat(point(String.valueOf(value)).hasEpochMs()).isTrue();
   }
@@ -123,14 +123,14 @@ class TimeTextTest {
         "99999999999999999999",
         "2024-03-09T14:00:00 CST"
       })
-  void unreadableText_refusedWithTheField(String text) {
+  void invalidText_isRejectedWithTheOptionName(String text) {
     assertThatThrownBy(() -> point(text, "--zone", "UTC"))
         .isInstanceOf(BadInputException.class)
         .hasMessageStartingWith("--from");
   }
 
   @Test
-  void unitOutOfRange_refused() {
+  void epochOutOfRange_isRejected() {
     assertThatThrownBy(() -> point("1622505600123456789", "--unit", "s"))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("check --unit");
@@ -143,7 +143,7 @@ class TimeTextTest {
     "1h ago, 2024-03-09T23:00:00Z",
     "1709964000000, 2024-03-09T06:00:00Z"
   })
-  void recordTime_readByTheClient(String text, Instant expected) {
+  void recordTime_isResolvedByTheClient(String text, Instant expected) {
     long epochMs = ClientTime.epochMs("--timestamp", text, options("--zone", "Asia/Shanghai"), NOW);
 
     assertThat(epochMs).isEqualTo(expected.toEpochMilli());
@@ -167,7 +167,7 @@ class TimeTextTest {
   }
 
   @Test
-  void recordTimeInSeconds_refusedUnlessAllowed() {
+  void recordTimeInSeconds_isRejectedUnlessAllowed() {
     assertThatThrownBy(() -> ClientTime.epochMs("--timestamp", "1622505600", options(), NOW))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("--unit");
@@ -192,7 +192,7 @@ class TimeTextTest {
   }
 
   @Test
-  void midnight_isZeroOClock() {
+  void midnight_isShownAsHourZero() {
     TimeDisplay times = options("--zone", "-08:00").display();
 
     assertThat(times.text(Instant.parse("2023-01-02T08:15:00.792Z").toEpochMilli()))

@@ -63,7 +63,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void describe_showsWhereFollowingBegins() {
+  void describe_showsTheFirstReplicatedOffset() {
     server.answer(
         DescribeTopicResponse.newBuilder()
             .setTopic(ORDERS)
@@ -79,7 +79,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void deleteWithYes_deletesWithoutAsking() {
+  void deleteWithYes_doesNotPrompt() {
     server.answer(DeleteTopicResponse.newBuilder().setTopic(ORDERS).build());
 
     assertThat(run("delete", "--topic", "orders", "--topic-id", "id-1", "--yes")).isZero();
@@ -107,7 +107,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void deleteConfirmed_asksOnStandardErrorAndDeletes() {
+  void deleteConfirmed_promptsOnStderrAndDeletes() {
     server.answer(DeleteTopicResponse.newBuilder().setTopic(ORDERS).build());
     type("Yes\n");
 
@@ -167,7 +167,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void describeWithSegments_asksForAndListsThem() {
+  void describeWithSegments_requestsAndListsSegments() {
     server.answer(
         DescribeTopicResponse.newBuilder()
             .setTopic(ORDERS)
@@ -188,7 +188,7 @@ class TopicCommandsTest extends CommandFixture {
   }
 
   @Test
-  void describeWithTimestamps_saysWhichAreUnusualAndWhatThatLeadsTo() {
+  void describeWithTimestamps_listsUnusualRecordsAndTheirEffects() {
     server.answer(
         DescribeTopicResponse.newBuilder()
             .setTopic(ORDERS)
@@ -246,7 +246,7 @@ class TopicCommandsTest extends CommandFixture {
         .build();
   }
 
-  /** Answers at a terminal. */
+  /** Simulates input at a terminal. */
   private void type(String text) {
     System.setProperty(ASKS, "true");
     System.setIn(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));

@@ -74,7 +74,7 @@ class WatchCommandTest extends CommandFixture {
   }
 
   @Test
-  void failedPartition_exit1AndSaysWhy() {
+  void failedPartition_exits1WithTheCause() {
     server
         .answer(started(2))
         .answer(reached(0, 7))
@@ -101,7 +101,7 @@ class WatchCommandTest extends CommandFixture {
   }
 
   @Test
-  void json_isOneDocumentALine() throws InvalidProtocolBufferException {
+  void json_printsOneDocumentPerLine() throws InvalidProtocolBufferException {
     server.answer(started(1)).answer(reached(0, 7)).answer(done(1, 0));
 
     assertThat(run("watch", "orders", "--at", "now", "--format", "json")).isZero();
@@ -114,7 +114,7 @@ class WatchCommandTest extends CommandFixture {
   }
 
   @Test
-  void brokenConnection_isMadeAnewAndTheMomentStays() {
+  void lostConnection_reconnectsWithTheSameTimestamp() {
     server
         .answer(started(2))
         .answer(reached(1, 42))
@@ -137,7 +137,7 @@ class WatchCommandTest extends CommandFixture {
   }
 
   @Test
-  void failureOfTheWholeCall_isTold() {
+  void failedCall_isReported() {
     server.fail(
         FakeServer.failure(Code.NOT_FOUND, "UNKNOWN_TOPIC", "no 'x'", Map.of("topic", "x")));
 
@@ -146,7 +146,7 @@ class WatchCommandTest extends CommandFixture {
   }
 
   @Test
-  void timeIsUp_saysWhatIsMissing() {
+  void timeout_reportsThePendingPartitions() {
     server
         .answer(started(3))
         .answer(reached(1, 42))
@@ -157,7 +157,7 @@ class WatchCommandTest extends CommandFixture {
   }
 
   @Test
-  void badSpans_refused() {
+  void invalidDurations_areRejected() {
     assertThat(run("watch", "orders", "--at", "now", "--progress", "10ms")).isEqualTo(2);
     assertThat(err.toString()).contains("--progress '10ms': expected a duration from 1.000 s");
     assertThat(run("watch", "orders", "--at", "now", "--for", "soon")).isEqualTo(2);

@@ -15,7 +15,7 @@ class ClientPropertiesTest {
   @TempDir private Path directory;
 
   @Test
-  void fileOfKafkasTools_isRead() throws IOException {
+  void javaPropertiesFile_isRead() throws IOException {
     Path file = directory.resolve("client.properties");
     Files.writeString(file, "# TLS\nsecurity.protocol=SSL\nssl.truststore.location = /a b\n");
 
@@ -24,7 +24,7 @@ class ClientPropertiesTest {
   }
 
   @Test
-  void missingFile_named() {
+  void missingFile_isNamedInTheError() {
     Path file = directory.resolve("none");
     assertThatThrownBy(() -> ClientProperties.read(file))
         .isInstanceOf(NoSuchFileException.class)

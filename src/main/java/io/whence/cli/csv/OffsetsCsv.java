@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Offsets in the form of Kafka's own tool: lines of {@code topic,partition,offset} for one group,
- * or of {@code group,topic,partition,offset}, without a header. Each partition of a group is there
- * once. Immutable.
+ * Offsets in the format of kafka-consumer-groups: lines of {@code topic,partition,offset} for one
+ * group, or of {@code group,topic,partition,offset}, without a header. Each partition appears once
+ * per group. Immutable.
  *
  * @param hasGroups whether the lines name their group
  * @param rows the lines
@@ -89,7 +89,7 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
     return fallbacks.contains(key + group) || fallbacks.contains(key);
   }
 
-  /** Takes what can be used as it is; says on standard error what is left out, and why. */
+  /** Takes the current offsets, and reports the skipped ones on standard error. */
   public static OffsetsCsv of(FetchOffsetResponse response, PrintWriter err) {
     List<Row> rows = new ArrayList<>();
     for (GroupOffsetsResult result : response.getResultsList()) {
@@ -119,11 +119,7 @@ public record OffsetsCsv(boolean hasGroups, List<Row> rows, Set<String> fallback
     return new OffsetsCsv(true, rows);
   }
 
-  /**
-   * Returns the lines; {@link #read} gives the rows back.
-   *
-   * @throws BadInputException if a name can't be written
-   */
+  /** Returns lines that {@link #read} accepts. Rejects a name that contains a line break. */
   List<String> lines(boolean withGroups) {
     return rows.stream()
         .map(

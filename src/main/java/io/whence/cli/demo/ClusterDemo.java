@@ -100,10 +100,10 @@ record ClusterDemo(OutputOptions output, Path home) {
     output.line(heading, Ink.BOLD);
     output.line("");
     try (Client client = Client.open(node.address(), TIMEOUT)) {
-      DemoQueries questions = new DemoQueries(client, output);
+      DemoQueries queries = new DemoQueries(client, output);
       ResolveWindowResponse response =
-          questions.ask(SOURCE, TOPIC, DemoQueries.start(DemoQueries.yesterday(now)));
-      questions.print(response);
+          queries.resolveHour(SOURCE, TOPIC, DemoQueries.start(DemoQueries.yesterday(now)));
+      queries.print(response);
       return response.getResults(0).getAnswersList().stream()
           .map(result -> result.toBuilder().clearOrigin().clearStalenessMs().build())
           .toList();

@@ -23,9 +23,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Shows what Whence is for in one go: a server of its own, believable traffic, a directory that a
- * Kafka broker wrote, one question to both, and a group that is behind. Removes all traces unless
- * told to keep them. Single-writer.
+ * Starts a temporary server, queries generated traffic and a broker's log directory, and shows a
+ * lagging group. Deletes its data unless {@code --keep} is given. Single-writer.
  */
 @Command(
     name = "whence demo",
@@ -78,7 +77,7 @@ public final class DemoCommand implements Callable<Integer> {
       try {
         return cluster ? new ClusterDemo(output, home()).run(process, port) : show(start(process));
       } catch (IOException e) {
-        // Whoever interrupts the demo ends the server too, and needs no telling.
+        // An interrupt also stops the server, which is not a failure to report.
         if (!process.isFinished()) {
           output.err().println("whence: the demo failed: " + e.getMessage());
         }
@@ -120,18 +119,18 @@ public final class DemoCommand implements Callable<Integer> {
     LocalDate yesterday = DemoQueries.yesterday(now);
     try (Client client = Client.open(server.address(), Duration.ofSeconds(30))) {
       fill(client, now);
-      DemoQueries questions = new DemoQueries(client, output);
+      DemoQueries queries = new DemoQueries(client, output);
       output.line("");
       output.line(
           "Which offsets cover yesterday 15:00-16:00 in " + DemoQueries.ZONE + "?", Ink.BOLD);
       output.line("");
-      questions.askEmbedded(TOPIC, yesterday);
+      queries.showEmbedded(TOPIC, yesterday);
       Optional<String> archived = archivedTopic(client);
       if (archived.isPresent()) {
         output.line(
             "The same query on a Kafka broker's log directory, opened read-only:", Ink.BOLD);
         output.line("");
-        questions.askArchive(archived.get(), yesterday);
+        queries.showArchive(archived.get(), yesterday);
       }
       output.line("");
       new DemoGroups(client, output, TOPIC).show(DemoQueries.start(yesterday));

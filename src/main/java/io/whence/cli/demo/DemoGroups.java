@@ -30,22 +30,20 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
 
-/**
- * A group that stopped reading some time ago, how far it is behind, and its way back. Immutable.
- */
+/** Shows the lag and a reset plan for a consumer group that has stopped. Immutable. */
 record DemoGroups(Client client, OutputOptions output, String topic) {
   /** The group that the demo commits for. */
   static final String GROUP = "billing";
 
   private static final String SOURCE = "embedded";
   private static final Duration STOPPED = Duration.newBuilder().setSeconds(7_200).build();
-  // A few of the twelve, and the one where nothing was written for days.
+  // Three active partitions, and one that has been idle for days.
   private static final List<Integer> PARTITIONS = List.of(0, 1, 2, DemoTraffic.CLOSED);
 
   /**
    * Commits, shows the lag, and plans a reset.
    *
-   * @throws IOException if the server refuses a commit
+   * @throws IOException if the server rejects a commit
    */
   void show(LocalDateTime from) throws IOException {
     commit();

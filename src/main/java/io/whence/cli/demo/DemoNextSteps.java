@@ -5,10 +5,10 @@ import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.ShellText;
 import java.time.LocalDateTime;
 
-/** Says what to type after the demo. Immutable. */
+/** Suggests commands to try after the demo. Immutable. */
 record DemoNextSteps(OutputOptions output, String topic, LocalDateTime from) {
 
-  /** Prints commands for the server that goes on running, and how to end it. */
+  /** Prints commands for the running server, and how to stop it. */
   void printRunning(DemoServer server) {
     output.line("The server is still running at " + server.address() + ". Try:", Ink.BOLD);
     output.line("  export WHENCE_SERVER=" + server.address());
@@ -38,7 +38,7 @@ record DemoNextSteps(OutputOptions output, String topic, LocalDateTime from) {
             + "; unset WHENCE_SERVER");
   }
 
-  /** Prints commands for a reader whose server is gone. */
+  /** Prints commands that need no running server. */
   void printStopped() {
     output.line("Stopped the demo server and deleted its data. Next steps:", Ink.BOLD);
     suggest("demo --keep                   run the demo and keep its server running");

@@ -121,7 +121,7 @@ final class DemoProcess implements AutoCloseable {
     try {
       Files.walkFileTree(directory, new Removal());
     } catch (IOException e) {
-      // A temporary directory that stays behind does no harm, and the answers are out already.
+      // The demo has finished, and a leftover temporary directory is harmless.
     }
   }
 

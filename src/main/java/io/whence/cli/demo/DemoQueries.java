@@ -28,33 +28,32 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The questions that the demo asks, and how it shows the answers. Immutable. */
+/** Runs and prints the demo's window queries. Immutable. */
 record DemoQueries(Client client, OutputOptions output) {
   static final String ZONE = "Asia/Shanghai";
   private static final int FROM_HOUR = 15;
 
-  /** Returns the day before now on the clocks of Shanghai. */
+  /** Returns yesterday's date in Shanghai. */
   static LocalDate yesterday(Instant now) {
     return now.atZone(ZoneId.of(ZONE)).toLocalDate().minusDays(1);
   }
 
-  /** Returns the start of the hour that is asked about. */
+  /** Returns the start of the queried hour. */
   static LocalDateTime start(LocalDate day) {
     return day.atTime(FROM_HOUR, 0);
   }
 
-  /** Asks the topic that was just filled, and prints the table. */
-  void askEmbedded(String topic, LocalDate yesterday) {
-    print(ask("embedded", topic, start(yesterday)));
+  void showEmbedded(String topic, LocalDate yesterday) {
+    print(resolveHour("embedded", topic, start(yesterday)));
   }
 
   /**
-   * Asks an archive for the same hour; if it has nothing there, for the same hour of its own last
-   * full day, and at last for its last hour.
+   * Queries the archive for the same hour. Without a match, tries that hour of the archive's last
+   * full day, and then its last hour.
    */
-  void askArchive(String topic, LocalDate yesterday) {
-    ResolveWindowResponse first = ask("sample", topic, start(yesterday));
-    if (hasAnswers(first)) {
+  void showArchive(String topic, LocalDate yesterday) {
+    ResolveWindowResponse first = resolveHour("sample", topic, start(yesterday));
+    if (hasMatches(first)) {
       print(first);
       return;
     }
@@ -71,16 +70,19 @@ record DemoQueries(Client client, OutputOptions output) {
     output.line("");
     LocalDateTime end =
         Instant.ofEpochMilli(newest.getAsLong()).atZone(ZoneId.of(ZONE)).toLocalDateTime();
-    ResolveWindowResponse lastDay = ask("sample", topic, start(lastFullDay(end)));
-    print(hasAnswers(lastDay) ? lastDay : ask("sample", topic, end.truncatedTo(ChronoUnit.HOURS)));
+    ResolveWindowResponse lastDay = resolveHour("sample", topic, start(lastFullDay(end)));
+    print(
+        hasMatches(lastDay)
+            ? lastDay
+            : resolveHour("sample", topic, end.truncatedTo(ChronoUnit.HOURS)));
   }
 
-  /** A log that ends in the last hour of a day has all of that day. */
+  /** A day counts as full if the log ends in its last hour. */
   private static LocalDate lastFullDay(LocalDateTime end) {
     return end.plusHours(1).toLocalDate().minusDays(1);
   }
 
-  ResolveWindowResponse ask(String source, String topic, LocalDateTime from) {
+  ResolveWindowResponse resolveHour(String source, String topic, LocalDateTime from) {
     WindowQuery.Builder query =
         WindowQuery.newBuilder()
             .setTopic(topic)
@@ -116,7 +118,7 @@ record DemoQueries(Client client, OutputOptions output) {
         .max();
   }
 
-  private static boolean hasAnswers(ResolveWindowResponse response) {
+  private static boolean hasMatches(ResolveWindowResponse response) {
     return answers(response).stream().anyMatch(a -> a.getOutcome() == Outcome.OUTCOME_FOUND);
   }
 

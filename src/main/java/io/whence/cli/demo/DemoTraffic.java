@@ -15,21 +15,19 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A few days of orders of a shop in Shanghai, the same for the same clock: quiet nights, a rush
- * every afternoon, and orders that arrive late because a phone had no network. All of it is in the
- * past. Single-writer.
+ * Generates four days of a Shanghai shop's orders, with quiet nights, an afternoon peak and late
+ * records. The output depends only on the clock, and no timestamp is in the future. Single-writer.
  */
 final class DemoTraffic {
-  /** How many partitions the topic has. */
   static final int PARTITIONS = 12;
 
-  /** The partition of a shop that closed: nothing in the last two and a half days. */
+  /** A partition without records in the last 60 hours. */
   static final int CLOSED = 9;
 
-  /** The partition of a job that runs at night only. */
+  /** A partition that receives records only at night. */
   static final int NIGHTLY = 10;
 
-  /** The partition that nobody ever wrote to. */
+  /** A partition without any records. */
   static final int EMPTY = 11;
 
   private static final ZoneId ZONE = ZoneId.of("Asia/Shanghai");
@@ -37,7 +35,7 @@ final class DemoTraffic {
   private static final Duration CLOSED_SINCE = Duration.ofHours(60);
   private static final long SEED = 20_240_309L;
   private static final int BATCH_RECORDS = 500;
-  // Orders a minute, by the hour of the day.
+  // Orders per minute, for each hour of the day.
   private static final int[] RATE = {
     2, 1, 1, 0, 0, 1, 2, 4, 8, 11, 13, 14, 12, 10, 11, 13, 12, 11, 12, 14, 15, 12, 8, 4
   };
@@ -105,13 +103,15 @@ final class DemoTraffic {
     }
   }
 
-  /** Most orders arrive at once, one in ten within seconds, one in a hundred within minutes. */
+  /**
+   * Most orders arrive immediately, one in ten after seconds and one in a hundred after minutes.
+   */
   private long delayMs() {
-    int luck = random.nextInt(100);
-    if (luck == 0) {
+    int percentile = random.nextInt(100);
+    if (percentile == 0) {
       return random.nextInt(15 * 60_000);
     }
-    return luck <= 10 ? random.nextInt(20_000) : random.nextInt(300);
+    return percentile <= 10 ? random.nextInt(20_000) : random.nextInt(300);
   }
 
   private static List<List<Order>> byPartition(List<Order> orders) {

@@ -13,13 +13,12 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Unpacks the data directory of a Kafka broker from a {@code .tar.gz} file (plain or ustar; long
- * names of GNU and pax are not read). No entry leaves the directory it is unpacked into; links are
- * refused. Immutable.
+ * Unpacks a broker's log directory from a {@code .tar.gz} file in v7 or ustar format, without GNU
+ * or pax long names. Rejects links and entries outside the target directory.
  *
- * <p>A header is one block of 512 bytes: the name at 0, the size at 124 and the time of change at
- * 136 as octal text, the type at 156, the start of the name at 345. The contents follow, filled up
- * to whole blocks.
+ * <p>A header is a 512-byte block with the name at 0, the size at 124 and the modification time at
+ * 136 (both octal text), the type at 156 and the name prefix at 345. The contents follow, padded to
+ * whole blocks.
  */
 final class SampleArchive {
   private static final int BLOCK_BYTES = 512;

@@ -8,8 +8,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Takes the value of an option only if it is attached, as in {@code --watch=5s}; what follows
- * {@code --watch} is an argument of its own. Immutable.
+ * Accepts an option's value only if it is attached, as in {@code --watch=5s}. A separate word after
+ * {@code --watch} is a positional argument.
  */
 public final class AttachedValue implements IParameterPreprocessor {
   @Override

@@ -28,10 +28,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** A connection to one server; every call has a deadline. Single-writer. */
+/**
+ * A connection to one server. Every call has a deadline, and throws {@link CallFailedException} if
+ * it fails as a whole. Single-writer.
+ */
 public final class Client implements AutoCloseable {
-  // Answers for 10,000 partitions take about 1 MiB; 10,000 records read may take more.
-  private static final int MAX_ANSWER_BYTES = 128 << 20;
+  // Results for 10,000 partitions take about 1 MiB, but a Read of 10,000 records can be larger.
+  private static final int MAX_RESPONSE_BYTES = 128 << 20;
 
   /** The default of 64 KiB would limit an export to that much per round trip. */
   private static final int RECEIVE_WINDOW_BYTES = 4 << 20;
@@ -48,7 +51,7 @@ public final class Client implements AutoCloseable {
     this.onClose = onClose;
   }
 
-  /** Opens a connection in the clear; nothing is sent before the first call. */
+  /** Opens a plaintext connection. Nothing is sent before the first call. */
   public static Client open(String server, Duration timeout) {
     return open(server, timeout, Transport.PLAINTEXT);
   }
@@ -58,7 +61,7 @@ public final class Client implements AutoCloseable {
     OkHttpChannelBuilder channel =
         OkHttpChannelBuilder.forTarget("dns:///" + escaped(server), transport.credentials())
             .flowControlWindow(RECEIVE_WINDOW_BYTES)
-            .maxInboundMessageSize(MAX_ANSWER_BYTES);
+            .maxInboundMessageSize(MAX_RESPONSE_BYTES);
     if (!transport.serverName().isEmpty()) {
       channel.overrideAuthority(transport.serverName());
     }
@@ -66,7 +69,7 @@ public final class Client implements AutoCloseable {
     return new Client(server, timeout, opened, opened::shutdownNow);
   }
 
-  /** Returns the server as it stands in a URI: the brackets of IPv6 addresses may not. */
+  /** Escapes the brackets and the zone of an IPv6 address for use in a URI. */
   private static String escaped(String server) {
     return server.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
   }
@@ -76,42 +79,31 @@ public final class Client implements AutoCloseable {
     return server;
   }
 
-  /**
-   * Asks the log service.
-   *
-   * @throws CallFailedException if the call fails as a whole
-   */
   public <R> R log(Function<LogServiceBlockingStub, R> call) {
-    return ask(
+    return invoke(
         call,
         LogServiceGrpc.newBlockingStub(channel).withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
   }
 
   public <R> R cluster(Function<ClusterServiceGrpc.ClusterServiceBlockingStub, R> call) {
-    return ask(
+    return invoke(
         call,
         ClusterServiceGrpc.newBlockingStub(channel)
             .withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
   }
 
-  /**
-   * Asks the resolver service.
-   *
-   * @throws CallFailedException if the call fails as a whole
-   */
   public <R> R resolver(Function<ResolverServiceBlockingStub, R> call) {
-    return ask(
+    return invoke(
         call,
         ResolverServiceGrpc.newBlockingStub(channel)
             .withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
   }
 
   /**
-   * Watches moments until the server has told all, or as long as the events are wanted.
+   * Streams watch events until the server completes the call or {@code onEvent} returns false.
    *
-   * @param limit how long it may take; the timeout of other calls doesn't count
-   * @param onEvent takes an event; returns whether to go on
-   * @throws CallFailedException if the call fails as a whole, also after some events
+   * @param limit the deadline, which replaces the timeout of other calls
+   * @throws CallFailedException if the call fails, even after some events
    */
   public void watch(
       WatchTimestampRequest request, Duration limit, Predicate<WatchTimestampResponse> onEvent) {
@@ -119,7 +111,7 @@ public final class Client implements AutoCloseable {
         ResolverServiceGrpc.newBlockingStub(channel)
             .withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS);
     boolean unused =
-        ask(
+        invoke(
             resolver -> {
               Iterator<WatchTimestampResponse> events = resolver.watchTimestamp(request);
               boolean wanted = true;
@@ -131,25 +123,15 @@ public final class Client implements AutoCloseable {
             stub);
   }
 
-  /**
-   * Asks the group offsets service.
-   *
-   * @throws CallFailedException if the call fails as a whole
-   */
   public <R> R groups(Function<GroupOffsetsServiceBlockingStub, R> call) {
-    return ask(
+    return invoke(
         call,
         GroupOffsetsServiceGrpc.newBlockingStub(channel)
             .withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
   }
 
-  /**
-   * Asks the health service.
-   *
-   * @throws CallFailedException if the call fails as a whole
-   */
   public <R> R health(Function<HealthGrpc.HealthBlockingStub, R> call) {
-    return ask(
+    return invoke(
         call, HealthGrpc.newBlockingStub(channel).withDeadlineAfter(nanos(), TimeUnit.NANOSECONDS));
   }
 
@@ -169,9 +151,8 @@ public final class Client implements AutoCloseable {
     }
   }
 
-  /** Counts records per time bucket, or throws {@link CallFailedException}. */
   public GetHistogramResponse histogram(GetHistogramRequest request) {
-    return ask(
+    return invoke(
         stub -> stub.getHistogram(request),
         HistogramServiceGrpc.newBlockingStub(channel).withDeadlineAfter(timeout));
   }
@@ -189,7 +170,7 @@ public final class Client implements AutoCloseable {
     return timeout.toNanos();
   }
 
-  private <S, R> R ask(Function<S, R> call, S stub) {
+  private <S, R> R invoke(Function<S, R> call, S stub) {
     try {
       return call.apply(stub);
     } catch (StatusRuntimeException e) {

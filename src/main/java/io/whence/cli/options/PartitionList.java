@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Partitions as people write them: {@code 0-3,7}, {@code [0, 1]} or {@code all}, both ends
- * inclusive, in the order given. Immutable.
+ * Parses partition lists such as {@code 0-3,7}, {@code [0, 1]} or {@code all}. Ranges include both
+ * ends, and the order is kept.
  */
 public final class PartitionList {
   private static final Pattern PART = Pattern.compile("\\s*(\\d{1,9})\\s*(?:-\\s*(\\d{1,9})\\s*)?");
@@ -17,19 +17,15 @@ public final class PartitionList {
 
   private PartitionList() {}
 
-  /**
-   * Reads a list; empty text is the empty list, which stands for all partitions.
-   *
-   * @throws BadInputException if the text isn't such a list or names more than 100,000 partitions
-   */
+  /** Parses the value of {@code --partitions}. */
   public static List<Integer> parse(String text) {
     return parse("--partitions", text);
   }
 
   /**
-   * Reads the list that was given for the option {@code field}; empty text is the empty list.
+   * Parses the value of the option {@code field}. An empty result means all partitions.
    *
-   * @throws BadInputException if the text isn't such a list or names more than 100,000 partitions
+   * @throws BadInputException if the text is malformed or names more than 100,000 partitions
    */
   static List<Integer> parse(String field, String text) {
     List<Integer> partitions = new ArrayList<>();
@@ -50,23 +46,23 @@ public final class PartitionList {
   private static void addPart(String field, List<Integer> partitions, String text, String part) {
     Matcher matcher = PART.matcher(part);
     if (!matcher.matches()) {
-      throw refused(
+      throw invalid(
           field, text, "'" + DisplayText.cut(part, 40) + "' is neither a partition nor a range");
     }
     int first = Integer.parseInt(matcher.group(1));
     int last = matcher.group(2) == null ? first : Integer.parseInt(matcher.group(2));
     if (last < first) {
-      throw refused(field, text, "the range '" + part.strip() + "' ends before it starts");
+      throw invalid(field, text, "the range '" + part.strip() + "' ends before it starts");
     }
     if (last - first >= MAX_PARTITIONS - partitions.size()) {
-      throw refused(field, text, "the list has more than " + MAX_PARTITIONS + " partitions");
+      throw invalid(field, text, "the list has more than " + MAX_PARTITIONS + " partitions");
     }
     for (int partition = first; partition <= last; partition++) {
       partitions.add(partition);
     }
   }
 
-  private static BadInputException refused(String field, String text, String why) {
+  private static BadInputException invalid(String field, String text, String why) {
     return new BadInputException(
         field,
         field + " '" + DisplayText.cut(text, 80) + "': " + why + "; expected a list such as 0-3,7");

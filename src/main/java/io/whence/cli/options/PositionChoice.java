@@ -12,7 +12,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The position asked for; the parser sees to it that exactly one is given. Single-writer. */
+/** The position options, of which the parser requires exactly one. Single-writer. */
 public final class PositionChoice {
   @Option(
       names = "--at-or-after",
@@ -58,7 +58,6 @@ public final class PositionChoice {
 
   private String note = "";
 
-  /** Returns the position as it is sent. */
   public Position position(TimeOptions options) {
     Position.Builder position = Position.newBuilder();
     if (kafkaTime != null) {
@@ -81,7 +80,7 @@ public final class PositionChoice {
     return position.build();
   }
 
-  /** Returns what was read, where that could surprise; otherwise empty. */
+  /** Returns how the time was interpreted, or empty text if that is obvious. */
   public String note() {
     return note;
   }
@@ -109,11 +108,7 @@ public final class PositionChoice {
     return time.point();
   }
 
-  /**
-   * Reads a span that was given for the option {@code field} as a time so long ago.
-   *
-   * @throws BadInputException if it isn't one
-   */
+  /** Parses the value of the option {@code field} as a duration before now. */
   public static TimePoint span(String field, String text) {
     return TimeText.checked(field, text, TimeParser::ago)
         .map(TimeText::ago)

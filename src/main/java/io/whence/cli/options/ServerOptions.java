@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that say which server and source are asked. Single-writer: filled by the parser. */
+/** Selects the server and the source. Filled once by the parser. */
 public final class ServerOptions {
   private static final int DEFAULT_PORT = 9000;
   private static final Duration LONGEST = Duration.ofDays(1);
@@ -43,7 +43,7 @@ public final class ServerOptions {
 
   @Mixin private TokenOptions token = new TokenOptions();
 
-  /** Returns the name of the source, or an empty text. */
+  /** Returns the source name, or empty text for the default. */
   public String source() {
     return source;
   }
@@ -65,7 +65,7 @@ public final class ServerOptions {
         return address.toString();
       }
     } catch (IllegalArgumentException e) {
-      // Neither that, nor a port that may be: both are said below.
+      // The error below covers a malformed address too.
     }
     throw new BadInputException(
         "--server",

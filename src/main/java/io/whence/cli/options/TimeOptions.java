@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say how times are read and shown. Single-writer: filled once by the parser. */
+/** Controls how times are parsed and displayed. Single-writer. */
 public final class TimeOptions implements ConditionalOptions {
   /** The help footer of commands that take a time. */
   public static final String HELP =
@@ -92,16 +92,11 @@ public final class TimeOptions implements ConditionalOptions {
         : LocalTimeChoice.LOCAL_TIME_CHOICE_LATER;
   }
 
-  /** Returns whether unusual times are taken as they are. */
   public boolean allowUnusualTime() {
     return allowUnusualTime;
   }
 
-  /**
-   * Returns how times are shown.
-   *
-   * @throws BadInputException if there is no such zone
-   */
+  /** Returns the display for the zone, or throws {@link BadInputException} for an unknown zone. */
   public TimeDisplay display() {
     displayed = true;
     return zone().map(TimeDisplay::new).orElse(TimeDisplay.UTC);

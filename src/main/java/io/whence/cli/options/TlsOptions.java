@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options of an encrypted connection. Single-writer: filled by the parser. */
+/** Configures TLS to a Whence server. Filled once by the parser. */
 final class TlsOptions implements ConditionalOptions {
   private static final String CA = "--tls-ca";
   private static final String CERTIFICATE = "--tls-cert";
@@ -30,7 +30,7 @@ final class TlsOptions implements ConditionalOptions {
   @Option(
       names = "--tls",
       defaultValue = "${env:WHENCE_TLS:-false}",
-      // Without, the option would turn off what the variable turns on.
+      // Otherwise picocli would invert the default, so --tls would undo WHENCE_TLS=true.
       fallbackValue = "true",
       description = "Connect with TLS. Implied by the other --tls options. Default: WHENCE_TLS.")
   private boolean tls;
@@ -127,7 +127,7 @@ final class TlsOptions implements ConditionalOptions {
         });
   }
 
-  /** The key is looked at when a channel is made, and only then. */
+  /** gRPC parses the private key only when a channel builder is created. */
   private void requireUsableKey(ChannelCredentials credentials) {
     try {
       OkHttpChannelBuilder unused = OkHttpChannelBuilder.forTarget("dns:///localhost", credentials);
@@ -142,7 +142,7 @@ final class TlsOptions implements ConditionalOptions {
         option, option + " '" + path + "' " + problem + "; expected " + expected);
   }
 
-  /** The key is read together with the certificate, but a problem with it is its own. */
+  /** gRPC reads the key with the certificate, so check it first to name the right option. */
   private static File file(String path) {
     File file = new File(path);
     if (!file.canRead()) {
@@ -161,7 +161,6 @@ final class TlsOptions implements ConditionalOptions {
     }
   }
 
-  /** Reads files. */
   @FunctionalInterface
   private interface Reading {
     Object read() throws IOException;

@@ -5,18 +5,14 @@ import io.whence.v1.TopicPartitions;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Topics with partitions as people write them: {@code orders}, {@code orders:0-3,7}. Immutable. */
+/** Parses topics with optional partitions, such as {@code orders} or {@code orders:0-3,7}. */
 public final class TopicScope {
   private TopicScope() {}
 
-  /**
-   * Reads a topic, which stands for all its partitions, or a topic with a list of them.
-   *
-   * @throws BadInputException if the text, given for the option {@code field}, is neither
-   */
+  /** Parses a value of the option {@code field}. A topic without a list selects all partitions. */
   static TopicPartitions parse(String field, String text) {
     String plain = text.strip();
-    // No topic has a colon in its name.
+    // A topic name cannot contain a colon.
     int colon = plain.indexOf(':');
     String topic = colon < 0 ? plain : plain.substring(0, colon).strip();
     String list = colon < 0 ? "" : plain.substring(colon + 1);

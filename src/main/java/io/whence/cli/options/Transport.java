@@ -4,13 +4,11 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 
 /**
- * How a connection to a server is kept from strangers. Immutable.
+ * The transport security of a connection. Immutable.
  *
- * @param credentials what is shown and whom is trusted
- * @param serverName the name that the certificate of the server must have; empty: that of its
- *     address
+ * @param credentials the client certificate, the token and the trusted CAs
+ * @param serverName the name to verify in the server's certificate; empty for the address's host
  */
 public record Transport(ChannelCredentials credentials, String serverName) {
-  /** Not at all. */
   public static final Transport PLAINTEXT = new Transport(InsecureChannelCredentials.create(), "");
 }

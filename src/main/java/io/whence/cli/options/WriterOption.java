@@ -4,9 +4,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import picocli.CommandLine.Option;
 
-/** The option that says who changes offsets, for the history. Single-writer. */
+/** Names the writer for the offset history. Filled once by the parser. */
 public final class WriterOption {
-  /** What the server takes; see CommitOffsetRequest.writer. */
+  /** The limit of {@code CommitOffsetRequest.writer}. */
   private static final int MAX_CHARACTERS = 255;
 
   @Option(
@@ -15,7 +15,7 @@ public final class WriterOption {
       description = "Name to record in the offset history. Default: user@host.")
   private String writer = "";
 
-  /** Returns the name, at most 255 characters where it is the default. */
+  /** Returns the given name, or user@host truncated to the limit. */
   public String name() {
     if (!writer.isBlank()) {
       return writer.strip();
@@ -28,7 +28,7 @@ public final class WriterOption {
     try {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException e) {
-      // A host that doesn't know its own name can commit all the same.
+      // An unresolvable host name must not prevent a commit.
       return "localhost";
     }
   }

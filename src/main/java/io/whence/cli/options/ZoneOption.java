@@ -5,7 +5,7 @@ import io.whence.cli.output.TimeDisplay;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The option of commands that only show times. Single-writer: filled once by the parser. */
+/** The time zone of commands that only display times. Filled once by the parser. */
 public final class ZoneOption implements ConditionalOptions {
   @Option(
       names = "--zone",
@@ -13,11 +13,7 @@ public final class ZoneOption implements ConditionalOptions {
       description = "IANA time zone for output. Default: UTC.")
   private String zone = "";
 
-  /**
-   * Returns how times are shown.
-   *
-   * @throws BadInputException if there is no such zone
-   */
+  /** Returns the display for the zone, or throws {@link BadInputException} for an unknown zone. */
   public TimeDisplay display() {
     return TimeOptions.inZone(zone).display();
   }

@@ -1,8 +1,6 @@
 package io.whence.cli.output;
 
-/**
- * A command line that can't become a request; the message says what to write instead. Immutable.
- */
+/** An invalid command line. The message names the cause and the remedy. */
 public final class BadInputException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -13,7 +11,7 @@ public final class BadInputException extends RuntimeException {
     this.field = field;
   }
 
-  /** Returns the option that is wrong. */
+  /** Returns the invalid option. */
   public String field() {
     return field;
   }

@@ -2,7 +2,7 @@ package io.whence.cli.output;
 
 import io.grpc.StatusRuntimeException;
 
-/** A call that failed as a whole, with the server that it went to. Immutable. */
+/** An RPC that failed as a whole, with the address of its server. */
 public final class CallFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -20,7 +20,6 @@ public final class CallFailedException extends RuntimeException {
     return server;
   }
 
-  /** Returns the status that the call ended with. */
   public StatusRuntimeException failure() {
     return failure;
   }

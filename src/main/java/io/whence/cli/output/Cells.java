@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The cells that several tables share. Immutable. */
+/** Table cells that several commands share. */
 public final class Cells {
   private static final Cell NONE = new Cell("–", Ink.DIM);
 
   private Cells() {}
 
-  /** Returns the cell for something that isn't there. */
+  /** Returns the cell for an absent value. */
   public static Cell none() {
     return NONE;
   }
@@ -25,7 +25,6 @@ public final class Cells {
     return new Cell("unknown", Ink.YELLOW);
   }
 
-  /** Returns the outcome in words. */
   public static Cell outcome(Outcome outcome) {
     Ink ink =
         switch (outcome) {
@@ -44,14 +43,13 @@ public final class Cells {
         .toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the cell for a number that may not be there. */
-  public static Cell number(boolean isThere, long number) {
-    return isThere ? Cell.of(number) : NONE;
+  public static Cell number(boolean isPresent, long number) {
+    return isPresent ? Cell.of(number) : NONE;
   }
 
-  /** Returns the cell for a span in milliseconds that may not be there. */
-  public static Cell span(boolean isThere, long ms) {
-    return isThere ? Cell.of(TimeDisplay.span(ms)) : NONE;
+  /** Returns the cell for an optional duration in milliseconds. */
+  public static Cell span(boolean isPresent, long ms) {
+    return isPresent ? Cell.of(TimeDisplay.span(ms)) : NONE;
   }
 
   /** Returns the timestamp of a record. */
@@ -59,7 +57,7 @@ public final class Cells {
     return record.hasTimestampMs() ? Cell.of(times.text(record.getTimestampMs())) : NONE;
   }
 
-  /** Returns the notes on an answer, separated by commas. */
+  /** Returns the notes for a result, separated by commas. */
   public static Cell notes(RecordInfo record, boolean startCut, boolean future, String... more) {
     List<String> notes = new ArrayList<>();
     if (startCut) {

@@ -8,12 +8,9 @@ import java.util.Locale;
 import java.util.Set;
 import picocli.CommandLine.Option;
 
-/**
- * The consent to a command that destroys data: given as an option, or at a terminal when asked.
- * Single-writer.
- */
+/** Confirms a destructive command, through {@code --yes} or a prompt. Single-writer. */
 public final class Consent {
-  private static final Set<String> WORDS = Set.of("y", "yes");
+  private static final Set<String> YES = Set.of("y", "yes");
 
   @Option(
       names = {"-y", "--yes"},
@@ -21,10 +18,11 @@ public final class Consent {
   private boolean given;
 
   /**
-   * Asks on standard error unless consent was given, so that standard output stays a document.
+   * Prompts unless {@code --yes} was given. The prompt goes to standard error, which keeps JSON
+   * output valid.
    *
-   * @param effect what is destroyed, such as "this removes ..."
-   * @throws BadInputException if there is none; nothing may be done then
+   * @param effect what the command destroys, such as "This deletes ..."
+   * @throws BadInputException if the user does not confirm
    */
   public void require(String effect, OutputOptions output) {
     if (given) {
@@ -43,19 +41,19 @@ public final class Consent {
     }
   }
 
-  /** Returns whether there is a terminal to ask at. */
+  /** Returns whether standard input is a terminal. */
   public static boolean canAsk() {
     return Boolean.getBoolean("whence.asks");
   }
 
-  /** Asks a question on standard error, and returns whether the answer is yes. */
+  /** Prompts on standard error and returns whether the user confirmed. */
   public static boolean isGranted(String question, OutputOptions output) {
     output.err().print(DisplayText.printable(question) + " [y/N] ");
     output.err().flush();
-    return WORDS.contains(answer());
+    return YES.contains(answer());
   }
 
-  /** Reads one line and no further: the next one answers the next question. */
+  /** Reads without buffering, because the next line belongs to the next prompt. */
   private static String answer() {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try {

@@ -5,9 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Text as a terminal shows it: how many columns it takes, cut to a width, without control
- * characters. The contents of a log are written by strangers: they must not move the cursor.
- * Immutable.
+ * Measures, truncates and escapes text for a terminal. Record contents are untrusted, so their
+ * control characters must never reach it.
  */
 public final class DisplayText {
   private DisplayText() {}
@@ -24,7 +23,7 @@ public final class DisplayText {
     return safe.toString();
   }
 
-  /** Returns the text, cut to at most so many columns; a cut one ends in an ellipsis. */
+  /** Truncates the text to a width, ending it with an ellipsis if it was longer. */
   public static String cut(String text, int columns) {
     if (width(text) <= columns) {
       return text;

@@ -22,15 +22,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Why a command failed as a whole: for people as lines, for programs as one JSON document.
- * Immutable.
+ * The failure of a whole command, printed as text or as one JSON document. Immutable.
  *
- * @param exitCode the exit code that it leads to
- * @param status the name of the gRPC status; empty where no call was made
- * @param reason the reason, without its prefix; empty where the server gave none
- * @param message what happened
- * @param facts facts by name
- * @param hint what to do; empty if unknown
+ * @param status the gRPC status name; empty if no call was made
+ * @param reason the error reason without its prefix; empty if the server sent none
+ * @param facts the error's metadata
+ * @param hint the remedy; empty if none is known
  */
 public record Failure(
     int exitCode,
@@ -44,18 +41,16 @@ public record Failure(
     facts = Map.copyOf(facts);
   }
 
-  /** Makes the failure that a wrong command line is. */
   static Failure of(BadInputException e) {
     return new Failure(ExitCode.REFUSED, "", "", e.getMessage(), Map.of("field", e.field()), "");
   }
 
-  /** Makes the failure that a wrong command line is, found by the parser. */
+  /** Describes a command line that the parser rejected. */
   static Failure ofUsage(String message, String command) {
     return new Failure(
         ExitCode.REFUSED, "", "", message, Map.of(), "Run '" + command + " --help' for usage.");
   }
 
-  /** Makes the failure that a failed call is. */
   public static Failure of(CallFailedException e) {
     Status status = e.failure().getStatus();
     ErrorInfo info = ErrorInfo.getDefaultInstance();
@@ -66,7 +61,7 @@ public record Failure(
         info = detail.is(ErrorInfo.class) ? detail.unpack(ErrorInfo.class) : info;
         retry = detail.is(RetryInfo.class) ? detail.unpack(RetryInfo.class) : retry;
       }
-    } catch (InvalidProtocolBufferException damaged) {
+    } catch (InvalidProtocolBufferException malformed) {
       info = ErrorInfo.getDefaultInstance();
     }
     if (info.getReason().isEmpty() && status.getCode() == Status.Code.UNAVAILABLE) {
@@ -96,9 +91,7 @@ public record Failure(
         hint(status.getCode(), info, retry));
   }
 
-  /**
-   * Makes the failure that a change with an unknown outcome is: it can't be taken for a refusal.
-   */
+  /** Describes a change with an unknown outcome, whose exit code must not suggest a rejection. */
   public static Failure of(OutcomeUnknownException e) {
     Failure last = of(e.last());
     return new Failure(
@@ -139,7 +132,6 @@ public record Failure(
         .ifPresent(note -> err.println("  " + note));
   }
 
-  /** Returns the JSON document for programs. */
   Message document() {
     Struct.Builder metadata = Struct.newBuilder();
     new TreeMap<>(facts).forEach((name, value) -> metadata.putFields(name, value(value)));
@@ -173,39 +165,39 @@ public record Failure(
     boolean local = server.startsWith("localhost:") || server.startsWith("127.");
     Throwable cause = status.getCause();
     boolean refused = cause instanceof ConnectException;
-    String why =
+    String problem =
         refused
             ? "connection refused at " + server
-            : "cannot connect to " + server + ": " + words(status);
+            : "cannot connect to " + server + ": " + describe(status);
     String hint =
-        isOfTls(cause)
+        isTlsFailure(cause)
             ? "Check the trusted CAs (--tls-ca FILE), the name in the server's"
                 + " certificate (--tls-server-name NAME) and the client certificate"
                 + " (--tls-cert FILE --tls-key FILE)."
-            : !refused && isBrokenOff(status)
+            : !refused && wasClosedByServer(status)
                 ? "Check that this is the gRPC port. If the server requires TLS, add"
                     + " --tls. For mutual TLS, add --tls-cert FILE --tls-key FILE."
                 : local
                     ? "Start a server with 'whence serve', or select one with --server"
                         + " HOST:PORT."
                     : "Check the address in --server or WHENCE_SERVER.";
-    return new Failure(ExitCode.UNREACHABLE, "UNAVAILABLE", "", why, Map.of(), hint);
+    return new Failure(ExitCode.UNREACHABLE, "UNAVAILABLE", "", problem, Map.of(), hint);
   }
 
-  private static boolean isOfTls(@Nullable Throwable cause) {
+  private static boolean isTlsFailure(@Nullable Throwable cause) {
     return cause instanceof SSLException
         || (cause != null && cause.getCause() instanceof SSLException);
   }
 
-  /** A server that expects TLS, or a certificate, closes what it does not understand. */
-  private static boolean isBrokenOff(Status status) {
+  /** A server that requires TLS or a client certificate closes other connections. */
+  private static boolean wasClosedByServer(Status status) {
     Throwable cause = status.getCause();
     return cause == null
-        ? words(status).startsWith("End of stream")
+        ? describe(status).startsWith("End of stream")
         : cause instanceof IOException && !(cause instanceof UnknownHostException);
   }
 
-  private static String words(Status status) {
+  private static String describe(Status status) {
     String description = status.getDescription() == null ? "" : status.getDescription();
     Throwable cause = status.getCause();
     String detail = cause == null || cause.getMessage() == null ? "" : cause.getMessage();

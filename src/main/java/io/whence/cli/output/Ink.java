@@ -1,6 +1,6 @@
 package io.whence.cli.output;
 
-/** How a piece of text looks on a terminal with colour. Immutable. */
+/** A text style for terminals with colour. */
 public enum Ink {
   PLAIN(""),
   BOLD("1"),

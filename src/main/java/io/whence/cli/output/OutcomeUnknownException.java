@@ -1,6 +1,6 @@
 package io.whence.cli.output;
 
-/** A change of which the command line can't tell whether it was made. Immutable. */
+/** A write that may or may not have been applied. */
 public final class OutcomeUnknownException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -8,10 +8,10 @@ public final class OutcomeUnknownException extends RuntimeException {
   private final String advice;
 
   /**
-   * Makes one.
+   * Creates the exception.
    *
-   * @param last how the last call ended
-   * @param advice what may have been done, and how to look
+   * @param last the failure of the last attempt
+   * @param advice what may have changed, and how to check
    */
   public OutcomeUnknownException(CallFailedException last, String advice) {
     super(last);
@@ -19,12 +19,10 @@ public final class OutcomeUnknownException extends RuntimeException {
     this.advice = advice;
   }
 
-  /** Returns how the last call ended. */
   CallFailedException last() {
     return last;
   }
 
-  /** Returns what may have been done, and how to look. */
   public String advice() {
     return advice;
   }

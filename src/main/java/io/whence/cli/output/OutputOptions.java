@@ -18,8 +18,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Where and how a command prints. With JSON there is exactly one document on standard output,
- * whatever happens. Single-writer.
+ * Selects the output format and prints. With JSON, standard output contains exactly one document,
+ * even after a failure. Single-writer.
  */
 public final class OutputOptions {
   private Format format = Format.table;
@@ -101,7 +101,7 @@ public final class OutputOptions {
     return Boolean.getBoolean("whence.terminal");
   }
 
-  /** Returns whether to colour: only on a terminal, and only if nobody objects. */
+  /** Returns whether the output is a terminal and neither --no-color nor NO_COLOR is set. */
   public boolean colour() {
     return !noColour && terminal() && System.getenv("NO_COLOR") == null;
   }
@@ -111,7 +111,7 @@ public final class OutputOptions {
     DisplayText.wrap(text, columns()).forEach(line -> out().println(ink.paint(line, colour())));
   }
 
-  /** Prints a line. */
+  /** Prints a line without wrapping it. */
   public void line(String text) {
     out().println(text);
   }
@@ -160,12 +160,11 @@ public final class OutputOptions {
     }
   }
 
-  /** Prints a table. */
   public void table(TextTable table) {
     table.lines(colour(), columns()).forEach(out()::println);
   }
 
-  /** Prints a message as one JSON document: default values shown, unset fields left out. */
+  /** Prints a JSON document that includes default values and omits unset optional fields. */
   public void document(MessageOrBuilder message) {
     out().println(json(message));
   }
@@ -182,7 +181,7 @@ public final class OutputOptions {
     out().println(new GsonBuilder().setPrettyPrinting().create().toJson(merged));
   }
 
-  /** Prints a message as one JSON document on one line, of several. */
+  /** Prints one event of a stream as a line of JSON. */
   public void documentLine(MessageOrBuilder message) {
     try {
       out()

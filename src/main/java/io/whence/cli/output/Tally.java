@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Counts outcomes, keeps failures, and says which exit code follows. Single-writer. */
+/** Counts results, collects failures and derives the exit code. Single-writer. */
 public final class Tally {
   private static final int MAX_SIMILAR_LINES = 3;
 
@@ -18,7 +18,6 @@ public final class Tally {
   private int found;
   private final List<Failed> failures = new ArrayList<>();
 
-  /** Counts one answer. */
   public void add(Outcome outcome) {
     answers++;
     if (outcome == Outcome.OUTCOME_FOUND) {
@@ -26,7 +25,7 @@ public final class Tally {
     }
   }
 
-  /** Keeps one failure, of the partition, group or query that {@code where} names. */
+  /** Records the failure of the topic, group or query that {@code where} names. */
   public void failed(String where, PartitionError error) {
     failures.add(new Failed(where, OptionalInt.empty(), error));
   }
@@ -36,12 +35,12 @@ public final class Tally {
     failures.add(new Failed(topic, OptionalInt.of(partition), error));
   }
 
-  /** Returns how many answers there are. */
+  /** Returns the number of results. */
   public int answers() {
     return answers;
   }
 
-  /** Returns how many of them found something. */
+  /** Returns the number of results with a match. */
   public int found() {
     return found;
   }
@@ -53,7 +52,6 @@ public final class Tally {
         .forEach(line -> DisplayText.wrap(line, output.columns()).forEach(output.err()::println));
   }
 
-  /** Returns whether anything failed. */
   public boolean hasFailures() {
     return !failures.isEmpty();
   }
@@ -67,7 +65,7 @@ public final class Tally {
     }
   }
 
-  /** Returns the exit code for all that was counted. */
+  /** Returns the exit code of a lookup, which distinguishes finding nothing. */
   public int exitCode() {
     if (!failures.isEmpty()) {
       return ExitCode.SOME_FAILED;
@@ -75,7 +73,7 @@ public final class Tally {
     return found == 0 ? ExitCode.NOTHING_FOUND : ExitCode.ANSWERED;
   }
 
-  /** Returns the exit code of a command that changes or shows things: 1 if anything failed. */
+  /** Returns the exit code of a command for which an empty result is a success. */
   public int exitCodeOfDoing() {
     return failures.isEmpty() ? ExitCode.ANSWERED : ExitCode.SOME_FAILED;
   }

@@ -4,23 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A table of text: aligned columns, a rule under the header, an optional line of sums. Columns
- * whose cells are all empty are left out. Every row has as many cells as there are columns.
- * Single-writer.
+ * A table with aligned columns and an optional row of totals. Columns whose cells are all empty are
+ * omitted. Single-writer.
  */
 public final class TextTable {
 
-  /** A column: its header, and whether its cells stand at the right. */
+  /** A column, which is right-aligned if {@code right} is set. */
   public record Column(String header, boolean right) {}
 
-  /** A cell: its text, without control characters, and how it looks. */
+  /** A styled cell, whose control characters are escaped. */
   public record Cell(String text, Ink ink) {
-    /** Makes a cell; control characters are written as escapes. */
     public Cell {
       text = DisplayText.printable(text);
     }
 
-    /** Makes a plain cell of a value as text. */
     public static Cell of(Object value) {
       return new Cell(String.valueOf(value), Ink.PLAIN);
     }
@@ -34,22 +31,20 @@ public final class TextTable {
     this.columns = List.of(columns);
   }
 
-  /** Makes a column whose cells stand at the left. */
   public static Column left(String header) {
     return new Column(header, false);
   }
 
-  /** Makes a column whose cells stand at the right. */
   public static Column right(String header) {
     return new Column(header, true);
   }
 
-  /** Adds a row; cells that aren't a {@link Cell} are shown as their text. */
+  /** Adds a row with one value per column. Values other than a {@link Cell} are shown as text. */
   public void add(Object... cells) {
     rows.add(cells(cells));
   }
 
-  /** Sets the line under the last row. */
+  /** Sets the row of totals. */
   public void sum(Object... cells) {
     sums = cells(cells);
   }

@@ -9,8 +9,8 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 
 /**
- * Shows times on the clocks of one zone, always with the offset from UTC, so that the text can be
- * given back as it is. Immutable.
+ * Formats times in one zone. Full times include the UTC offset, so that they can be pasted into a
+ * command. Immutable.
  */
 public record TimeDisplay(ZoneId zone) {
   private static final DateTimeFormatter RFC_3339 =
@@ -20,7 +20,6 @@ public record TimeDisplay(ZoneId zone) {
   private static final DateTimeFormatter CLOCK =
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
 
-  /** Shows times in UTC. */
   public static final TimeDisplay UTC = new TimeDisplay(ZoneOffset.UTC);
 
   /** Returns the time as RFC 3339 text with milliseconds. */
@@ -46,14 +45,14 @@ public record TimeDisplay(ZoneId zone) {
     return time.toLocalDate() + " " + time.getOffset();
   }
 
-  /** Returns the moment in UTC, in the zone if it is another one, and as epoch milliseconds. */
+  /** Returns the time in the zone (unless that is UTC), in UTC and as epoch milliseconds. */
   public String moment(long epochMs) {
     String utc = UTC.text(epochMs);
     String ms = " (" + epochMs + " ms)";
     return isUtc() ? utc + ms : text(epochMs) + " = " + utc + ms;
   }
 
-  /** Returns whether both moments are on one local day with one offset from UTC. */
+  /** Returns whether both times have the same local date and UTC offset. */
   public boolean isOneDay(long fromMs, long toMs) {
     return day(fromMs).equals(day(toMs));
   }
@@ -63,14 +62,14 @@ public record TimeDisplay(ZoneId zone) {
     return isUtc() ? "UTC" : zone.getId();
   }
 
-  /** Returns a signed span for people; exact below two minutes. */
+  /** Formats a signed duration, exactly if it is below two minutes. */
   public static String distance(long ms) {
     String sign = ms < 0 ? "-" : "+";
     long size = ms == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(ms);
     return sign + span(size);
   }
 
-  /** Returns a span of 0 or more milliseconds for people; exact below two minutes. */
+  /** Formats a non-negative duration, exactly if it is below two minutes. */
   public static String span(long ms) {
     if (ms < 1_000) {
       return ms + " ms";

@@ -2,7 +2,7 @@ package io.whence.cli.output;
 
 import io.whence.v1.TopicSummary;
 
-/** A topic in words. Immutable. */
+/** Formats topic summaries and counts. */
 public final class TopicWords {
   private TopicWords() {}
 

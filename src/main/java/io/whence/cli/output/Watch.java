@@ -3,31 +3,27 @@ package io.whence.cli.output;
 import java.time.Duration;
 
 /**
- * Does something again and again: until interrupted, or so many times. A later round that fails for
- * a while doesn't end it. Immutable.
- *
- * @param interval how long to wait between two rounds
- * @param rounds how many rounds
- * @param pause how to wait
+ * Repeats a query for {@code --watch}, until it is interrupted or has run {@code rounds} times.
+ * After the first round, a temporary failure does not end it. Immutable.
  */
 public record Watch(Duration interval, long rounds, Pause pause) {
   private static final String CLEAR = "\u001b[H\u001b[2J";
 
-  /** How to wait. */
+  /** Sleeps between rounds. Tests replace it. */
   public interface Pause {
-    /** Waits so long. */
     void await(Duration interval) throws InterruptedException;
   }
 
-  /** One round: asks first, and prints only when there is an answer. */
+  /**
+   * Sends the requests of one round. Printing is separate, so a failure leaves the screen intact.
+   */
   public interface Round {
-    /** Asks; returns what prints the answer and gives the exit code. */
     Answer ask();
   }
 
-  /** An answer that has not been printed yet. */
+  /** A result that has not been printed yet. */
   public interface Answer {
-    /** Prints it; returns the exit code. */
+    /** Prints the result and returns the exit code. */
     int print();
   }
 
@@ -41,7 +37,7 @@ public record Watch(Duration interval, long rounds, Pause pause) {
         }
         exitCode = once(output, round, i == 0);
         if (output.out().checkError()) {
-          break; // Nobody reads any more.
+          break; // The reader closed the pipe.
         }
       }
     } catch (InterruptedException e) {

@@ -25,7 +25,7 @@ class OffsetsCsvTest {
   }
 
   @Test
-  void fourColumns_haveOne() {
+  void fourColumns_startWithTheGroup() {
     OffsetsCsv csv = parse("a,orders,0,1", "b,orders,0,2");
 
     assertThat(csv.hasGroups()).isTrue();
@@ -33,7 +33,7 @@ class OffsetsCsvTest {
   }
 
   @Test
-  void blankLinesSpacesAndByteOrderMark_dontCount() {
+  void blankLinesSpacesAndByteOrderMark_areIgnored() {
     OffsetsCsv csv = parse("\uFEFF", "  ", " orders ,\t0 , 42 \r", "", "orders,1,0");
 
     assertThat(csv.rows())
@@ -70,14 +70,14 @@ class OffsetsCsvTest {
         "\"orders,0,1; column 1: missing closing quote",
         "\"orders\"x,0,1; column 1: unexpected text after the closing quote",
       })
-  void badLine_refusedWithFileLineAndColumn(String line, String message) {
+  void invalidLine_isRejectedWithFileLineAndColumn(String line, String message) {
     assertThatThrownBy(() -> parse("", line))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("f.csv, line 2, " + message.strip());
   }
 
   @Test
-  void otherNumberOfColumnsLater_refused() {
+  void changingColumnCount_isRejected() {
     assertThatThrownBy(() -> parse("orders,0,1", "g,orders,1,1"))
         .hasMessageContaining(
             "f.csv, line 2, column 4: the line has 4 columns, but there are 3 in the preceding");
@@ -87,18 +87,18 @@ class OffsetsCsvTest {
   }
 
   @Test
-  void samePartitionTwice_refusedWithBothLines() {
+  void duplicatePartition_isRejectedWithBothLines() {
     assertThatThrownBy(() -> parse("g,orders,0,1", "h,orders,0,1", "g,orders,0,2"))
         .hasMessageContaining("f.csv, line 3, column 3: duplicate of the partition on line 1");
   }
 
   @Test
-  void nothingInIt_refused() {
+  void emptyFile_isRejected() {
     assertThatThrownBy(() -> parse("", " ")).hasMessageContaining("f.csv contains no offsets");
   }
 
   @Test
-  void whatIsWritten_isReadBack() {
+  void writtenRows_roundTrip() {
     String[] pieces = {
       "#", ";", "|", ":", "=", "'", "a", "\"", ",", " ", "\t", "\uFEFF", "\u00A0", "\u2028",
       "\u0085", "\u000B", "\u001C", "é", "\\"

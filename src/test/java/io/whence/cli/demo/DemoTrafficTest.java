@@ -18,10 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DemoTrafficTest {
   private static final int MAX_REQUEST_BYTES = 2 << 20;
 
-  // Just after and just before midnight in Shanghai: the hours at which yesterday is farthest off.
+  // Just after and just before midnight in Shanghai, the extremes of the distance to yesterday.
   @ParameterizedTest
   @ValueSource(strings = {"2026-03-09T16:00:01Z", "2026-03-10T15:59:59Z", "2026-03-10T08:30:00Z"})
-  void anyHourOfTheDay_fillsYesterdaysWindowAsPromised(Instant now) {
+  void anyHourOfTheDay_fillsYesterdaysWindow(Instant now) {
     Map<Integer, List<Long>> times = timesByPartition(now);
     LocalDate day = DemoQueries.yesterday(now);
     ZoneId zone = ZoneId.of(DemoQueries.ZONE);

@@ -19,7 +19,7 @@ class SampleArchiveTest {
   @TempDir private Path directory;
 
   @Test
-  void brokersDirectory_unpackedWithTimesOfChange() throws IOException {
+  void brokerDirectory_isUnpackedWithModificationTimes() throws IOException {
     Path data = SampleArchive.unpack(FIXTURE, directory.resolve("to"));
 
     Path log = data.resolve("jitter-0/00000000000000000000.log");
@@ -29,7 +29,7 @@ class SampleArchiveTest {
   }
 
   @Test
-  void entryOutsideTheArchive_refused() throws IOException {
+  void entryOutsideTheTarget_isRejected() throws IOException {
     Path evil = archive("../evil", '0');
 
     assertThatThrownBy(() -> SampleArchive.unpack(evil, directory.resolve("to")))
@@ -39,7 +39,7 @@ class SampleArchiveTest {
   }
 
   @Test
-  void link_refused() throws IOException {
+  void link_isRejected() throws IOException {
     Path link = archive("link", '2');
 
     assertThatThrownBy(() -> SampleArchive.unpack(link, directory.resolve("to")))
@@ -48,7 +48,7 @@ class SampleArchiveTest {
   }
 
   @Test
-  void tornArchive_refused() throws IOException {
+  void truncatedArchive_isRejected() throws IOException {
     byte[] whole = Files.readAllBytes(FIXTURE);
     Path torn = Files.write(directory.resolve("torn.tar.gz"), Arrays.copyOf(whole, 20_000));
 

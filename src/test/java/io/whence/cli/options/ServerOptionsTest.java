@@ -20,7 +20,7 @@ class ServerOptionsTest {
     "[::1]:1, [::1]:1",
     "[fe80::1%eth0]:9000, [fe80::1%eth0]:9000",
   })
-  void address_withAndWithoutPort_opened(String given, String address) {
+  void addressWithOrWithoutPort_isAccepted(String given, String address) {
     try (Client client = options(given).connect()) {
       assertThat(client.server()).isEqualTo(address);
     }
@@ -29,7 +29,7 @@ class ServerOptionsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", ":9", ":::9", "::1", "host:0", "host:99999", "host:x", "a b", "http://x"})
-  void anythingElse_refusedWithTheForm(String given) {
+  void malformedAddress_isRejectedWithTheExpectedFormat(String given) {
     ServerOptions options = options(given);
     assertThatThrownBy(options::connect)
         .isInstanceOf(BadInputException.class)

@@ -38,7 +38,7 @@ class TlsOptionsTest {
   private StringWriter err;
 
   @BeforeAll
-  static void makeCertificates() {
+  static void createCertificates() {
     directory = Directories.temporary("whence-cli-tls");
     ca = CertificateAuthority.create(directory, "ours");
     other = CertificateAuthority.create(directory, "other");
@@ -71,7 +71,7 @@ class TlsOptionsTest {
   }
 
   @Test
-  void certificateAndCa_answered() {
+  void clientCertificateAndCa_connect() {
     assertThat(run("--tls-ca", ca.file().toString(), "--tls-server-name", "localhost"))
         .as("no certificate")
         .isEqualTo(ExitCode.UNREACHABLE);
@@ -79,7 +79,7 @@ class TlsOptionsTest {
   }
 
   @Test
-  void otherCa_refusedWithHint() {
+  void untrustedCa_failsWithAHint() {
     assertThat(run(withCertificate("--tls-ca", other.file().toString())))
         .isEqualTo(ExitCode.UNREACHABLE);
     assertThat(err.toString())
@@ -87,7 +87,7 @@ class TlsOptionsTest {
   }
 
   @Test
-  void otherName_refused() {
+  void wrongServerName_fails() {
     assertThat(
             run(
                 withCertificate(
@@ -102,7 +102,7 @@ class TlsOptionsTest {
   }
 
   @Test
-  void certificateWithoutKey_refused() {
+  void certificateWithoutKey_isRejected() {
     assertThat(run("--tls-cert", client.certificate().toString())).isEqualTo(ExitCode.REFUSED);
     assertThat(err.toString()).contains("--tls-key is missing");
   }
@@ -131,7 +131,7 @@ class TlsOptionsTest {
         "--tls-key | encrypted.key | contains no usable private key; expected an",
         "--tls-key | damaged.key | contains no usable private key; expected an",
       })
-  void noPem_refusedWithOptionFileAndRule(String option, String name, String problem)
+  void invalidPem_isRejectedWithOptionFileAndFormat(String option, String name, String problem)
       throws IOException {
     Path file = Files.writeString(directory.resolve(name), bad(name));
 
@@ -164,14 +164,14 @@ class TlsOptionsTest {
   }
 
   @Test
-  void tls_whereTheVariableSaysSoToo_staysOn() {
+  void tlsFlagAndVariable_keepTlsOn() {
     assertThat(transport("true", "--tls")).isNotSameAs(Transport.PLAINTEXT);
     assertThat(transport("true")).isNotSameAs(Transport.PLAINTEXT);
     assertThat(transport("false", "--tls")).isNotSameAs(Transport.PLAINTEXT);
     assertThat(transport("false")).isSameAs(Transport.PLAINTEXT);
   }
 
-  /** Returns what becomes of options where WHENCE_TLS has a value. */
+  /** Returns the transport for these options when WHENCE_TLS is set. */
   private static Transport transport(String variable, String... options) {
     Asking asking = new Asking();
     CommandLine line = new CommandLine(asking);

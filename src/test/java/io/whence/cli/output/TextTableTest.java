@@ -62,14 +62,14 @@ class TextTableTest {
   }
 
   @Test
-  void wrongNumberOfCells_refused() {
+  void wrongCellCount_isRejected() {
     TextTable table = new TextTable(TextTable.left("a"));
 
     assertThatThrownBy(() -> table.add(1, 2)).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void longText_cutToColumns() {
+  void longText_isTruncatedToTheWidth() {
     assertThat(DisplayText.cut("abcdef", 4)).isEqualTo("abc…");
     assertThat(DisplayText.cut("订单订单", 5)).isEqualTo("订单…");
     assertThat(DisplayText.cut("abcd", 4)).isEqualTo("abcd");
