@@ -1,13 +1,13 @@
 package io.whence.commit;
 
-/** What became of a commit. */
+/** The outcome of one commit entry. */
 public enum CommitOutcome {
-  /** It is made. */
+  /** The offset was committed. */
   COMMITTED,
-  /** The same was committed before; only the time is new. */
+  /** The same offset was already committed; only the commit time changed. */
   UNCHANGED,
-  /** Another entry of an atomic request was refused. */
+  /** The entry is valid, but another entry of an atomic request was rejected. */
   NOT_APPLIED,
-  /** It was refused. */
+  /** The entry was rejected. */
   FAILED
 }

@@ -6,8 +6,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * The answer to a request, which holds once it is durable. Where the commits are kept elsewhere,
- * the results themselves are known only then. Thread safety: immutable.
+ * The results of a commit request, which are final once they are durable. The embedded source
+ * predicts them before the fsync; a Kafka source knows them only afterwards. Thread safety:
+ * immutable.
  */
 public final class CommitReply {
   private final CompletableFuture<List<CommitResult>> results;
@@ -24,22 +25,17 @@ public final class CommitReply {
   }
 
   /**
-   * Makes a reply whose results are foreseen.
+   * Creates a reply with predicted results.
    *
-   * @param results one for each entry, in order
-   * @param replayed whether this is the answer to an earlier request of the same id
-   * @param durable completes when everything that the results tell of is on disk
+   * @param results one per entry, in order
+   * @param replayed whether the results come from an earlier request with the same ID
+   * @param durable completes when the commits are on disk
    */
   public CommitReply(List<CommitResult> results, boolean replayed, CompletionStage<Void> durable) {
     this(CompletableFuture.completedFuture(List.copyOf(results)), () -> replayed, durable);
   }
 
-  /**
-   * Makes a reply whose results are known when they hold.
-   *
-   * @param results one for each entry, in order
-   * @param replayed whether this is the answer to an earlier request of the same id
-   */
+  /** Creates a reply whose results arrive when the commits are durable. */
   public static CommitReply later(CompletionStage<List<CommitResult>> results, boolean replayed) {
     return later(results, () -> replayed);
   }
@@ -51,7 +47,7 @@ public final class CommitReply {
     return new CommitReply(known, replayed, known.thenAccept(done -> {}));
   }
 
-  /** Returns whether the results are known already; else only once they are durable. */
+  /** Returns whether the results are available yet, which may be before they are durable. */
   public boolean isForeseen() {
     return results.isDone() && !results.isCompletedExceptionally();
   }
@@ -74,10 +70,10 @@ public final class CommitReply {
   }
 
   /**
-   * Completes when everything that the results tell of is on disk; until then nobody may be told.
-   * Fails with a {@link io.whence.model.WhenceException} when the commits are not made. If the disk
-   * failed and the process then dies before it could be written to again, or if a cluster did not
-   * answer in time, they may be there all the same.
+   * Completes when the commits are on disk, before which no client may see the results. Fails with
+   * a {@link io.whence.model.WhenceException} if the request is rejected. The commits may still
+   * have taken effect after a broker timeout, or if the process dies after a disk failure and
+   * before it can truncate the log.
    */
   public CompletionStage<Void> durable() {
     return durable;

@@ -6,12 +6,11 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of one commit. Thread safety: immutable.
+ * The result of one commit entry. Thread safety: immutable.
  *
- * @param outcome what became of it
- * @param before what was committed before; negative for nothing
- * @param now what is committed now; negative for nothing
- * @param error why it was refused; null unless {@code FAILED}
+ * @param before the previously committed offset; negative for none
+ * @param now the current committed offset; negative for none
+ * @param error null unless the outcome is {@code FAILED}
  */
 public record CommitResult(
     CommitOutcome outcome, long before, long now, @Nullable WhenceException error) {

@@ -7,18 +7,16 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group has committed for a partition. Thread safety: immutable.
+ * A group's committed offset for one partition. Thread safety: immutable.
  *
  * @param nextOffset the offset of the next record to read
- * @param epoch the leader epoch of the last record that was read; negative for none
- * @param metadata text that is kept with the offset
- * @param commitTimeMs when it was last committed, in epoch milliseconds; negative when not known
- * @param expiryMs when the commit itself says that it expires, in epoch milliseconds; negative when
- *     it doesn't
- * @param id the topic that it was committed for; null when the commit doesn't say
- * @param fence the largest epoch of a writer that committed it; negative for none
- * @param changePosition where in the log of commits the latest record is that changed it; negative
- *     when that isn't known
+ * @param epoch the leader epoch of the last consumed record; negative for none
+ * @param commitTimeMs the time of the last commit; negative if unknown
+ * @param expiryMs the expiry time stored in the commit; negative for none
+ * @param id the topic ID stored in the commit; null for none
+ * @param fence the highest writer epoch committed so far; negative for none
+ * @param changePosition the position in the offsets topic of the last record that changed the
+ *     offset; negative if unknown
  */
 public record CommittedOffset(
     long nextOffset,
@@ -30,32 +28,28 @@ public record CommittedOffset(
     long fence,
     long changePosition) {
 
-  /** Returns the leader epoch of the last record that was read, if the commit says. */
   public OptionalInt leaderEpoch() {
     return epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch);
   }
 
-  /** Returns when the commit itself says that it expires, in epoch milliseconds. */
   public OptionalLong explicitExpiryMs() {
     return expiryMs < 0 ? OptionalLong.empty() : OptionalLong.of(expiryMs);
   }
 
-  /** Returns the topic that it was committed for, if the commit says. */
   public Optional<TopicId> topicId() {
     return Optional.ofNullable(id);
   }
 
-  /** Returns the largest epoch of a writer that committed it. */
   public OptionalLong writerEpoch() {
     return fence < 0 ? OptionalLong.empty() : OptionalLong.of(fence);
   }
 
-  /** Returns whether it was committed for another topic than one with this id. */
+  /** Returns whether the offset belongs to a deleted topic with the same name. */
   public boolean isStaleFor(Optional<TopicId> topic) {
     return id != null && topic.isPresent() && !topic.get().equals(id);
   }
 
-  /** Returns whether nothing but the time of the commit differs: nobody else took over, either. */
+  /** Returns whether the two differ only in their commit time, with no change in between. */
   public boolean isSameChange(CommittedOffset other) {
     return nextOffset == other.nextOffset
         && changePosition == other.changePosition

@@ -4,10 +4,9 @@ import io.whence.model.TopicPartition;
 import java.util.OptionalLong;
 
 /**
- * What a deletion did to a partition. Thread safety: immutable.
+ * The result of deleting one partition's offset. Thread safety: immutable.
  *
- * @param partition the partition
- * @param before what was committed before; negative for nothing
+ * @param before the deleted offset; negative if there was none
  */
 public record DeletedOffset(TopicPartition partition, long before) {
   public OptionalLong offsetBefore() {

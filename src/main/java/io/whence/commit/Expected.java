@@ -1,22 +1,20 @@
 package io.whence.commit;
 
-/** What must be committed for a commit to be made. */
+/** The compare-and-set condition of a commit entry. */
 public sealed interface Expected {
-  /** Whatever is. */
   Expected ANYTHING = new Anything();
 
-  /** Nothing. */
   Expected NOTHING = new Nothing();
 
-  /** Whatever is. */
+  /** No condition. */
   record Anything() implements Expected {}
 
-  /** Nothing, or the offset of a topic that is gone. */
+  /** No offset is committed, or only one for a deleted topic with the same name. */
   record Nothing() implements Expected {}
 
-  /** This offset. */
+  /** The committed offset has this value. */
   record Offset(long offset) implements Expected {}
 
-  /** This very change, not one that came to the same offset. */
+  /** The offset has not changed since this commit, not even to the same value. */
   record Change(CommittedOffset committed) implements Expected {}
 }

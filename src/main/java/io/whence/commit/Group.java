@@ -12,10 +12,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A group as it was at one moment. Changing it makes another one. Thread safety: immutable.
+ * A snapshot of a group's committed offsets. Thread safety: immutable.
  *
- * <p>Small on purpose: a server keeps a hundred thousand of these. The offsets of a topic lie in an
- * array beside the numbers of their partitions.
+ * <p>A server keeps a hundred thousand of these, so they use parallel arrays instead of maps.
  */
 public final class Group {
   private static final String[] NO_TOPICS = {};
@@ -27,7 +26,7 @@ public final class Group {
   /** Ascending. */
   private final String[] topics;
 
-  /** Those of the topic at the same index; none is empty. */
+  /** The offsets of the topic at the same index; never empty. */
   private final TopicOffsets[] offsets;
 
   private Group(String name, GroupState state, String[] topics, TopicOffsets[] offsets) {
@@ -41,7 +40,7 @@ public final class Group {
     return new Group(name, GroupState.SIMPLE, NO_TOPICS, NO_OFFSETS);
   }
 
-  /** Returns a group with offsets, by topic and partition; no topic is without any. */
+  /** Creates a group from offsets by topic and partition. Every topic must have an offset. */
   public static Group of(
       String name,
       GroupState state,
@@ -65,7 +64,7 @@ public final class Group {
     return topics.length == 0;
   }
 
-  /** Returns the topics of its offsets, by name. */
+  /** Returns the topics with committed offsets, sorted. */
   public List<String> topics() {
     return List.of(topics);
   }
@@ -87,7 +86,7 @@ public final class Group {
     return at < 0 ? Optional.empty() : offsets[at].find(partition);
   }
 
-  /** Returns the partitions of its offsets, by topic and partition. */
+  /** Returns the partitions with committed offsets, sorted. */
   public List<TopicPartition> partitions() {
     List<TopicPartition> partitions = new ArrayList<>();
     forEach((topic, partition, offset) -> partitions.add(new TopicPartition(topic, partition)));
@@ -102,11 +101,7 @@ public final class Group {
     }
   }
 
-  /**
-   * Returns the group with changes.
-   *
-   * @param changes by topic and partition; nothing removes what is committed
-   */
+  /** Returns a copy with changes by topic and partition. An empty value deletes the offset. */
   public Group with(Map<String, ? extends Map<Integer, Optional<CommittedOffset>>> changes) {
     TreeMap<String, TopicOffsets> next = new TreeMap<>();
     for (int i = 0; i < topics.length; i++) {
@@ -162,7 +157,6 @@ public final class Group {
     return with(changes);
   }
 
-  /** Takes offsets one by one. */
   @FunctionalInterface
   public interface Visitor {
     void visit(String topic, int partition, CommittedOffset offset);

@@ -1,8 +1,8 @@
 package io.whence.commit;
 
-/** How a group is run. */
+/** The membership protocol of a group. */
 public enum GroupKind {
-  /** Only its offsets are kept; nothing is known of its members. */
+  /** The group only stores offsets, and its members are unknown. */
   SIMPLE,
   /** Members of Kafka's classic protocol. */
   CLASSIC,

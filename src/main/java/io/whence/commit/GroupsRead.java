@@ -5,13 +5,12 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Groups that were read at once. Thread safety: immutable.
+ * The result of reading several groups. Thread safety: immutable.
  *
- * @param groups those that could be read, each as it was at some moment
- * @param failures why others could not be: one for each group, or for each broker that knows some
+ * @param groups a snapshot of each readable group
+ * @param failures one per unreadable group or unreachable coordinator
  */
 public record GroupsRead(Collection<Group> groups, List<WhenceException> failures) {
-  /** Copies the lists. */
   public GroupsRead {
     groups = List.copyOf(groups);
     failures = List.copyOf(failures);

@@ -61,7 +61,6 @@ public record Membership(GroupKind kind, State state, List<Member> members) {
     }
   }
 
-  /** Copies the members. */
   public Membership {
     members = List.copyOf(members);
   }

@@ -3,14 +3,11 @@ package io.whence.commit;
 import java.util.OptionalLong;
 
 /**
- * A change of a committed offset. Thread safety: immutable.
+ * An entry in the history of a committed offset. Thread safety: immutable.
  *
- * @param changedAtMs when, in epoch milliseconds
- * @param writer who; empty when not known
- * @param before what was committed before; negative for nothing
- * @param after what was committed by it
- * @param requestId the request; empty for none
- * @param cause how
+ * @param writer empty if unknown
+ * @param before the previously committed offset; negative for none
+ * @param requestId the request or plan ID; empty for none
  */
 public record OffsetChange(
     long changedAtMs, String writer, long before, long after, String requestId, ChangeCause cause) {

@@ -62,7 +62,7 @@ final class TopicOffsets {
     return at >= 0;
   }
 
-  /** Returns these with changes; nothing removes what is committed. */
+  /** Returns a copy with changes. An empty value deletes the offset. */
   TopicOffsets with(Map<Integer, Optional<CommittedOffset>> changes) {
     CommittedOffset[] next = offsets.clone();
     for (var change : changes.entrySet()) {
@@ -85,7 +85,6 @@ final class TopicOffsets {
     return of(all);
   }
 
-  /** Takes offsets one by one. */
   @FunctionalInterface
   interface Visitor {
     void visit(int partition, CommittedOffset offset);

@@ -127,7 +127,7 @@ public final class CommitCommand implements Callable<Integer> {
     return request.build();
   }
 
-  /** A dry run has no result worth keeping, and its id must stay free for the commit. */
+  /** A dry run stores no result, so it needs no generated ID. */
   private String requestId() {
     if (!requestId.isBlank() || dryRun) {
       return requestId.strip();
@@ -157,7 +157,7 @@ public final class CommitCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns 0 if the topic has one partition, or is unknown: then the server says so. */
+  /** Returns 0 if the topic has one partition, or if it is unknown, which the server reports. */
   private int onlyPartition(Client client, String topic) {
     ListTopicsRequest request = ListTopicsRequest.newBuilder().setSource(server.source()).build();
     int partitions =

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** The options that say when a commit is refused, and what goes with it. Single-writer. */
+/** The guard and metadata options of a commit. Not thread-safe. */
 final class CommitGuards {
-  /** What must be committed now. Single-writer. */
+  /** The compare-and-set condition. */
   static final class Expectation {
     @Option(
         names = "--expect",
@@ -56,7 +56,6 @@ final class CommitGuards {
       description = "Metadata to store with the offset.")
   private String metadata = "";
 
-  /** Puts the guards on an entry. */
   CommitEntry guard(CommitEntry.Builder entry) {
     if (expectation.offset != null) {
       entry.setExpectedOffset(expectation.offset);

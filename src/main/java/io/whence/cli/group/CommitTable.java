@@ -11,10 +11,9 @@ import io.whence.v1.CommitOffsetResponse;
 import io.whence.v1.CommitOutcome;
 import io.whence.v1.CommitResult;
 
-/** Prints what became of commits. Immutable. */
+/** Prints commit results. Immutable. */
 record CommitTable(OutputOptions output) {
 
-  /** Counts the failures. */
   static void count(CommitOffsetResponse response, Tally tally) {
     for (CommitResult result : response.getResultsList()) {
       if (result.getOutcome() == CommitOutcome.COMMIT_OUTCOME_FAILED || result.hasError()) {
@@ -23,7 +22,6 @@ record CommitTable(OutputOptions output) {
     }
   }
 
-  /** Prints the results: what was committed before, and what is now. */
   void print(CommitOffsetResponse response, String group, boolean dryRun) {
     output.line(
         "group "

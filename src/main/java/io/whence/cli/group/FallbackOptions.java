@@ -22,11 +22,11 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /**
- * What to do with the fall-backs of plans: none is committed without an explicit yes.
- * Single-writer.
+ * Decides on the fallback offsets of plans. None is committed unless the user accepts it. Not
+ * thread-safe.
  */
 final class FallbackOptions {
-  /** What to do with those that are not named. Single-writer. */
+  /** The choice for partitions that {@code --accept-fallback} does not name. */
   static final class Rest {
     @Option(
         names = "--accept-fallbacks",
@@ -48,18 +48,16 @@ final class FallbackOptions {
       description = "Accept the fallback offsets of these partitions. Repeatable.")
   private List<String> accepted = List.of();
 
-  /** The fall-backs that got a yes or no at the terminal, by plan. */
-  private final Map<String, Map<PlannedReset, Boolean>> answers = new HashMap<>();
+  /** The user's replies at the prompt, by plan ID. */
+  private final Map<String, Map<PlannedReset, Boolean>> replies = new HashMap<>();
 
-  /** Reads the names; refuses them before anything is asked. */
+  /** Validates the partition lists before any request is sent. */
   void check() {
     TopicScope.parseAll("--accept-fallback", accepted);
   }
 
   /**
-   * Refuses a yes to what no plan has: the name is more likely wrong than meant.
-   *
-   * @param plans all plans of the command
+   * Rejects an accepted partition that is in none of the plans, because it is probably misspelled.
    */
   void requirePlanned(List<PlanResetResponse> plans) {
     for (TopicPartitions scope : TopicScope.parseAll("--accept-fallback", accepted)) {
@@ -87,15 +85,15 @@ final class FallbackOptions {
             + "; nothing was changed. Review the plan with --dry-run");
   }
 
-  /** Returns the fall-backs of a plan that nothing was decided about. */
+  /** Returns the fallbacks that are neither accepted nor left out. */
   List<PlannedReset> undecided(PlanResetResponse plan) {
     return fallbacks(plan).stream()
         .filter(reset -> !rest.accept && !rest.leaveOut && !isAccepted(plan, reset))
-        .filter(reset -> !answersOf(plan).containsKey(reset))
+        .filter(reset -> !repliesFor(plan).containsKey(reset))
         .toList();
   }
 
-  /** Asks about each fall-back that nothing was decided about. */
+  /** Prompts for each undecided fallback. */
   void ask(PlanResetResponse plan, OutputOptions output) {
     for (PlannedReset reset : undecided(plan)) {
       boolean yes =
@@ -112,7 +110,7 @@ final class FallbackOptions {
                   + reset.getPlannedOffset()
                   + "?",
               output);
-      answers.computeIfAbsent(plan.getPlanId(), id -> new HashMap<>()).put(reset, yes);
+      replies.computeIfAbsent(plan.getPlanId(), id -> new HashMap<>()).put(reset, yes);
     }
   }
 
@@ -148,7 +146,7 @@ final class FallbackOptions {
       request.setFallbacks(FallbackChoice.FALLBACK_CHOICE_ACCEPT);
       return;
     }
-    if (rest.leaveOut || answersOf(plan).containsValue(false)) {
+    if (rest.leaveOut || repliesFor(plan).containsValue(false)) {
       request.setFallbacks(FallbackChoice.FALLBACK_CHOICE_LEAVE_OUT);
     }
     Map<String, TopicPartitions.Builder> topics = new TreeMap<>();
@@ -163,7 +161,7 @@ final class FallbackOptions {
   }
 
   private boolean isAccepted(PlanResetResponse plan, PlannedReset reset) {
-    return answersOf(plan).getOrDefault(reset, false)
+    return repliesFor(plan).getOrDefault(reset, false)
         || isNamed(reset.getTopic(), reset.getPartition());
   }
 
@@ -206,8 +204,8 @@ final class FallbackOptions {
         || Consent.isGranted(problem + ". Reset to offset " + row.offset() + "?", output);
   }
 
-  private Map<PlannedReset, Boolean> answersOf(PlanResetResponse plan) {
-    return answers.getOrDefault(plan.getPlanId(), Map.of());
+  private Map<PlannedReset, Boolean> repliesFor(PlanResetResponse plan) {
+    return replies.getOrDefault(plan.getPlanId(), Map.of());
   }
 
   private static List<PlannedReset> fallbacks(PlanResetResponse plan) {

@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows how far groups are behind, once or again and again. Single-writer. */
+/** Shows consumer group lag, once or periodically. Not thread-safe. */
 @Command(
     name = "lag",
     description = "Show consumer group lag in records and in time.",

@@ -18,10 +18,9 @@ import io.whence.v1.PartitionLag;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints how far groups are behind, in records and in time. Immutable. */
+/** Prints consumer group lag in records and in time. Immutable. */
 public record LagTable(OutputOptions output, TimeDisplay times) {
 
-  /** Counts the failures. */
   static void count(GroupLag group, Tally tally) {
     if (group.hasError()) {
       tally.failed("group " + group.getGroup(), group.getError());
@@ -167,7 +166,7 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
         notes(sum));
   }
 
-  /** A sum over no partition at all is not 0 but unknown. */
+  /** The sum is unknown, not 0, if no partition has a known lag. */
   private static boolean isKnown(LagSum sum) {
     return sum.getPartitionCount()
         > sum.getPartitionsWithoutOffset() + sum.getPartitionsStale() + sum.getPartitionsFailed();
@@ -191,8 +190,8 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
         : Cells.number(isKnown(sum), sum.getRecordLag());
   }
 
-  private static Cell max(boolean isThere, long ms) {
-    return isThere ? Cell.of("max " + TimeDisplay.span(ms)) : Cells.none();
+  private static Cell max(boolean present, long ms) {
+    return present ? Cell.of("max " + TimeDisplay.span(ms)) : Cells.none();
   }
 
   private static Cell status(LagStatus status) {

@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
     footer = "  whence offsets billing orders:0-3 --history 5 --zone Asia/Shanghai")
 @Formats({Format.csv, Format.kafka})
 public final class OffsetsCommand implements Callable<Integer> {
-  /** What to do with the offsets. Single-writer. */
+  /** The mutually exclusive actions. */
   static final class Action {
     @Option(
         names = "--history",

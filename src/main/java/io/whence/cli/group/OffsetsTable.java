@@ -16,11 +16,10 @@ import io.whence.v1.OffsetChange;
 import io.whence.v1.OffsetResult;
 import io.whence.v1.OffsetStatus;
 
-/** Prints what groups have committed, and how it came about. Immutable. */
+/** Prints committed offsets and their history. Immutable. */
 record OffsetsTable(OutputOptions output, TimeDisplay times) {
   private static final int METADATA_COLUMNS = 40;
 
-  /** Counts the failures. */
   static void count(GroupOffsetsResult result, Tally tally) {
     if (result.hasError()) {
       tally.failed("group " + result.getGroup(), result.getError());
@@ -32,7 +31,6 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
     }
   }
 
-  /** Returns what was removed. */
   static TextTable deleted(DeleteOffsetResponse response) {
     TextTable table =
         new TextTable(
@@ -86,13 +84,13 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
             TextTable.left("metadata"));
     for (OffsetResult offset : result.getOffsetsList()) {
       CommittedOffset committed = offset.getCommitted();
-      boolean isThere = offset.hasCommitted();
+      boolean present = offset.hasCommitted();
       table.add(
           offset.getTopic(),
           offset.getPartition(),
-          Cells.number(isThere, committed.getNextOffset()),
+          Cells.number(present, committed.getNextOffset()),
           status(offset),
-          // A cluster doesn't tell when.
+          // Kafka does not report the commit time.
           committed.getCommitTimeMs() > 0 ? times.text(committed.getCommitTimeMs()) : Cells.none(),
           committed.hasExpiresAtMs() ? times.text(committed.getExpiresAtMs()) : Cells.none(),
           committed.hasLeaderEpoch() ? committed.getLeaderEpoch() : "",
@@ -121,7 +119,7 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
             times.text(change.getChangedAtMs()),
             Cells.number(change.hasOffsetBefore(), change.getOffsetBefore()),
             change.getOffsetAfter(),
-            how(change),
+            cause(change),
             change.getWriter(),
             change.getRequestId());
       }
@@ -129,7 +127,7 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
     return table;
   }
 
-  private static String how(OffsetChange change) {
+  private static String cause(OffsetChange change) {
     return switch (change.getCause()) {
       case CHANGE_CAUSE_COMMIT, CHANGE_CAUSE_RESET ->
           Cells.words(change.getCause(), "CHANGE_CAUSE_");
@@ -139,13 +137,13 @@ record OffsetsTable(OutputOptions output, TimeDisplay times) {
 
   private static Cell status(OffsetResult offset) {
     OffsetStatus status = offset.getStatus();
-    String goOn = offset.hasSafeNextOffset() ? ": resume from " + offset.getSafeNextOffset() : "";
+    String resume = offset.hasSafeNextOffset() ? ": resume from " + offset.getSafeNextOffset() : "";
     Ink ink =
         switch (status) {
           case OFFSET_STATUS_CURRENT -> Ink.GREEN;
           case OFFSET_STATUS_FAILED -> Ink.RED;
           default -> Ink.YELLOW;
         };
-    return new Cell(Cells.words(status, "OFFSET_STATUS_") + goOn, ink);
+    return new Cell(Cells.words(status, "OFFSET_STATUS_") + resume, ink);
   }
 }

@@ -13,24 +13,23 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Applies plans. A call that ends without saying what became of it is made again: a plan moves
- * nothing twice, and gives its result as long as the server keeps it. Immutable.
+ * Calls ApplyReset, and retries while its outcome is unknown. That is safe because the server
+ * applies a plan once and returns the same result for as long as it stores the plan. Immutable.
  *
- * @param client the server
- * @param pause how to wait before another try
+ * @param pause waits between attempts
  */
 record PlanApplication(Client client, Watch.Pause pause) {
   private static final int MAX_CALLS = 5;
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
-  /** What the server, or the way to it, ends a call with that it may have carried out. */
-  private static final Set<String> OPEN_STATUSES =
+  /** Statuses after which the server may have applied the plan. */
+  private static final Set<String> AMBIGUOUS_STATUSES =
       Set.of("DEADLINE_EXCEEDED", "UNAVAILABLE", "CANCELLED", "UNKNOWN", "INTERNAL");
 
-  private static final Set<String> OPEN_REASONS = Set.of("", "DEADLINE_EXCEEDED", "INTERNAL");
+  private static final Set<String> AMBIGUOUS_REASONS = Set.of("", "DEADLINE_EXCEEDED", "INTERNAL");
 
-  /** Reasons that tell of one call only, not of those before it. */
-  private static final Set<String> SILENT_REASONS =
+  /** Reasons that reveal nothing about the outcome of an earlier attempt. */
+  private static final Set<String> INCONCLUSIVE_REASONS =
       Set.of(
           "",
           "DEADLINE_EXCEEDED",
@@ -40,29 +39,29 @@ record PlanApplication(Client client, Watch.Pause pause) {
           "DRAINING",
           "OVERLOADED");
 
-  /** A plan that is no longer known may have been applied before. */
-  private static final String GONE = "UNKNOWN_PLAN";
+  /** An expired plan may have been applied by an earlier attempt. */
+  private static final String UNKNOWN_PLAN = "UNKNOWN_PLAN";
 
   /**
    * Applies a plan.
    *
-   * @throws CallFailedException if nothing was done
-   * @throws OutcomeUnknownException if it may have been done
+   * @throws CallFailedException if the server rejected it
+   * @throws OutcomeUnknownException if it may have been applied
    */
   ApplyResetResponse apply(String group, ApplyResetRequest request) {
-    boolean open = false;
+    boolean maybeApplied = false;
     Duration wait = FIRST_PAUSE;
     for (int call = 1; ; call++) {
       try {
         return client.groups(groups -> groups.applyReset(request));
       } catch (CallFailedException e) {
         Failure failure = Failure.of(e);
-        open |= isOpen(e, failure);
-        boolean gone = failure.reason().equals(GONE);
-        if (!open || (!gone && !SILENT_REASONS.contains(failure.reason()))) {
+        maybeApplied |= mayHaveApplied(e, failure);
+        boolean expired = failure.reason().equals(UNKNOWN_PLAN);
+        if (!maybeApplied || (!expired && !INCONCLUSIVE_REASONS.contains(failure.reason()))) {
           throw e;
         }
-        if (gone || call == MAX_CALLS || !waited(wait)) {
+        if (expired || call == MAX_CALLS || !waited(wait)) {
           throw new OutcomeUnknownException(e, advice(group, request.getSource()));
         }
         wait = wait.multipliedBy(2);
@@ -70,12 +69,11 @@ record PlanApplication(Client client, Watch.Pause pause) {
     }
   }
 
-  /** Returns whether a failed call may have been carried out. */
-  private static boolean isOpen(CallFailedException e, Failure failure) {
+  private static boolean mayHaveApplied(CallFailedException e, Failure failure) {
     boolean isSent = !(e.failure().getStatus().getCause() instanceof ConnectException);
     return isSent
-        && OPEN_STATUSES.contains(failure.status())
-        && (OPEN_REASONS.contains(failure.reason())
+        && AMBIGUOUS_STATUSES.contains(failure.status())
+        && (AMBIGUOUS_REASONS.contains(failure.reason())
             || "unknown".equals(failure.facts().get("outcome")));
   }
 

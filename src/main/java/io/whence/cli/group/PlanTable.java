@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** Prints what a reset would do, and what it did. Immutable. */
+/** Prints reset plans and their results. Immutable. */
 public record PlanTable(OutputOptions output, TimeDisplay times) {
 
   /** Counts the partitions that could not be planned. */
@@ -37,7 +37,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     }
   }
 
-  /** Prints a plan; {@code target} says in words where it leads. */
+  /** Prints a plan under a heading that includes {@code target}. */
   public void print(PlanResetResponse plan, String target) {
     String moment =
         plan.hasTargetTimestampMs() ? " " + times.moment(plan.getTargetTimestampMs()) : "";
@@ -64,7 +64,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     printNotes(plan);
   }
 
-  /** Prints what was committed, as read back. */
+  /** Prints the offsets that were read back after the reset. */
   void print(ApplyResetResponse applied) {
     output.line(
         "reset "
@@ -136,7 +136,7 @@ public record PlanTable(OutputOptions output, TimeDisplay times) {
     return table;
   }
 
-  /** The reason of a fall-back is a sentence: it has a line of its own under the table. */
+  /** A fallback's reason is a whole sentence, so it is printed below the table. */
   private static boolean isInTable(PlannedReset reset, String commonReason) {
     return reset.getOutcome() != PlanOutcome.PLAN_OUTCOME_FALLBACK
         && !reset.hasError()

@@ -59,7 +59,7 @@ import picocli.CommandLine.Spec;
     })
 @Formats(Format.csv)
 public final class ResetCommand implements Callable<Integer> {
-  /** What to do with the plan. Single-writer. */
+  /** Whether to apply the plan. */
   static final class Mode {
     @Option(
         names = {"--apply", "--execute"},

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** Where a reset leads; the parser sees to it that exactly one is given. Single-writer. */
+/** The target options of a reset. The parser requires exactly one. Not thread-safe. */
 final class ResetTargetChoice {
   @Option(
       names = {"--to-time", "--to-datetime"},
@@ -73,7 +73,7 @@ final class ResetTargetChoice {
 
   private String note = "";
 
-  /** Where a group of another source stands. Single-writer. */
+  /** The options for a group in another source. */
   static final class SourceGroup {
     @Option(
         names = "--from-source",
@@ -112,12 +112,12 @@ final class ResetTargetChoice {
     return time != null;
   }
 
-  /** Returns what was read, where that could surprise; otherwise empty. */
+  /** Returns how an ambiguous time was interpreted, or empty text. */
   String note() {
     return note;
   }
 
-  /** Returns a target other than a file as it is sent. */
+  /** Returns the request's target, unless it is a file. */
   ResetTarget target(TimeOptions options, List<String> arguments) {
     ResetTarget.Builder target = ResetTarget.newBuilder();
     if (time != null) {
@@ -152,7 +152,7 @@ final class ResetTargetChoice {
     return target.build();
   }
 
-  /** Returns the target in words. */
+  /** Describes the target for the plan's heading. */
   String words() {
     if (time != null || duration != null) {
       return "at or after";

@@ -4,14 +4,12 @@ import io.whence.model.TopicPartition;
 import java.util.OptionalLong;
 
 /**
- * What was done to one partition. Thread safety: immutable.
+ * The result of a reset for one partition. Thread safety: immutable.
  *
- * @param partition the partition
- * @param before what was committed before; negative for nothing
- * @param after what is committed now, as read back
+ * @param before the previously committed offset; negative for none
+ * @param after the offset that was read back after the commit
  */
 public record AppliedReset(TopicPartition partition, long before, long after) {
-  /** Returns what was committed before. */
   public OptionalLong offsetBefore() {
     return before < 0 ? OptionalLong.empty() : OptionalLong.of(before);
   }

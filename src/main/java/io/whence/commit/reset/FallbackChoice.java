@@ -1,11 +1,11 @@
 package io.whence.commit.reset;
 
-/** What to do with the fall-backs of a plan. */
+/** How to handle the fallback offsets of a plan. */
 public enum FallbackChoice {
-  /** Refuses the plan while there is one that is not accepted by name. */
+  /** Rejects the plan unless every fallback is accepted individually. */
   REFUSE,
-  /** Commits all. */
+  /** Commits all fallback offsets. */
   ACCEPT,
-  /** Leaves partitions alone whose fall-back is not accepted by name. */
+  /** Skips the partitions whose fallback is not accepted individually. */
   LEAVE_OUT
 }

@@ -4,13 +4,11 @@ import io.whence.model.TopicPartition;
 import java.util.Set;
 
 /**
- * What to do with the fall-backs of one plan. Thread safety: immutable.
+ * The client's decision on the fallback offsets of one plan. Thread safety: immutable.
  *
- * @param choice what to do with those that are not accepted by name
- * @param accepted those that are
+ * @param choice applies to the partitions that are not in {@code accepted}
  */
 public record FallbackDecision(FallbackChoice choice, Set<TopicPartition> accepted) {
-  /** Copies the partitions. */
   public FallbackDecision {
     accepted = Set.copyOf(accepted);
   }

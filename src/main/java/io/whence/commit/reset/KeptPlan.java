@@ -12,15 +12,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plan and its application. It is applied once: while it is being applied, and ever after, all
- * get the result of that, also when the plan was outdated. Only where the application failed for
- * another reason may somebody try again; where it failed without saying whether anything was
- * committed, that is remembered. Thread safety: thread-safe.
+ * A stored plan and the state of applying it. A plan is applied at most once: concurrent and later
+ * callers get the same result, including a {@code PLAN_OUTDATED} failure. Any other failure allows
+ * a retry, and one with an unknown outcome is remembered. Thread safety: thread-safe.
  */
 final class KeptPlan {
   private final ResetPlan plan;
 
-  /** Null until somebody applies the plan. */
+  /** Null until the first attempt. */
   private final AtomicReference<@Nullable CompletableFuture<List<AppliedReset>>> application =
       new AtomicReference<>();
 
@@ -32,7 +31,7 @@ final class KeptPlan {
     untilMs = plan.expiresAtMs();
   }
 
-  /** Returns until when it is known, exclusive, in epoch milliseconds. */
+  /** Returns the exclusive end of the plan's lifetime, in epoch milliseconds. */
   long untilMs() {
     return untilMs;
   }
@@ -45,23 +44,23 @@ final class KeptPlan {
     return plan;
   }
 
-  /** Returns whether an application that failed may have been made all the same. */
+  /** Returns whether a failed attempt may have committed the offsets. */
   boolean isMaybeApplied() {
     return maybeApplied;
   }
 
-  /** Returns the result of an application, unless somebody may try again. */
+  /** Returns the running or final attempt, or empty if a new one may start. */
   Optional<CompletionStage<List<AppliedReset>>> applied() {
     CompletableFuture<List<AppliedReset>> known = application.get();
-    return known == null || isOpen(known) ? Optional.empty() : Optional.of(known.copy());
+    return known == null || allowsRetry(known) ? Optional.empty() : Optional.of(known.copy());
   }
 
-  /** Applies the plan, or gives the result of whoever does. */
+  /** Starts an attempt, or returns the running or final one. */
   CompletionStage<List<AppliedReset>> applyOnce(
       Supplier<CompletionStage<List<AppliedReset>>> work) {
     CompletableFuture<List<AppliedReset>> own = new CompletableFuture<>();
     CompletableFuture<List<AppliedReset>> known = application.get();
-    while (known == null || isOpen(known)) {
+    while (known == null || allowsRetry(known)) {
       if (application.compareAndSet(known, own)) {
         run(work, own);
         return own.copy();
@@ -71,19 +70,17 @@ final class KeptPlan {
     return known.copy();
   }
 
-  /** Returns whether an application failed in a way that allows another one. */
-  private static boolean isOpen(CompletableFuture<List<AppliedReset>> known) {
+  private static boolean allowsRetry(CompletableFuture<List<AppliedReset>> known) {
     if (!known.isCompletedExceptionally()) {
       return false;
     }
-    // What moved doesn't move back, and the refusal is kept with the id of the request.
+    // An outdated plan stays outdated, and the rejection is stored under its request ID.
     Throwable failure = known.handle((result, thrown) -> thrown).join();
-    return !(causeOf(failure) instanceof WhenceException refusal
-        && refusal.reason() == ErrorReason.PLAN_OUTDATED);
+    return !(causeOf(failure) instanceof WhenceException rejection
+        && rejection.reason() == ErrorReason.PLAN_OUTDATED);
   }
 
-  /** Returns whether a failure leaves open what became of the commit: it is no refusal. */
-  private static boolean isSilent(Throwable failure) {
+  private static boolean isOutcomeUnknownAfter(Throwable failure) {
     return !(causeOf(failure) instanceof WhenceException known)
         || known.isOutcomeUnknown()
         || known.reason() == ErrorReason.INTERNAL;
@@ -103,7 +100,7 @@ final class KeptPlan {
                 if (failure == null) {
                   own.complete(result);
                 } else {
-                  maybeApplied |= isSilent(failure); // Before anybody may try again.
+                  maybeApplied |= isOutcomeUnknownAfter(failure); // Set before a retry can start.
                   own.completeExceptionally(failure);
                 }
               });

@@ -22,9 +22,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the partitions of one reset. The id of a topic is read before its logs are: where the topic
- * is made anew in between, the plan has the old id and can't be applied. Thread safety:
- * single-writer.
+ * Plans the partitions of one reset. It reads a topic's ID before its logs, so a plan for a topic
+ * that is recreated in between has the old ID and cannot be applied. Thread safety: single-writer.
  */
 final class PartitionPlanner {
   private final ResetRequest request;
@@ -65,7 +64,7 @@ final class PartitionPlanner {
     } catch (ResponsePending e) {
       throw e;
     } catch (RuntimeException e) {
-      return PlannedReset.failed(start, faults.told(partition, e));
+      return PlannedReset.failed(start, faults.report(partition, e));
     }
   }
 
@@ -104,10 +103,10 @@ final class PartitionPlanner {
           ? "source '" + reads.source().name() + "' has no such topic"
           : "the topic has no such partition";
     }
-    return gone(reason);
+    return deleted(reason);
   }
 
-  private static String gone(ErrorReason reason) {
+  private static String deleted(ErrorReason reason) {
     return reason == ErrorReason.UNKNOWN_TOPIC
         ? "the topic was deleted"
         : "the partition no longer exists";
@@ -116,16 +115,16 @@ final class PartitionPlanner {
   private PlannedReset planned(ResetStart start, PartitionAccess partition) {
     LogView log = partition.view();
     LogBounds bounds = log.bounds();
-    TargetOffset aim = targets.find(start, log);
-    List<String> warnings = new ArrayList<>(aim.warnings());
+    TargetOffset target = targets.find(start, log);
+    List<String> warnings = new ArrayList<>(target.warnings());
     startWarning(start, bounds).ifPresent(warnings::add);
-    if (aim.kind() == TargetOffset.Kind.NOWHERE) {
+    if (target.kind() == TargetOffset.Kind.NONE) {
       return excludedAtOrigin(start.partition())
           .map(error -> PlannedReset.failed(start, error))
-          .orElseGet(() -> PlannedReset.skip(start, bounds, aim.reason(), warnings));
+          .orElseGet(() -> PlannedReset.skip(start, bounds, target.reason(), warnings));
     }
     compactionWarning(partition.compactionCheckAgeMs()).ifPresent(warnings::add);
-    return withEffect(start, log, aim, warnings);
+    return withEffect(start, log, target, warnings);
   }
 
   private static Optional<String> compactionWarning(long checkAgeMs) {
@@ -141,15 +140,15 @@ final class PartitionPlanner {
   }
 
   private PlannedReset withEffect(
-      ResetStart start, LogView log, TargetOffset aim, List<String> warnings) {
+      ResetStart start, LogView log, TargetOffset target, List<String> warnings) {
     RecordStamp record = null;
     ResetEffect effect = null;
     try {
-      record = log.recordAt(aim.offset()).orElse(null);
+      record = log.recordAt(target.offset()).orElse(null);
       effect =
           start
               .committed()
-              .map(committed -> ResetEffect.of(log, committed.nextOffset(), aim.offset()))
+              .map(committed -> ResetEffect.of(log, committed.nextOffset(), target.offset()))
               .orElse(null);
     } catch (WhenceException e) {
       if (!RemoteSearch.isUnavailable(e)) {
@@ -160,26 +159,26 @@ final class PartitionPlanner {
     futureWarning(record).ifPresent(warnings::add);
 
     if (request.movesStreamsTopic(start.partition().topic())
-        && outcome(aim, start) != PlanOutcome.UNCHANGED) {
+        && outcome(target, start) != PlanOutcome.UNCHANGED) {
       warnings.add("moving a Kafka Streams internal topic can corrupt the application's state");
     }
     return new PlannedReset(
         start,
-        outcome(aim, start),
+        outcome(target, start),
         log.bounds(),
-        new PlannedOffset(aim.offset(), record),
+        new PlannedOffset(target.offset(), record),
         effect,
-        aim.reason(),
+        target.reason(),
         warnings,
         null);
   }
 
-  private static PlanOutcome outcome(TargetOffset aim, ResetStart start) {
-    // First: staying needs no yes, whatever led there.
-    if (start.committed().filter(found -> found.nextOffset() == aim.offset()).isPresent()) {
+  private static PlanOutcome outcome(TargetOffset target, ResetStart start) {
+    // An offset that does not move needs no acceptance, even if it is a fallback.
+    if (start.committed().filter(found -> found.nextOffset() == target.offset()).isPresent()) {
       return PlanOutcome.UNCHANGED;
     }
-    return aim.kind() == TargetOffset.Kind.NEAREST ? PlanOutcome.FALLBACK : PlanOutcome.MOVE;
+    return target.kind() == TargetOffset.Kind.FALLBACK ? PlanOutcome.FALLBACK : PlanOutcome.MOVE;
   }
 
   private static Optional<String> startWarning(ResetStart start, LogBounds bounds) {

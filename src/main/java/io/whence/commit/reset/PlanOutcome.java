@@ -6,10 +6,10 @@ public enum PlanOutcome {
   MOVE,
   /** The planned offset is committed already. */
   UNCHANGED,
-  /** The target leads nowhere; the planned offset is the nearest place, and needs a yes. */
+  /** The target does not resolve. The planned offset is the nearest one, and must be accepted. */
   FALLBACK,
-  /** There is nothing to do. */
+  /** The partition is left out of the reset. */
   SKIP,
-  /** Could not be planned. */
+  /** Planning failed, so the plan cannot be applied. */
   FAILED
 }

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Says why a plan is not applied. */
+/** The errors for plans that cannot be applied. */
 final class PlanRejections {
   private PlanRejections() {}
 
   static WhenceException incomplete(ResetPlan plan, PlannedReset failed) {
-    return refusal(
+    return rejection(
         ErrorReason.PLAN_INCOMPLETE,
         plan,
         failed.partition(),
@@ -23,7 +23,7 @@ final class PlanRejections {
   static WhenceException notAccepted(ResetPlan plan, List<PlannedReset> fallbacks) {
     PlannedReset first = fallbacks.get(0);
     String others = fallbacks.size() == 1 ? "" : " and " + (fallbacks.size() - 1) + " more";
-    return refusal(
+    return rejection(
         ErrorReason.FALLBACK_NOT_ACCEPTED,
         plan,
         first.partition(),
@@ -35,7 +35,7 @@ final class PlanRejections {
             + others);
   }
 
-  /** Says what moved; what has nothing to do with the plan stays as it is. */
+  /** Explains which change outdated the plan. Returns unrelated failures unchanged. */
   static WhenceException outdated(
       KeptPlan kept, PlannedReset planned, CommitResult result, WhenceException failure) {
     return switch (failure.reason()) {
@@ -86,15 +86,15 @@ final class PlanRejections {
     return offset.isPresent() ? "offset " + offset.getAsLong() : "nothing";
   }
 
-  private static WhenceException outdated(KeptPlan kept, PlannedReset planned, String what) {
-    return refusal(
+  private static WhenceException outdated(KeptPlan kept, PlannedReset planned, String change) {
+    return rejection(
         ErrorReason.PLAN_OUTDATED,
         kept.plan(),
         planned.partition(),
-        planned.partition() + " changed since the plan was created: " + what + remedy(kept));
+        planned.partition() + " changed since the plan was created: " + change + remedy(kept));
   }
 
-  private static WhenceException refusal(
+  private static WhenceException rejection(
       ErrorReason reason, ResetPlan plan, TopicPartition partition, String message) {
     return WhenceException.of(
         reason,

@@ -4,13 +4,12 @@ import io.whence.model.RecordStamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a reset puts a group. Thread safety: immutable.
+ * The offset that a reset commits. Thread safety: immutable.
  *
- * @param offset the offset of the next record to read
- * @param record the record at the offset, or the next one; null when there is none
+ * @param record the first record at or after the offset; null if there is none
  */
 public record PlannedOffset(long offset, @Nullable RecordStamp record) {
-  /** Returns the leader epoch of the record at the very offset; negative when not known. */
+  /** Returns the leader epoch of the record at exactly this offset, or -1. */
   int leaderEpoch() {
     return record == null || record.offset() != offset ? -1 : record.leaderEpoch().orElse(-1);
   }

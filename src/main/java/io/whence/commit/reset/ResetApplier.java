@@ -22,9 +22,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Does what plans say: all of one or nothing, once. Everything that the plan saw of the partitions
- * that it touches must still be so, at the moment of the one atomic commit that does it. Thread
- * safety: thread-safe.
+ * Applies a plan at most once, as one atomic commit. The commit succeeds only if every included
+ * partition still has the offset and topic ID that the plan saw. Thread safety: thread-safe.
  */
 public final class ResetApplier {
   private static final int NO_EPOCH = -1;
@@ -32,23 +31,21 @@ public final class ResetApplier {
 
   private final ResetPlans plans;
 
-  /** Makes an applier of the plans of a store. */
   public ResetApplier(ResetPlans plans) {
     this.plans = plans;
   }
 
   /**
-   * Applies a plan; one that was applied gives its result again, whatever the decision. Doesn't
-   * wait for the disk. Where a try ended without saying what became of it, the next one finds out:
-   * if all stands where the plan leads to, it was applied.
+   * Applies a plan without blocking. An applied plan returns its first result, whatever the
+   * decision. After an attempt with an unknown outcome, a retry succeeds if all planned offsets are
+   * committed.
    *
-   * @param writer who resets, for the history
-   * @param offsets those of the source of the plan
-   * @param cancellation of the call
-   * @return what was committed, by topic and partition; fails when nothing was, or when that can't
-   *     be told
+   * @param writer the name to record in the history
+   * @param offsets the group offsets of the plan's source
+   * @return the changed offsets, sorted by topic and partition; fails if the commit is rejected,
+   *     for example with {@code PLAN_OUTDATED}, or if its outcome is unknown
    * @throws WhenceException {@code UNKNOWN_PLAN}, {@code PLAN_INCOMPLETE} or {@code
-   *     FALLBACK_NOT_ACCEPTED}; {@code PLAN_OUTDATED} comes with the stage
+   *     FALLBACK_NOT_ACCEPTED}
    */
   public CompletionStage<List<AppliedReset>> apply(
       String planId,
@@ -61,10 +58,10 @@ public final class ResetApplier {
     if (earlier.isPresent()) {
       return earlier.get();
     }
-    List<PlannedReset> touched = touched(kept.plan(), decision);
+    List<PlannedReset> included = included(kept.plan(), decision);
     return kept.applyOnce(
         () ->
-            commit(kept, touched, writer, offsets, cancellation)
+            commit(kept, included, writer, offsets, cancellation)
                 .thenApply(
                     applied -> {
                       plans.keepLonger(planId);
@@ -72,14 +69,15 @@ public final class ResetApplier {
                     }));
   }
 
-  /** Returns what is to be committed, or to be as it was. */
-  private static List<PlannedReset> touched(ResetPlan plan, FallbackDecision decision) {
-    List<PlannedReset> touched = new ArrayList<>(plan.partitions().size());
+  /** Returns the partitions to commit, including unchanged ones, which must be verified. */
+  private static List<PlannedReset> included(ResetPlan plan, FallbackDecision decision) {
+    List<PlannedReset> included = new ArrayList<>(plan.partitions().size());
     List<PlannedReset> undecided = new ArrayList<>();
     for (PlannedReset planned : plan.partitions()) {
       switch (planned.outcome()) {
-        case MOVE, UNCHANGED -> touched.add(planned);
-        case FALLBACK -> (decision.accepts(planned.partition()) ? touched : undecided).add(planned);
+        case MOVE, UNCHANGED -> included.add(planned);
+        case FALLBACK ->
+            (decision.accepts(planned.partition()) ? included : undecided).add(planned);
         case SKIP -> {}
         case FAILED -> throw PlanRejections.incomplete(plan, planned);
       }
@@ -87,25 +85,25 @@ public final class ResetApplier {
     if (!undecided.isEmpty() && decision.choice() == FallbackChoice.REFUSE) {
       throw PlanRejections.notAccepted(plan, undecided);
     }
-    return touched;
+    return included;
   }
 
   private static CompletionStage<List<AppliedReset>> commit(
       KeptPlan kept,
-      List<PlannedReset> touched,
+      List<PlannedReset> included,
       String writer,
       GroupOffsets offsets,
       Cancellation cancellation) {
-    if (touched.isEmpty()) {
+    if (included.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
     ResetPlan plan = kept.plan();
-    boolean changesNothing = touched.stream().noneMatch(ResetApplier::isChange);
+    boolean changesNothing = included.stream().noneMatch(ResetApplier::isChange);
     CommitReply reply =
         offsets.commit(
             new CommitRequest(
                 plan.group(),
-                touched.stream().map(ResetApplier::entry).toList(),
+                included.stream().map(ResetApplier::entry).toList(),
                 plan.id(),
                 true,
                 changesNothing,
@@ -113,17 +111,17 @@ public final class ResetApplier {
                 ChangeCause.RESET,
                 plan.partitionCounts()),
             cancellation);
-    // Not before: a refusal, too, may be for a commit that the disk has yet to take.
+    // Even a rejection must wait, because it can depend on a commit that is not durable yet.
     return reply
         .durable()
         .thenApply(
             durable -> {
-              requireCommitted(kept, touched, reply.results());
-              return readBack(touched, now(plan.group(), offsets));
+              requireCommitted(kept, included, reply.results());
+              return readBack(included, now(plan.group(), offsets));
             });
   }
 
-  /** Returns a group if it can be read; what was committed is committed, whether it can or not. */
+  /** Returns empty if the group cannot be read, which must not fail a committed reset. */
   private static Optional<Group> now(String group, GroupOffsets offsets) {
     try {
       return offsets.group(group);
@@ -137,8 +135,8 @@ public final class ResetApplier {
   }
 
   /**
-   * Makes the entry of a partition. One that stays as it is takes part, so that it is checked in
-   * the same moment; nothing of it but the time of the commit changes.
+   * An unchanged partition gets an entry too, so that it is checked atomically with the others.
+   * Only its commit time changes.
    */
   private static CommitEntry entry(PlannedReset planned) {
     ResetStart start = planned.start();
@@ -151,7 +149,7 @@ public final class ResetApplier {
         change ? to.leaderEpoch() : before.map(CommittedOffset::epoch).orElse(NO_EPOCH),
         change ? "" : before.map(CommittedOffset::metadata).orElse(""),
         before.<Expected>map(Expected.Change::new).orElse(Expected.NOTHING),
-        // That of the very change that is expected: no newer writer is overtaken.
+        // The epoch of the expected commit, so the reset cannot override a newer writer.
         before.map(CommittedOffset::fence).orElse(NO_WRITER_EPOCH),
         start.topicId(),
         true,
@@ -159,35 +157,35 @@ public final class ResetApplier {
   }
 
   private static void requireCommitted(
-      KeptPlan kept, List<PlannedReset> touched, List<CommitResult> results) {
-    if (kept.isMaybeApplied() && isThere(touched, results)) {
+      KeptPlan kept, List<PlannedReset> included, List<CommitResult> results) {
+    if (kept.isMaybeApplied() && isAlreadyApplied(included, results)) {
       return;
     }
-    for (int i = 0; i < touched.size(); i++) {
+    for (int i = 0; i < included.size(); i++) {
       CommitResult result = results.get(i);
       Optional<WhenceException> failure = result.failure();
       if (failure.isPresent()) {
-        long applied = applied(touched, results);
+        long applied = applied(included, results);
         throw applied == 0
-            ? PlanRejections.outdated(kept, touched.get(i), result, failure.get())
-            : PlanRejections.partial(applied, touched.get(i), failure.get());
+            ? PlanRejections.outdated(kept, included.get(i), result, failure.get())
+            : PlanRejections.partial(applied, included.get(i), failure.get());
       }
     }
   }
 
   /** Only a Kafka source without transactions can apply part of an atomic commit. */
-  private static long applied(List<PlannedReset> touched, List<CommitResult> results) {
-    return IntStream.range(0, touched.size())
-        .filter(i -> isChange(touched.get(i)) && results.get(i).isApplied())
+  private static long applied(List<PlannedReset> included, List<CommitResult> results) {
+    return IntStream.range(0, included.size())
+        .filter(i -> isChange(included.get(i)) && results.get(i).isApplied())
         .count();
   }
 
-  /** Returns whether a commit was refused only because all is already as it was to become. */
-  private static boolean isThere(List<PlannedReset> touched, List<CommitResult> results) {
-    for (int i = 0; i < touched.size(); i++) {
+  /** Returns whether the commit was rejected only because the planned offsets are in place. */
+  private static boolean isAlreadyApplied(List<PlannedReset> included, List<CommitResult> results) {
+    for (int i = 0; i < included.size(); i++) {
       CommitResult result = results.get(i);
       boolean moved = result.failure().stream().allMatch(f -> f.reason() == ErrorReason.CONFLICT);
-      PlannedOffset to = Objects.requireNonNull(touched.get(i).planned());
+      PlannedOffset to = Objects.requireNonNull(included.get(i).planned());
       if (!moved || !result.offsetNow().equals(OptionalLong.of(to.offset()))) {
         return false;
       }
@@ -195,13 +193,12 @@ public final class ResetApplier {
     return true;
   }
 
-  private static List<AppliedReset> readBack(List<PlannedReset> touched, Optional<Group> group) {
-    List<AppliedReset> applied = new ArrayList<>(touched.size());
-    for (PlannedReset planned : touched) {
+  private static List<AppliedReset> readBack(List<PlannedReset> included, Optional<Group> group) {
+    List<AppliedReset> applied = new ArrayList<>(included.size());
+    for (PlannedReset planned : included) {
       if (isChange(planned)) {
         long committed = Objects.requireNonNull(planned.planned()).offset();
-        // Where somebody has removed it since, or it can't be read, there is nothing to read but
-        // what was committed.
+        // Report the committed offset if it was deleted since or cannot be read.
         long after =
             group
                 .flatMap(found -> found.offset(planned.partition()))

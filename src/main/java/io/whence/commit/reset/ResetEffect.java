@@ -6,12 +6,10 @@ import io.whence.resolve.LogView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a reset changes for a group that has committed something. A count beyond the scan budget is
- * {@link UnreadRecords#UNCOUNTED}. Thread safety: immutable.
+ * How a reset changes what a group consumes. A count beyond the scan budget is {@link
+ * UnreadRecords#UNCOUNTED}. Thread safety: immutable.
  *
- * @param recordsSkipped how many records the group would not get to see
- * @param recordsReplayed how many records the group would see again
- * @param nextUnread the record that the group would read next without the reset; null when there is
+ * @param nextUnread the record that the group would read next without the reset; null if there is
  *     none
  */
 public record ResetEffect(

@@ -33,7 +33,7 @@ public record ResetPlan(
         .collect(Collectors.toMap(topic -> topic, topic -> 1, Integer::sum));
   }
 
-  /** Returns whether it can be applied without a decision on fall-backs. */
+  /** Returns whether the plan can be applied without a decision on fallback offsets. */
   public boolean isReady() {
     return partitions.stream()
         .map(PlannedReset::outcome)

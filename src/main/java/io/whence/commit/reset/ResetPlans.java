@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Keeps plans in memory until they expire; the oldest go first when there are too many. What is
- * kept is never above the limits, but for one plan. Thread safety: thread-safe.
+ * Stores plans in memory until they expire. Beyond the limits it evicts the oldest, but always
+ * keeps the newest. Thread safety: thread-safe.
  */
 public final class ResetPlans {
   private static final int ID_BYTES = 16;
@@ -24,18 +24,14 @@ public final class ResetPlans {
   private final InstantSource clock;
   private final RandomGenerator random;
 
-  /** Those that expire first come first, as long as the clock doesn't go back. */
+  /** In order of expiry, unless the clock moves backwards. */
   @GuardedBy("lock")
   private final Map<String, KeptPlan> plans = new LinkedHashMap<>();
 
   @GuardedBy("lock")
   private long partitionCount;
 
-  /**
-   * Makes an empty store.
-   *
-   * @param random makes ids; whoever guesses one can apply a plan
-   */
+  /** {@code random} generates the plan IDs, so it must be unpredictable. */
   public ResetPlans(PlanLimits limits, InstantSource clock, RandomGenerator random) {
     this.limits = limits;
     this.clock = clock;
@@ -80,11 +76,7 @@ public final class ResetPlans {
     return clock.millis() + limits.timeToLive().toMillis();
   }
 
-  /**
-   * Returns a plan.
-   *
-   * @throws WhenceException {@code UNKNOWN_PLAN} if there is none of this id, or none any more
-   */
+  /** Returns a plan, or fails with {@code UNKNOWN_PLAN} if it is unknown or has expired. */
   public ResetPlan find(String id) {
     return kept(id).plan();
   }
@@ -112,7 +104,7 @@ public final class ResetPlans {
     }
   }
 
-  /** Keeps a plan for another time to live, for those who have yet to hear that it was applied. */
+  /** Renews a plan's lifetime, so that a client whose response was lost can get the result. */
   void keepLonger(String id) {
     synchronized (lock) {
       KeptPlan kept = plans.remove(id);
@@ -128,8 +120,8 @@ public final class ResetPlans {
     Iterator<KeptPlan> oldestFirst = plans.values().iterator();
     while (plans.size() > 1) {
       KeptPlan oldest = oldestFirst.next();
-      boolean tooMuch = plans.size() > limits.plans() || partitionCount > limits.partitions();
-      if (!tooMuch && oldest.untilMs() > nowMs) {
+      boolean overLimit = plans.size() > limits.plans() || partitionCount > limits.partitions();
+      if (!overLimit && oldest.untilMs() > nowMs) {
         return;
       }
       oldestFirst.remove();

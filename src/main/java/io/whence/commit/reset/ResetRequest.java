@@ -9,14 +9,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What a plan is asked for. Thread safety: immutable.
+ * The input of a reset plan. Thread safety: immutable.
  *
- * @param group the group as it is; read before any log is
- * @param partitions the partitions; kept by topic and partition
- * @param named whether somebody named these partitions; else they are those that happen to have an
- *     offset, and one that is gone is no failure
- * @param target where to
- * @param isolation which records count
+ * @param group a snapshot that was read before any log
+ * @param named whether the request named the partitions. Otherwise they are those with a committed
+ *     offset, and a deleted one is skipped instead of failing.
  */
 public record ResetRequest(
     Group group,
@@ -36,7 +33,7 @@ public record ResetRequest(
   private static final Comparator<TopicPartition> BY_TOPIC_AND_PARTITION =
       Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
-  /** Orders the partitions; refuses one that is listed twice, and offsets for other partitions. */
+  /** Sorts the partitions, and rejects duplicates and partitions without a target offset. */
   public ResetRequest {
     partitions = partitions.stream().sorted(BY_TOPIC_AND_PARTITION).toList();
     if (new HashSet<>(partitions).size() < partitions.size()) {

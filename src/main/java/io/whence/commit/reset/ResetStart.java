@@ -7,22 +7,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a plan found committed. Thread safety: immutable.
+ * The state of a partition when it was planned. Thread safety: immutable.
  *
- * @param partition the partition
- * @param topicId the id that the topic had; null when it is not known
- * @param stored what was committed, also when it is of an earlier topic of this name; null for
- *     nothing
+ * @param topicId null if unknown
+ * @param stored the committed offset, even if it predates the recreation of the topic; null for
+ *     none
  */
 public record ResetStart(
     TopicPartition partition, @Nullable TopicId topicId, @Nullable CommittedOffset stored) {
 
-  /** Returns what is committed, unless it is of an earlier topic of this name. */
+  /** Returns the committed offset, unless it is stale. */
   public Optional<CommittedOffset> committed() {
     return isStale() ? Optional.empty() : Optional.ofNullable(stored);
   }
 
-  /** Returns whether the committed offset is of an earlier topic of this name. */
+  /** Returns whether the committed offset predates the recreation of the topic. */
   public boolean isStale() {
     return stored != null && stored.isStaleFor(Optional.ofNullable(topicId));
   }

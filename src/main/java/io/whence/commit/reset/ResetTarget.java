@@ -5,59 +5,41 @@ import io.whence.model.TopicPartition;
 import io.whence.source.LogSource;
 import java.util.Map;
 
-/** Where a reset leads. Thread safety: immutable. */
+/** The position to reset a group to. Thread safety: immutable. */
 public sealed interface ResetTarget {
-  /**
-   * The first record at or after a time.
-   *
-   * @param targetTimestampMs the time in epoch milliseconds
-   */
+  /** The first record at or after a time. */
   record AtOrAfter(long targetTimestampMs) implements ResetTarget {}
 
   /** The log start. */
   record Earliest() implements ResetTarget {}
 
-  /** The end of the isolation level. */
+  /** The end offset for the isolation level. */
   record Latest() implements ResetTarget {}
 
   /** The record with the largest timestamp; the lowest offset on ties. */
   record MaxTimestamp() implements ResetTarget {}
 
-  /**
-   * The same offset in each partition.
-   *
-   * @param offset 0 or above
-   */
+  /** The same non-negative offset in each partition. */
   record Offset(long offset) implements ResetTarget {}
 
-  /**
-   * So many offsets after the committed one.
-   *
-   * @param distance how many; negative for before it
-   */
+  /** The committed offset plus a distance, which may be negative. */
   record ShiftBy(long distance) implements ResetTarget {}
 
-  /** The offset that is committed. */
+  /** The committed offset. */
   record Current() implements ResetTarget {}
 
-  /**
-   * What another group has committed.
-   *
-   * @param group the group, as it was when the plan was asked for
-   */
+  /** The committed offsets of another group, read when the plan was requested. */
   record OfGroup(Group group) implements ResetTarget {}
 
   /**
-   * Where a group of another source stands: the first record that is not older than anything that
-   * the group has not read there.
+   * The position of a group in another source: the first record at or after the smallest timestamp
+   * among its unread records there.
    *
-   * @param source the other source
-   * @param group a snapshot of the group there, with its topics renamed to their mirrors
+   * @param group a snapshot of the group in that source, with its topics renamed to their mirrors
    * @param originalTopics maps a mirror topic to its name in the other source
    */
   record OfSourceGroup(LogSource source, Group group, Map<String, String> originalTopics)
       implements ResetTarget {
-    /** Copies the names. */
     public OfSourceGroup {
       originalTopics = Map.copyOf(originalTopics);
     }
@@ -74,13 +56,8 @@ public sealed interface ResetTarget {
     }
   }
 
-  /**
-   * An offset for each partition.
-   *
-   * @param offsets the offsets, 0 or above
-   */
+  /** A non-negative offset for each partition. */
   record Offsets(Map<TopicPartition, Long> offsets) implements ResetTarget {
-    /** Copies the offsets. */
     public Offsets {
       offsets = Map.copyOf(offsets);
     }

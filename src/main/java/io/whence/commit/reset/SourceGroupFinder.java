@@ -30,16 +30,17 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Finds where a group goes on in a log that has the records of another source's log, in any order
- * and with other offsets, but with the same timestamps. Invariant: no record that the group has not
- * read there lies below the place that is found here; where that can't be proven, the place needs a
- * yes. So the smallest timestamp of all unread records counts, not that of the next one. Thread
- * safety: immutable.
+ * Translates a group's offsets from an origin log to its mirror, which has the same records and
+ * timestamps but may order and number them differently. It uses the smallest timestamp of all
+ * unread records, not that of the next one.
+ *
+ * <p>Invariant: no unread record precedes the translated offset. An offset for which this cannot be
+ * proven is a fallback. Thread safety: immutable.
  */
 final class SourceGroupFinder {
 
-  private final LogSource here;
-  private final LogSource there;
+  private final LogSource destination;
+  private final LogSource origin;
   private final Group group;
   private final UnaryOperator<TopicPartition> originals;
   private final IsolationLevel isolation;
@@ -47,21 +48,21 @@ final class SourceGroupFinder {
 
   private SourceGroupFinder(
       ResetRequest request,
-      LogSource here,
+      LogSource destination,
       ResetTarget.OfSourceGroup other,
       Function<TopicPartition, PartitionAccess> logs) {
-    this.here = here;
-    this.there = other.source();
+    this.destination = destination;
+    this.origin = other.source();
     this.group = other.group();
     this.originals = other::original;
     this.isolation = request.isolation();
     this.logs = logs;
   }
 
-  /** Makes a finder; waits until the other logs have all that was there when this was called. */
+  /** Emits a finder once the origin's log ends are confirmed. */
   static Uni<SourceGroupFinder> open(
       ResetRequest request,
-      LogSource here,
+      LogSource destination,
       ResetTarget.OfSourceGroup other,
       PartitionLookups origin) {
     List<TopicPartition> committed =
@@ -71,21 +72,21 @@ final class SourceGroupFinder {
             .toList();
     return origin
         .run(committed, FreshnessRule.<TopicPartition, PartitionAccess>always(), (name, log) -> log)
-        .map(logs -> new SourceGroupFinder(request, here, other, logs::of));
+        .map(logs -> new SourceGroupFinder(request, destination, other, logs::of));
   }
 
   /**
-   * Finds the place.
+   * Translates the offset of one partition.
    *
-   * @param log the log here, taken before the other log is
-   * @throws WhenceException {@code PARTITION_COUNT_CHANGED} if the topics differ, or why the other
-   *     log can't be read
+   * @param log the mirror's log, which must be pinned before the origin's
+   * @throws WhenceException {@code PARTITION_COUNT_CHANGED} if the partition counts differ, or the
+   *     error from reading the origin
    */
   TargetOffset find(TopicPartition mirror, LogView log) {
     TopicPartition partition = originals.apply(mirror);
     Optional<CommittedOffset> committed = group.offset(mirror);
     if (committed.isEmpty()) {
-      return TargetOffset.nowhere(name() + " has no committed offset for this partition");
+      return TargetOffset.none(name() + " has no committed offset for this partition");
     }
     PartitionAccess original = logs.apply(partition);
     LogView other;
@@ -94,61 +95,61 @@ final class SourceGroupFinder {
       requireSamePartitions(mirror.topic(), partition.topic());
     } catch (WhenceException e) {
       if (isNotArchived(e, partition.topic(), committed.get())) {
-        return start(log, "archive '" + there.name() + "' lacks this partition");
+        return start(log, "archive '" + origin.name() + "' lacks this partition");
       }
       if (e.reason() == ErrorReason.UNKNOWN_TOPIC) {
-        return TargetOffset.nowhere("the topic no longer exists in source '" + there.name() + "'");
+        return TargetOffset.none("the topic no longer exists in source '" + origin.name() + "'");
       }
       throw e;
     }
-    Optional<TopicId> id = there.topic(partition.topic()).topicId();
+    Optional<TopicId> id = origin.topic(partition.topic()).topicId();
     long offset = committed.get().nextOffset();
     return committed.get().isStaleFor(id)
-        ? TargetOffset.nowhere(
+        ? TargetOffset.none(
             name() + " has no committed offset for this topic",
             "offset " + offset + " of " + name() + " predates the recreation of the topic")
-        : place(offset, other, original.view(isolation), log);
+        : translate(offset, other, original.view(isolation), log);
   }
 
   /** Distinguishes a partition that was not copied from one that was deleted. */
   private boolean isNotArchived(WhenceException failure, String topic, CommittedOffset committed) {
-    if (there.kind() != SourceKind.ARCHIVE) {
+    if (origin.kind() != SourceKind.ARCHIVE) {
       return false;
     }
     return switch (failure.reason()) {
       case UNKNOWN_TOPIC -> failure.metadata().containsKey("partition_count");
-      case UNKNOWN_PARTITION -> !committed.isStaleFor(there.topic(topic).topicId());
+      case UNKNOWN_PARTITION -> !committed.isStaleFor(origin.topic(topic).topicId());
       default -> false;
     };
   }
 
   private String name() {
-    return "group '" + group.name() + "' of source '" + there.name() + "'";
+    return "group '" + group.name() + "' of source '" + origin.name() + "'";
   }
 
   private void requireSamePartitions(String topic, String original) {
-    int ours = here.topic(topic).partitionCount();
-    int theirs = there.topic(original).partitionCount();
-    if (ours != theirs) {
+    int mirrorCount = destination.topic(topic).partitionCount();
+    int originCount = origin.topic(original).partitionCount();
+    if (mirrorCount != originCount) {
       throw WhenceException.of(
           ErrorReason.PARTITION_COUNT_CHANGED,
           "topic '"
               + topic
               + "' has "
-              + theirs
+              + originCount
               + " partitions in source '"
-              + there.name()
+              + origin.name()
               + "' and "
-              + ours
+              + mirrorCount
               + " in '"
-              + here.name()
+              + destination.name()
               + "'; offset translation requires equal partition counts, so reset this topic to a time instead",
           "topic",
           topic,
           "expected",
-          theirs,
+          originCount,
           "partition_count",
-          ours);
+          mirrorCount);
     }
   }
 
@@ -162,7 +163,7 @@ final class SourceGroupFinder {
             range -> other.segments().stream().allMatch(s -> s.baseOffset() >= range.endOffset()));
   }
 
-  private TargetOffset place(long offset, LogView other, LogView visible, LogView log) {
+  private TargetOffset translate(long offset, LogView other, LogView visible, LogView log) {
     Optional<OffsetRange> absent =
         other.snapshot().flatMap(snapshot -> absentHead(offset, snapshot));
     if (absent.isPresent()) {
@@ -184,23 +185,20 @@ final class SourceGroupFinder {
               + " has not read have no timestamp");
     }
     String found = unread.recordCount() + " records that " + name() + " has not read";
-    TargetOffset aim =
+    TargetOffset target =
         unread.recordCount() == 0
             ? caughtUp(other, log)
             : from(unread.minTimestampMs(), "the oldest of the " + found, false, log);
     if (offset < bounds.logStartOffset()) {
-      return doubtful(
-          aim, "offset " + offset + " is below the original log start: records were deleted");
+      return asFallback(
+          target, "offset " + offset + " is below the original log start: records were deleted");
     }
     return offset > bounds.endOffset()
-        ? doubtful(aim, "offset " + offset + " is beyond the original log end")
-        : aim;
+        ? asFallback(target, "offset " + offset + " is beyond the original log end")
+        : target;
   }
 
-  /**
-   * All that a reader has yet to see: also what transactions have not decided, which the isolation
-   * level hides for now.
-   */
+  /** Includes the records of open transactions, which read committed isolation still hides. */
   private static RecordTimes unread(long offset, LogView all, LogView visible) {
     long end = visible.bounds().endOffset();
     return visible
@@ -209,7 +207,8 @@ final class SourceGroupFinder {
   }
 
   /**
-   * Nothing is unread there, but here may be more: from the last record on, which is seen again.
+   * The group has no lag at the origin, but the mirror may have more records. The group resumes at
+   * the origin's last record, which it consumes again.
    */
   private TargetOffset caughtUp(LogView other, LogView log) {
     RecordStamp last = other.resolve(new Position.AtOrBefore(Long.MAX_VALUE)).value().record();
@@ -221,15 +220,15 @@ final class SourceGroupFinder {
   private TargetOffset from(long timestampMs, String what, boolean endIsSafe, LogView log) {
     Instant time = Instant.ofEpochMilli(timestampMs);
     Resolution found = log.resolve(new Position.AtOrAfter(timestampMs)).value();
-    String place = "the first record at or after " + time + ", " + what;
+    String reason = "the first record at or after " + time + ", " + what;
     return switch (found.outcome()) {
-      case FOUND -> judged(TargetOffset.hit(found.offset(), place), found);
+      case FOUND -> withCaveats(TargetOffset.hit(found.offset(), reason), found);
       case NO_TIMESTAMP -> start(log, "no record has a timestamp");
       case AFTER_END, EMPTY -> {
         String end = "no record at or after " + time + ", " + what;
         yield endIsSafe
             ? TargetOffset.hit(found.bounds().endOffset(), end + ": the log end")
-            : TargetOffset.nearest(
+            : TargetOffset.fallback(
                 found.bounds().endOffset(),
                 end
                     + ", has been mirrored yet; falls back to the log end, "
@@ -239,29 +238,29 @@ final class SourceGroupFinder {
     };
   }
 
-  private static TargetOffset judged(TargetOffset aim, Resolution found) {
+  private static TargetOffset withCaveats(TargetOffset target, Resolution found) {
     RecordStamp record = found.record();
     if (record != null && record.timestampType() == TimestampType.LOG_APPEND_TIME) {
-      return doubtful(
-          aim,
+      return asFallback(
+          target,
           "the target topic uses LogAppendTime, so its timestamps may differ from the"
               + " original topic's");
     }
     return found.startCut()
-        ? aim.warning(
+        ? target.warning(
             "the log starts at "
                 + found.bounds().logStartOffset()
                 + ": older records were deleted, possibly unread")
-        : aim;
+        : target;
   }
 
   private TargetOffset start(LogView log, String problem) {
     long offset = log.bounds().logStartOffset();
-    return TargetOffset.nearest(offset, problem + "; falls back to the log start, " + offset);
+    return TargetOffset.fallback(offset, problem + "; falls back to the log start, " + offset);
   }
 
-  private static TargetOffset doubtful(TargetOffset aim, String problem) {
-    return TargetOffset.nearest(
-        aim.offset(), problem + "; falls back to " + aim.offset() + ": " + aim.reason());
+  private static TargetOffset asFallback(TargetOffset target, String problem) {
+    return TargetOffset.fallback(
+        target.offset(), problem + "; falls back to " + target.offset() + ": " + target.reason());
   }
 }

@@ -13,17 +13,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds where the target of one reset leads, partition by partition. Never turns "nothing there"
- * into a place without saying so. Thread safety: immutable.
+ * Resolves the target of one reset in each partition. A substitute offset is always marked as a
+ * fallback. Thread safety: immutable.
  */
 final class TargetFinder {
   private final ResetTarget target;
-  private final @Nullable SourceGroupFinder elsewhere;
+  private final @Nullable SourceGroupFinder sourceGroup;
 
-  /** {@code elsewhere} is null unless the target is a group in another source. */
-  TargetFinder(ResetTarget target, @Nullable SourceGroupFinder elsewhere) {
+  /** {@code sourceGroup} is null unless the target is a group in another source. */
+  TargetFinder(ResetTarget target, @Nullable SourceGroupFinder sourceGroup) {
     this.target = target;
-    this.elsewhere = elsewhere;
+    this.sourceGroup = sourceGroup;
   }
 
   TargetOffset find(ResetStart start, LogView log) {
@@ -46,8 +46,8 @@ final class TargetFinder {
       return ofGroup(other.group(), start, bounds);
     } else if (target instanceof ResetTarget.Offsets given) {
       return ofList(given.offsets(), start.partition(), bounds);
-    } else if (elsewhere != null) {
-      return elsewhere.find(start.partition(), log);
+    } else if (sourceGroup != null) {
+      return sourceGroup.find(start.partition(), log);
     }
     throw new IllegalStateException("unknown target type: " + target);
   }
@@ -57,11 +57,11 @@ final class TargetFinder {
     Resolution found = log.resolve(new Position.AtOrAfter(timestampMs)).value();
     return switch (found.outcome()) {
       case FOUND -> {
-        TargetOffset aim = TargetOffset.hit(found.offset(), "the first record at or after " + time);
-        yield found.startCut() ? aim.warning(startCut(found.bounds(), time)) : aim;
+        TargetOffset hit = TargetOffset.hit(found.offset(), "the first record at or after " + time);
+        yield found.startCut() ? hit.warning(startCut(found.bounds(), time)) : hit;
       }
       case AFTER_END -> end(found.bounds(), "no record at or after " + time + " yet");
-      default -> nothingTimed(found);
+      default -> withoutTimestamps(found);
     };
   }
 
@@ -76,11 +76,11 @@ final class TargetFinder {
     Resolution found = log.resolve(new Position.MaxTimestamp()).value();
     return switch (found.outcome()) {
       case FOUND -> TargetOffset.hit(found.offset(), "the record with the largest timestamp");
-      default -> nothingTimed(found);
+      default -> withoutTimestamps(found);
     };
   }
 
-  private static TargetOffset nothingTimed(Resolution found) {
+  private static TargetOffset withoutTimestamps(Resolution found) {
     return switch (found.outcome()) {
       case EMPTY -> end(found.bounds(), "the log is empty");
       case NO_TIMESTAMP -> end(found.bounds(), "no record has a timestamp");
@@ -90,36 +90,36 @@ final class TargetFinder {
 
   private static TargetOffset shifted(long distance, ResetStart start, LogBounds bounds) {
     if (start.committed().isEmpty()) {
-      return TargetOffset.nowhere("no committed offset to shift");
+      return TargetOffset.none("no committed offset to shift");
     }
     long committed = start.committed().get().nextOffset();
-    // The committed offset is not negative, so only a shift forward can pass the largest number.
+    // The committed offset is not negative, so only a forward shift can overflow.
     long sum = committed + distance;
     long shifted = distance > 0 && sum < 0 ? Long.MAX_VALUE : sum;
-    String place =
+    String description =
         distance < 0
             ? String.valueOf(distance).substring(1) + " before the committed offset "
             : distance + " after the committed offset ";
-    return within(bounds, shifted, place + committed);
+    return within(bounds, shifted, description + committed);
   }
 
   private static TargetOffset current(ResetStart start) {
     return start
         .committed()
         .map(committed -> TargetOffset.hit(committed.nextOffset(), "the committed offset"))
-        .orElseGet(() -> TargetOffset.nowhere("no committed offset"));
+        .orElseGet(() -> TargetOffset.none("no committed offset"));
   }
 
   private static TargetOffset ofGroup(Group group, ResetStart start, LogBounds bounds) {
     Optional<CommittedOffset> other = group.offset(start.partition());
     String name = "group '" + group.name() + "'";
     if (other.isEmpty()) {
-      return TargetOffset.nowhere(name + " has no committed offset for this partition");
+      return TargetOffset.none(name + " has no committed offset for this partition");
     }
     long offset = other.get().nextOffset();
     if (other.get().isStaleFor(Optional.ofNullable(start.topicId()))) {
       String warning = "offset " + offset + " of " + name + " predates the recreation of the topic";
-      return TargetOffset.nowhere(name + " has no committed offset for this topic", warning);
+      return TargetOffset.none(name + " has no committed offset for this topic", warning);
     }
     return within(bounds, offset, "offset " + offset + ", committed by " + name + ",");
   }
@@ -133,24 +133,29 @@ final class TargetFinder {
     return within(bounds, offset, "offset " + offset);
   }
 
-  /** The place itself if it lies inside the log, whose end is a place, too; else the nearest. */
-  private static TargetOffset within(LogBounds bounds, long offset, String place) {
+  /**
+   * Returns the offset if it is within the log bounds, including the end, or else the nearer bound.
+   */
+  private static TargetOffset within(LogBounds bounds, long offset, String description) {
     if (offset < bounds.logStartOffset()) {
-      return TargetOffset.nearest(
+      return TargetOffset.fallback(
           bounds.logStartOffset(),
-          place
+          description
               + " is below the log start; falls back to the log start, "
               + bounds.logStartOffset());
     }
     if (offset > bounds.endOffset()) {
-      return end(bounds, place + " is beyond the log end");
+      return end(bounds, description + " is beyond the log end");
     }
     return TargetOffset.hit(
-        offset, place.endsWith(",") ? place.substring(0, place.length() - 1) : place);
+        offset,
+        description.endsWith(",")
+            ? description.substring(0, description.length() - 1)
+            : description);
   }
 
   private static TargetOffset end(LogBounds bounds, String problem) {
-    return TargetOffset.nearest(
+    return TargetOffset.fallback(
         bounds.endOffset(), problem + "; falls back to the log end, " + bounds.endOffset());
   }
 }

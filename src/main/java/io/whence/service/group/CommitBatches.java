@@ -279,7 +279,6 @@ final class CommitBatches {
       return group;
     }
 
-    /** Returns its entries, in the order of the request. */
     List<CommitEntry> entries() {
       return entries;
     }

@@ -41,7 +41,7 @@ public final class CommitHandler {
   private final CallScope scope;
   private final GroupOffsets groups;
   private final CommitBatches batches;
-  private final CommitEncoder answers;
+  private final CommitEncoder encoder;
   private final String writer;
 
   private CommitHandler(CommitOffsetRequest request, CallScope scope, CommitBatches batches) {
@@ -50,7 +50,7 @@ public final class CommitHandler {
     this.scope = scope;
     this.batches = batches;
     groups = scope.groupOffsets(source);
-    answers = new CommitEncoder(request, scope, source.name(), batches);
+    encoder = new CommitEncoder(request, scope, source.name(), batches);
     writer = request.getWriter().isEmpty() ? scope.caller().name() : request.getWriter();
   }
 
@@ -87,7 +87,7 @@ public final class CommitHandler {
     }
     failIfAllRejected(predicted);
     // Build the response during the fsync, because the prediction usually holds.
-    EncodedMessage response = answers.response(predicted);
+    EncodedMessage response = encoder.response(predicted);
     return allOf(durable).map(done -> confirmedResponse(response, predicted, durable));
   }
 
@@ -100,8 +100,8 @@ public final class CommitHandler {
   private EncodedMessage actualResponse(List<CompletableFuture<GroupCommitResult>> durable) {
     List<GroupCommitResult> actual = durable.stream().map(CompletableFuture::join).toList();
     failIfAllRejected(actual);
-    answers.count(actual);
-    return answers.response(actual);
+    encoder.count(actual);
+    return encoder.response(actual);
   }
 
   private EncodedMessage confirmedResponse(
@@ -116,8 +116,8 @@ public final class CommitHandler {
       actual.add(result);
     }
     failIfAllRejected(actual);
-    answers.count(actual);
-    return same ? response : answers.response(actual);
+    encoder.count(actual);
+    return same ? response : encoder.response(actual);
   }
 
   private CommitRequest request(CommitBatches.Batch batch) {
@@ -175,7 +175,7 @@ public final class CommitHandler {
   private void failIfAllRejected(List<GroupCommitResult> groups) {
     WhenceException first = groups.get(0).rejection();
     if (first != null && groups.stream().allMatch(GroupCommitResult::isRejected)) {
-      answers.count(groups);
+      encoder.count(groups);
       throw first;
     }
   }

@@ -29,7 +29,7 @@ public final class FetchHandler {
   private final FetchOffsetRequest request;
   private final CallScope scope;
   private final FetchedGroups groups;
-  private final OffsetProtos answers;
+  private final OffsetProtos protos;
 
   /** Also counts partitions that a query selects implicitly. */
   private final PartitionBudget partitions;
@@ -45,7 +45,7 @@ public final class FetchHandler {
     this.request = request;
     this.scope = scope;
     this.groups = groups;
-    answers =
+    protos =
         new OffsetProtos(
             scope, source, scope.groupOffsets(source), request.getHistory(), epochEnds);
     partitions = new PartitionBudget(scope.limits().partitions(), "partitions");
@@ -79,7 +79,7 @@ public final class FetchHandler {
       response.addResults(result(request.getQueries(i), FieldPath.of("queries", i)));
     }
     scope.listener().onPartitions(scope.rpc(), partitions.taken());
-    answers.report();
+    protos.report();
     return response.build();
   }
 
@@ -100,7 +100,7 @@ public final class FetchHandler {
         query.getGroup(),
         () -> readGroup(query, field),
         error -> {
-          answers.countFailed();
+          protos.countFailed();
           return GroupOffsetsResult.newBuilder().setGroup(query.getGroup()).setError(error).build();
         });
   }
@@ -113,7 +113,7 @@ public final class FetchHandler {
     if (query.getTopicsCount() == 0) {
       take(group.offsetCount(), field);
       group.forEach(
-          (topic, partition, offset) -> result.addOffsets(answers.of(group, topic, partition)));
+          (topic, partition, offset) -> result.addOffsets(protos.of(group, topic, partition)));
       return result.build();
     }
     Map<String, List<Integer>> committed = GroupChecks.partitionsByTopic(group);
@@ -121,7 +121,7 @@ public final class FetchHandler {
       List<Integer> wanted = wanted(topic, committed.getOrDefault(topic.getTopic(), List.of()));
       take(wanted.size(), field);
       for (int partition : wanted) {
-        result.addOffsets(answers.of(group, topic.getTopic(), partition));
+        result.addOffsets(protos.of(group, topic.getTopic(), partition));
       }
     }
     return result.build();
@@ -137,7 +137,7 @@ public final class FetchHandler {
       return topic.getPartitionsList();
     }
     TreeSet<Integer> all = new TreeSet<>(committed);
-    int count = answers.partitionCount(topic.getTopic());
+    int count = protos.partitionCount(topic.getTopic());
     for (int partition = 0; partition < count; partition++) {
       all.add(partition);
     }

@@ -80,7 +80,7 @@ final class GroupChecks {
     }
   }
 
-  /** Returns the partitions of which a group has offsets, ascending, by topic. */
+  /** Returns the partitions with a committed offset by topic, in ascending order. */
   static Map<String, List<Integer>> partitionsByTopic(Group group) {
     Map<String, List<Integer>> partitions = new HashMap<>();
     group.forEach(

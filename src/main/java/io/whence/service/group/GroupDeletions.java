@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Removes committed offsets, and groups. */
+/** Handles DeleteOffset and DeleteGroup. */
 public final class GroupDeletions {
   private GroupDeletions() {}
 

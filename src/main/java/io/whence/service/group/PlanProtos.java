@@ -17,53 +17,53 @@ final class PlanProtos {
   private PlanProtos() {}
 
   static io.whence.v1.PlannedReset planned(PlannedReset reset) {
-    io.whence.v1.PlannedReset.Builder answer =
+    io.whence.v1.PlannedReset.Builder proto =
         io.whence.v1.PlannedReset.newBuilder()
             .setTopic(reset.partition().topic())
             .setPartition(reset.partition().partition())
             .setOutcome(outcome(reset.outcome()))
             .setReason(reset.reason())
             .addAllWarnings(reset.warnings());
-    reset.offsetBefore().ifPresent(answer::setOffsetBefore);
-    addPosition(reset, answer);
+    reset.offsetBefore().ifPresent(proto::setOffsetBefore);
+    addPosition(reset, proto);
     ResetEffect effect = reset.effect();
     if (effect != null && effect.recordsSkipped() != UnreadRecords.UNCOUNTED) {
-      answer.setRecordsSkipped(effect.recordsSkipped());
+      proto.setRecordsSkipped(effect.recordsSkipped());
     }
     if (effect != null && effect.recordsReplayed() != UnreadRecords.UNCOUNTED) {
-      answer.setRecordsReplayed(effect.recordsReplayed());
+      proto.setRecordsReplayed(effect.recordsReplayed());
     }
-    reset.timeDistanceMs().ifPresent(answer::setTimeDistanceMs);
+    reset.timeDistanceMs().ifPresent(proto::setTimeDistanceMs);
     WhenceException error = reset.error();
     if (error != null) {
-      answer.setError(CallErrors.partitionError(error));
+      proto.setError(CallErrors.partitionError(error));
     }
-    return answer.build();
+    return proto.build();
   }
 
-  private static void addPosition(PlannedReset reset, io.whence.v1.PlannedReset.Builder answer) {
+  private static void addPosition(PlannedReset reset, io.whence.v1.PlannedReset.Builder proto) {
     LogBounds bounds = reset.bounds();
     if (bounds != null) {
-      answer.setBounds(Protos.bounds(bounds));
+      proto.setBounds(Protos.bounds(bounds));
     }
     PlannedOffset planned = reset.planned();
     if (planned != null) {
-      answer.setPlannedOffset(planned.offset());
+      proto.setPlannedOffset(planned.offset());
       RecordStamp record = planned.record();
       if (record != null) {
-        answer.setRecord(Protos.record(record));
+        proto.setRecord(Protos.record(record));
       }
     }
   }
 
   static io.whence.v1.AppliedReset applied(AppliedReset reset) {
-    io.whence.v1.AppliedReset.Builder answer =
+    io.whence.v1.AppliedReset.Builder proto =
         io.whence.v1.AppliedReset.newBuilder()
             .setTopic(reset.partition().topic())
             .setPartition(reset.partition().partition())
             .setOffsetAfter(reset.after());
-    reset.offsetBefore().ifPresent(answer::setOffsetBefore);
-    return answer.build();
+    reset.offsetBefore().ifPresent(proto::setOffsetBefore);
+    return proto.build();
   }
 
   private static io.whence.v1.PlanOutcome outcome(PlanOutcome outcome) {
