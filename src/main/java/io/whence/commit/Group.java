@@ -157,6 +157,7 @@ public final class Group {
     return with(changes);
   }
 
+  /** Receives each committed offset. */
   @FunctionalInterface
   public interface Visitor {
     void visit(String topic, int partition, CommittedOffset offset);

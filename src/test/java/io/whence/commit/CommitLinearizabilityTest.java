@@ -2,8 +2,8 @@ package io.whence.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.commit.RecordedOp.Answer;
-import io.whence.commit.RecordedOp.Ask;
+import io.whence.commit.RecordedOp.Request;
+import io.whence.commit.RecordedOp.Response;
 import io.whence.commit.format.LoggedChange;
 import io.whence.commit.format.OffsetsTopic;
 import io.whence.commit.local.GroupOptions;
@@ -27,11 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Many callers at once, with random guards, retries and deletions, on a disk that works and on one
- * that often does not: what they were answered could have been answered to them one after the
- * other, in the order of the log. {@link HistoryChecker} says how that is decided, and why its
- * answer is exact; that it can refuse is shown by {@code HistoryCheckerTest}. Each partition of the
- * offsets topic is checked by itself: what is linearizable in every part is so as a whole.
+ * Runs concurrent commits with random guards, retries and deletions, on a healthy and on a failing
+ * disk. The results must equal those of a sequential run in log order. {@link HistoryChecker}
+ * explains the check, and {@code HistoryCheckerTest} shows that it detects violations.
+ * Linearizability is compositional, so each partition of the offsets topic is checked separately.
  */
 @Tag(Tags.SLOW)
 class CommitLinearizabilityTest {
@@ -112,9 +111,9 @@ class CommitLinearizabilityTest {
     }
   }
 
-  /** After a restart a request that is sent again must still be known. */
+  /** Request IDs must survive a restart. */
   private static void replayRequests(GroupsDir dir, CommitTraffic traffic) {
-    List<Ask> again = new ArrayList<>();
+    List<Request> again = new ArrayList<>();
     for (RecordedOp op : traffic.recorded()) {
       boolean named =
           op.ask() instanceof RecordedOp.Commit commit && !commit.request().requestId().isEmpty();
@@ -127,7 +126,7 @@ class CommitLinearizabilityTest {
   }
 
   private static void checkHistory(GroupsDir dir, CommitTraffic traffic, List<String> groups) {
-    // What everybody sees in the end is part of the history.
+    // The final reads are part of the history.
     groups.forEach(group -> traffic.call(dir.offsets, new RecordedOp.Read(group)));
     Map<Integer, List<RecordedOp>> byPartition = new TreeMap<>();
     for (RecordedOp op : traffic.recorded()) {
@@ -148,15 +147,15 @@ class CommitLinearizabilityTest {
         });
   }
 
-  /** A history in which next to nothing happened would prove next to nothing. */
+  /** An almost empty history would pass trivially. */
   private static void assertVariety(List<RecordedOp> ops, boolean flaky) {
     Map<String, Integer> tally = new TreeMap<>();
     for (RecordedOp op : ops) {
-      Answer answer = op.answer();
+      Response answer = op.answer();
       if (answer instanceof RecordedOp.Results results) {
         tally.merge(results.replayed() ? "replayed" : "answered", 1, Integer::sum);
         results.verdicts().forEach(v -> tally.merge(v.outcome() + v.reason(), 1, Integer::sum));
-      } else if (answer instanceof RecordedOp.Refused refused) {
+      } else if (answer instanceof RecordedOp.Rejected refused) {
         tally.merge(refused.reason().name(), 1, Integer::sum);
       } else {
         tally.merge(answer.getClass().getSimpleName(), 1, Integer::sum);

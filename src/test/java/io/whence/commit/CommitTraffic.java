@@ -1,7 +1,7 @@
 package io.whence.commit;
 
-import io.whence.commit.RecordedOp.Answer;
-import io.whence.commit.RecordedOp.Ask;
+import io.whence.commit.RecordedOp.Request;
+import io.whence.commit.RecordedOp.Response;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Calls to group offsets, recorded: who called when, what was asked and what was answered. Thread
- * safety: thread-safe.
+ * Records the start, end, request and response of calls to group offsets. Thread safety:
+ * thread-safe.
  */
 public final class CommitTraffic implements InstantSource {
   private static final int REMEMBERED_REQUESTS = 40;
@@ -42,7 +42,7 @@ public final class CommitTraffic implements InstantSource {
     this.groups = groups;
   }
 
-  /** Each call has a time of its own, so that its records can be told. */
+  /** Each call gets a unique clock time, which identifies its records in the log. */
   @Override
   public long millis() {
     return startMs + callId.get();
@@ -57,19 +57,19 @@ public final class CommitTraffic implements InstantSource {
     return List.copyOf(recorded);
   }
 
-  /** A call that is under way. */
-  private record Open(long id, long call, Ask ask, CompletionStage<Answer> answer) {}
+  /** A call in flight. */
+  private record Open(long id, long call, Request ask, CompletionStage<Response> answer) {}
 
-  /** Makes a call and waits for its answer. */
-  Answer call(GroupOffsets offsets, Ask ask) {
+  /** Runs a call and waits for its response. */
+  Response call(GroupOffsets offsets, Request ask) {
     return end(begin(offsets, ask));
   }
 
-  private Open begin(GroupOffsets offsets, Ask ask) {
+  private Open begin(GroupOffsets offsets, Request ask) {
     long id = ids.incrementAndGet();
     callId.set(id);
     long call = sequence.incrementAndGet();
-    CompletionStage<Answer> answer;
+    CompletionStage<Response> answer;
     try {
       answer = answer(offsets, ask);
     } catch (WhenceException e) {
@@ -78,10 +78,10 @@ public final class CommitTraffic implements InstantSource {
     return new Open(id, call, ask, answer);
   }
 
-  private static CompletionStage<Answer> answer(GroupOffsets offsets, Ask ask) {
+  private static CompletionStage<Response> answer(GroupOffsets offsets, Request ask) {
     if (ask instanceof RecordedOp.Commit commit) {
       CommitReply reply = offsets.commit(commit.request(), Cancellation.NONE);
-      Answer results =
+      Response results =
           new RecordedOp.Results(
               reply.results().stream().map(RecordedOp.Verdict::of).toList(), reply.replayed());
       return reply.durable().thenApply(done -> results);
@@ -113,8 +113,8 @@ public final class CommitTraffic implements InstantSource {
     return seen;
   }
 
-  private Answer end(Open open) {
-    Answer answer;
+  private Response end(Open open) {
+    Response answer;
     try {
       answer = open.answer().toCompletableFuture().join();
     } catch (CompletionException e) {
@@ -122,31 +122,32 @@ public final class CommitTraffic implements InstantSource {
       answer =
           reason == ErrorReason.STORAGE_ERROR
               ? new RecordedOp.DiskFailed()
-              : new RecordedOp.Refused(reason);
+              : new RecordedOp.Rejected(reason);
     }
     recorded.add(
         new RecordedOp(open.id(), open.call(), sequence.incrementAndGet(), open.ask(), answer));
     return answer;
   }
 
-  /** One caller: makes calls at random until there are enough. */
+  /** Issues random calls until the history is long enough. */
   void run(GroupOffsets offsets, Random random, int wanted) {
     Map<TopicPartition, CommittedOffset> seen = Map.of();
     while (ids.get() < wanted) {
       String group = groups.get(random.nextInt(groups.size()));
-      List<Ask> asks = asks(group, seen, random);
+      List<Request> asks = asks(group, seen, random);
       List<Open> open = new ArrayList<>();
       asks.forEach(ask -> open.add(begin(offsets, ask)));
       open.forEach(this::end);
       if (random.nextInt(3) == 0) {
-        Answer answer = call(offsets, new RecordedOp.Read(group));
+        Response answer = call(offsets, new RecordedOp.Read(group));
         seen = ((RecordedOp.Seen) answer).offsets();
       }
     }
   }
 
-  /** Returns calls to be made at once: mostly one, or the same request a few times. */
-  private List<Ask> asks(String group, Map<TopicPartition, CommittedOffset> seen, Random random) {
+  /** Returns the next concurrent calls: usually one, sometimes several copies of a request. */
+  private List<Request> asks(
+      String group, Map<TopicPartition, CommittedOffset> seen, Random random) {
     int kind = random.nextInt(100);
     if (kind < 3) {
       return List.of(new RecordedOp.DeleteGroup(group));
@@ -167,7 +168,7 @@ public final class CommitTraffic implements InstantSource {
     }
     request = named(request, "request-" + ids.get() + "-" + random.nextInt(1_000));
     requests.set(random.nextInt(REMEMBERED_REQUESTS), request);
-    List<Ask> asks = new ArrayList<>();
+    List<Request> asks = new ArrayList<>();
     for (int i = 0; i < (kind < 80 ? 1 : 3); i++) {
       asks.add(new RecordedOp.Commit(request));
     }

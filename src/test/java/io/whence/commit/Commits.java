@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 public final class Commits {
   private Commits() {}
 
-  /** Makes a commit that doesn't say for which topic it is. */
+  /** Creates a committed offset without a topic ID. */
   public static CommittedOffset offset(long nextOffset) {
     return offset(nextOffset, null);
   }
 
-  /** Makes a commit for a topic of this id. */
+  /** Creates a committed offset with a topic ID. */
   public static CommittedOffset offset(long nextOffset, @Nullable TopicId id) {
     return new CommittedOffset(nextOffset, -1, "", 0, -1, id, -1, -1);
   }

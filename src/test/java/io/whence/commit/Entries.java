@@ -5,7 +5,7 @@ import io.whence.model.TopicPartition;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Entries of commits, with everything but what a test is about left out. */
+/** Builds commit entries with defaults. */
 public final class Entries {
   private Entries() {}
 
@@ -22,7 +22,7 @@ public final class Entries {
         false);
   }
 
-  /** Returns an entry as it is but for the topic. */
+  /** Returns a copy with another topic. */
   public static CommitEntry inTopic(CommitEntry entry, String topic) {
     return with(entry, e -> e.partition = new TopicPartition(topic, entry.partition().partition()));
   }
@@ -35,7 +35,7 @@ public final class Entries {
     return with(entry, e -> e.metadata = metadata);
   }
 
-  /** Returns an entry as it is but for its epochs. */
+  /** Returns a copy with other epochs. */
   public static CommitEntry withEpochs(CommitEntry entry, int leaderEpoch, long writerEpoch) {
     return with(
         entry,
@@ -45,7 +45,7 @@ public final class Entries {
         });
   }
 
-  /** Returns an entry as it is but for the id of the topic that it is for. */
+  /** Returns a copy with another topic ID. */
   public static CommitEntry ofTopic(CommitEntry entry, @Nullable TopicId id) {
     return with(entry, e -> e.topicId = id);
   }
@@ -65,7 +65,7 @@ public final class Entries {
     return parts.entry();
   }
 
-  /** What an entry consists of, to be changed. */
+  /** A mutable copy of an entry. */
   private static final class Parts {
     private final long nextOffset;
     private TopicPartition partition;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commits that the disk refuses, and those that came after them. */
+/** Commits whose write fails, and commits that depend on them. */
 class FailedCommitsTest {
   private final FaultyDisk disk = new FaultyDisk();
   private final Queue<Runnable> flushes = new ArrayDeque<>();
@@ -41,7 +41,7 @@ class FailedCommitsTest {
 
   @AfterEach
   void close() {
-    flushAll(); // What waits for the disk would keep the directory open.
+    flushAll(); // Pending flushes would keep the directory open.
     dir.close();
   }
 
@@ -51,13 +51,13 @@ class FailedCommitsTest {
     }
   }
 
-  /** The topic is empty, so this is the only offset inside of it. */
+  /** The topic is empty, so this is its only valid offset. */
   private static CommitEntry zero(int partition) {
     return entry(partition, 0);
   }
 
   @Test
-  void retryWhileOthersAreToldOfTheSameFailure_isKept() {
+  void retryDuringFailureCallbacks_isKept() {
     List<CompletableFuture<Void>> retries = new ArrayList<>();
     for (int partition = 0; partition < 2; partition++) {
       CommitRequest request = request("g", "id-" + partition, zero(partition));
@@ -87,7 +87,7 @@ class FailedCommitsTest {
   }
 
   @Test
-  void commitsAfterARefusedOne_shareItsFate() {
+  void commitsAfterAFailedWrite_failToo() {
     CompletableFuture<Void> first = durable(request("g", zero(0)));
     CompletableFuture<Void> same = durable(request("g", zero(0)));
     disk.failForce("Input/output error");
@@ -106,7 +106,7 @@ class FailedCommitsTest {
   }
 
   @Test
-  void groupThatIsBeingDeleted_isNotSaidToBeGoneBeforeItIs() {
+  void pendingGroupDeletion_isInvisibleUntilDurable() {
     CompletableFuture<Integer> first =
         dir.offsets.deleteGroup("g", Cancellation.NONE).toCompletableFuture();
     CompletableFuture<Integer> second =
@@ -119,7 +119,7 @@ class FailedCommitsTest {
   }
 
   @Test
-  void deletionThatTheDiskRefused_isNotKnownToAnybody() {
+  void failedDeletion_isNeverVisible() {
     CompletableFuture<Integer> first =
         dir.offsets.deleteGroup("g", Cancellation.NONE).toCompletableFuture();
     CompletableFuture<Integer> second =

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Random;
 
-/** A disk that refuses some of what it is asked to do, while it is told to. Thread-safe. */
+/** A disk that fails some operations while faults are enabled. Thread-safe. */
 final class FlakyDisk implements Disk {
   private static final String MESSAGE = "Input/output error";
 
@@ -21,7 +21,7 @@ final class FlakyDisk implements Disk {
     flaky = now;
   }
 
-  private boolean refuses(int onceIn) {
+  private boolean fails(int onceIn) {
     synchronized (random) {
       return flaky && random.nextInt(onceIn) == 0;
     }
@@ -29,7 +29,7 @@ final class FlakyDisk implements Disk {
 
   @Override
   public int write(FileChannel file, ByteBuffer bytes, long position) throws IOException {
-    if (refuses(100)) {
+    if (fails(100)) {
       file.write(bytes.duplicate().limit(bytes.position() + bytes.remaining() / 2), position);
       throw new IOException(MESSAGE);
     }
@@ -38,7 +38,7 @@ final class FlakyDisk implements Disk {
 
   @Override
   public void truncate(FileChannel file, long size) throws IOException {
-    if (refuses(4)) {
+    if (fails(4)) {
       throw new IOException(MESSAGE);
     }
     file.truncate(size);
@@ -46,7 +46,7 @@ final class FlakyDisk implements Disk {
 
   @Override
   public void force(FileChannel file) throws IOException {
-    if (refuses(20)) {
+    if (fails(20)) {
       throw new IOException(MESSAGE);
     }
     file.force(false);

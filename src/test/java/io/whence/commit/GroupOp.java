@@ -12,24 +12,23 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * One thing that {@link CommittingServer} does to a group, and a line of text for it. Thread
- * safety: immutable.
+ * An operation of {@link CommittingServer} on a group, with a one-line text form. Thread safety:
+ * immutable.
  *
- * @param kind what
- * @param group the group; whose calls come one after the other
- * @param offset the offset that is committed; larger than all before it
- * @param partitions of which partitions, ascending
+ * @param group its operations run sequentially
+ * @param offset the offset to commit, which exceeds all earlier ones
+ * @param partitions in ascending order
  */
 public record GroupOp(Kind kind, String group, long offset, List<Integer> partitions) {
   public static final String TOPIC = "work";
   public static final int PARTITIONS = 50;
 
-  /** What can be done. */
+  /** The type of operation. */
   public enum Kind {
     COMMIT,
-    /** Refused as a whole, for its last entry, and remembered as such. */
+    /** An atomic request that is rejected because of its last entry. The rejection is stored. */
     REFUSED,
-    /** All but the last entry. */
+    /** Commits all but the last entry. */
     PARTLY,
     DELETE,
     DELETE_GROUP
@@ -102,7 +101,7 @@ public record GroupOp(Kind kind, String group, long offset, List<Integer> partit
     return new TopicPartition(TOPIC, number);
   }
 
-  /** Returns what the group has afterwards, by partition. */
+  /** Returns the group's offsets after the operation, by partition. */
   SortedMap<Integer, Long> appliedTo(Map<Integer, Long> before) {
     SortedMap<Integer, Long> after = new TreeMap<>(before);
     switch (kind) {

@@ -52,17 +52,17 @@ final class GroupScale implements AutoCloseable {
   private EmbeddedGroupOffsets offsets;
 
   /**
-   * What was measured.
+   * The measurements.
    *
-   * @param openMs to open the source and read all groups
-   * @param emptyHeap of the process before it opened anything, in bytes
-   * @param heap with all groups
-   * @param p50Nanos of a lookup
-   * @param p99Nanos of a lookup
-   * @param expireMs to remove as many groups again, which committed once
-   * @param heapAfter when these are gone
-   * @param liveAfter how many offsets there are then
-   * @param logBytes of the offsets topic, after compaction
+   * @param openMs the time to open the source and load all groups
+   * @param emptyHeap the heap in bytes before opening
+   * @param heap the heap with all groups loaded
+   * @param p50Nanos the median lookup time
+   * @param p99Nanos the 99th percentile lookup time
+   * @param expireMs the time to expire as many groups that committed once
+   * @param heapAfter the heap after that expiry
+   * @param liveAfter the number of offsets that remain
+   * @param logBytes the size of the offsets topic after compaction
    */
   record Result(
       long openMs,
@@ -133,7 +133,7 @@ final class GroupScale implements AutoCloseable {
     final long openMs = (System.nanoTime() - startNanos) / 1_000_000;
     final long heap = usedHeap();
     long[] lookups = lookups();
-    // The groups of the first kind are renewed; those that commit once are not, and expire.
+    // The long-lived groups commit again; the others expire.
     commitAll("one-shot-", 1);
     clock.advance(Duration.ofDays(6).toMillis());
     commitAll("group-", offsetsEach);

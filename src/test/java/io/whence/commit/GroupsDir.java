@@ -24,7 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** A source of our own under test, with the offsets of its groups. Single-writer. */
+/** An embedded source and its group offsets. Not thread-safe. */
 public final class GroupsDir implements AutoCloseable {
   public static final long START_MS = 1_700_000_000_000L;
   public static final String TOPIC = "orders";
@@ -99,7 +99,7 @@ public final class GroupsDir implements AutoCloseable {
     return options;
   }
 
-  /** Makes a topic with so many records in each partition. */
+  /** Creates a topic with this many records in each partition. */
   public GroupsDir withTopic(String topic, int partitions, int records) {
     source.createTopic(topic, partitions, Map.of());
     for (int partition = 0; partition < partitions && records > 0; partition++) {

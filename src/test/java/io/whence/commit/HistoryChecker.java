@@ -1,7 +1,7 @@
 package io.whence.commit;
 
-import io.whence.commit.RecordedOp.Answer;
-import io.whence.commit.RecordedOp.Ask;
+import io.whence.commit.RecordedOp.Request;
+import io.whence.commit.RecordedOp.Response;
 import io.whence.commit.format.LoggedChange;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
@@ -18,21 +18,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Checks that the calls to the groups of one partition of the offsets topic could have happened one
- * after the other: each at some moment between call and answer, each answered as {@link
- * SequentialGroups} says.
+ * Checks that the calls to the groups of one offsets partition are linearizable with respect to
+ * {@link SequentialGroups}.
  *
- * <p>In general that is a search for an order (Wing and Gong), exponential in the worst case. Not
- * here: every call that changed something has a place in the log, and that order is the only one
- * allowed, since a restart replays it. So the states 0 to n between the n changes are given, a
- * change stands between two of them, and any other call must stand at a state. In the order of
- * calls, each gets the earliest state that is not before those of the calls that were over when it
- * began, and that explains its answer. All demands are lower bounds, so by induction no valid
- * choice puts any call earlier; if this choice breaks the order, each does. Exact, and strict: a
- * history that needs another order than the log's is refused.
+ * <p>In general this needs an exponential search (Wing and Gong). Here the log fixes the order of
+ * all writes, because a restart replays it. That gives states 0 to n around the n writes, and every
+ * other call must be placed at one of them. In order of their start, calls get the earliest state
+ * that explains their response and is not before that of any call that had already ended. All
+ * constraints are lower bounds, so by induction no valid placement is earlier, and if this one
+ * fails, all do. A history that needs an order other than the log's is rejected.
  *
- * <p>Calls that the disk refused must not be in the log, and explain nothing. Thread safety:
- * single-writer.
+ * <p>Calls whose write failed must be absent from the log. Thread safety: single-writer.
  */
 final class HistoryChecker {
   private final SequentialGroups rules;
@@ -45,7 +41,7 @@ final class HistoryChecker {
   private final Map<List<String>, List<RecordedOp>> uses = new HashMap<>();
   private final List<String> objections = new ArrayList<>();
 
-  /** A request that is in the log, and the first state that knows it. */
+  /** A stored request, and the first state that contains it. */
   private record Applied(int since, CommitRequest request, RecordedOp.Results results) {}
 
   private HistoryChecker(SequentialGroups rules, long startMs, List<RecordedOp> ops) {
@@ -114,14 +110,14 @@ final class HistoryChecker {
     }
   }
 
-  /** The order of the partitions of a deletion is nobody's business. */
+  /** The order of partitions within a deletion is unspecified. */
   private static List<SequentialGroups.Write> sorted(List<SequentialGroups.Write> writes) {
     return writes.stream()
         .sorted(Comparator.comparing(write -> write.partition().toString()))
         .toList();
   }
 
-  private static boolean isDry(Ask ask) {
+  private static boolean isDry(Request ask) {
     return ask instanceof RecordedOp.Commit commit && commit.request().dryRun();
   }
 
@@ -151,7 +147,7 @@ final class HistoryChecker {
     }
   }
 
-  /** A call that has its place: when it is over, the state is at least that one. */
+  /** A placed call. Calls that start after its end must be at its state or later. */
   private record Placed(long end, int after) {}
 
   private int place(RecordedOp op, int earliest, int last) {
@@ -162,8 +158,8 @@ final class HistoryChecker {
       }
       return place + 1;
     }
-    if (op.answer().equals(new RecordedOp.Refused(ErrorReason.REQUEST_ID_REUSED))) {
-      requireOtherUse(op); // It tells nothing of offsets, and so of no state.
+    if (op.answer().equals(new RecordedOp.Rejected(ErrorReason.REQUEST_ID_REUSED))) {
+      requireOtherUse(op); // This response reveals no offsets, so it fits any state.
       return earliest;
     }
     for (int at = earliest; at <= last; at++) {
@@ -175,7 +171,7 @@ final class HistoryChecker {
     return earliest;
   }
 
-  /** Who sends it, and why, makes no other request of it. */
+  /** The writer and cause are not part of a request's identity. */
   private static boolean isSame(CommitRequest one, CommitRequest other) {
     return one.entries().equals(other.entries()) && one.atomic() == other.atomic();
   }
@@ -202,7 +198,7 @@ final class HistoryChecker {
     }
   }
 
-  private boolean explains(int at, Ask ask, Answer answer) {
+  private boolean explains(int at, Request ask, Response answer) {
     if (ask instanceof RecordedOp.Commit commit
         && !commit.request().requestId().isEmpty()
         && !commit.request().dryRun()) {

@@ -7,8 +7,8 @@ import static io.whence.commit.GroupsDir.TOPIC;
 import static io.whence.commit.GroupsDir.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whence.commit.RecordedOp.Answer;
-import io.whence.commit.RecordedOp.Ask;
+import io.whence.commit.RecordedOp.Request;
+import io.whence.commit.RecordedOp.Response;
 import io.whence.commit.format.LoggedChange;
 import io.whence.commit.format.OffsetsTopic;
 import io.whence.commit.local.GroupOptions;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A history that is true passes, and each of the lies that can be told of it is found out. */
+/** The checker accepts a valid history and detects each kind of violation. */
 class HistoryCheckerTest {
   private static final int COMMIT_FIVE = 0;
   private static final int READ_FIVE = 1;
@@ -61,7 +61,7 @@ class HistoryCheckerTest {
     }
   }
 
-  private static List<Ask> asks() {
+  private static List<Request> asks() {
     CommitRequest named = request("g", "id", allowing(entry(0, 3), true, false));
     CommitRequest dry =
         new CommitRequest(
@@ -78,7 +78,7 @@ class HistoryCheckerTest {
         new RecordedOp.Delete("g", List.of(new TopicPartition(TOPIC, 0))),
         new RecordedOp.DeleteGroup("g"),
         new RecordedOp.Read("g"),
-        // Refused in either order: the same answers, but not at the same time.
+        // Rejected in either order, but with results from different states.
         new RecordedOp.Commit(request("g", "one", entry(0, 500))),
         new RecordedOp.Commit(request("g", "two", entry(0, 500))));
   }
@@ -93,19 +93,19 @@ class HistoryCheckerTest {
     return HistoryChecker.objections(rules, START_MS, ops, log);
   }
 
-  private void answer(int at, Answer answer) {
+  private void answer(int at, Response answer) {
     RecordedOp op = ops.get(at);
     ops.set(at, new RecordedOp(op.id(), op.call(), op.end(), op.ask(), answer));
   }
 
-  /** Lets a call take from the first moment to the last. */
+  /** Stretches a call over the whole history. */
   private void stretch(int at) {
     RecordedOp op = ops.get(at);
     ops.set(at, new RecordedOp(op.id(), 0, Long.MAX_VALUE, op.ask(), op.answer()));
   }
 
   @Test
-  void trueHistory_passes() {
+  void validHistory_passes() {
     assertThat(ops).hasSize(13);
     assertThat(log).hasSize(6);
     assertThat(objections()).isEmpty();
@@ -120,25 +120,25 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void lostCommit_isFoundOut() {
+  void lostCommit_isDetected() {
     log.remove(1);
     assertThat(objections()).isNotEmpty();
   }
 
   @Test
-  void lostLastChange_isFoundOut() {
+  void lostLastChange_isDetected() {
     log.remove(log.size() - 1);
     assertThat(objections()).isNotEmpty();
   }
 
   @Test
-  void doubledCommit_isFoundOut() {
+  void duplicateCommit_isDetected() {
     log.add(1, log.get(0));
     assertThat(objections().toString()).contains("second time");
   }
 
   @Test
-  void requestThatIsMadeTwice_isFoundOut() {
+  void requestAppliedTwice_isDetected() {
     LoggedChange first = log.get(2);
     log.add(
         3,
@@ -149,7 +149,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void replayWithAnotherResult_isFoundOut() {
+  void replayWithAnotherResult_isDetected() {
     answer(
         REPLAY,
         new RecordedOp.Results(
@@ -158,30 +158,30 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void reorderedCommits_areFoundOut() {
+  void reorderedCommits_areDetected() {
     Collections.swap(log, 0, 1);
     assertThat(objections()).isNotEmpty();
   }
 
   @Test
-  void orderOfTheLogAgainstThatOfTheCalls_isFoundOut() {
+  void logOrderThatContradictsCallOrder_isDetected() {
     Collections.swap(log, log.size() - 2, log.size() - 1);
     assertThat(objections().toString()).contains("began at state");
   }
 
   @Test
-  void staleRead_isFoundOut() {
-    Answer five = ops.get(READ_FIVE).answer();
+  void staleRead_isDetected() {
+    Response five = ops.get(READ_FIVE).answer();
     answer(READ_SEVEN, five);
     assertThat(objections().toString()).contains("nothing explains");
   }
 
   @Test
-  void readThatGoesBack_isFoundOut() {
-    // Each of these two reads is good for itself while the commit of seven is under way.
+  void nonMonotonicRead_isDetected() {
+    // Either read alone is valid while the commit of 7 is in flight.
     stretch(COMMIT_SEVEN);
-    Answer five = ops.get(READ_FIVE).answer();
-    Answer seven = ops.get(READ_SEVEN).answer();
+    Response five = ops.get(READ_FIVE).answer();
+    Response seven = ops.get(READ_SEVEN).answer();
     RecordedOp first = ops.get(READ_FIVE);
     ops.remove(REFUSED_SIX);
     answer(READ_SEVEN - 1, five);
@@ -191,13 +191,13 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void readOfWhatNobodyCommitted_isFoundOut() {
+  void readOfAnUncommittedOffset_isDetected() {
     answer(READ_NOTHING, ops.get(READ_SEVEN).answer());
     assertThat(objections()).isNotEmpty();
   }
 
   @Test
-  void refusalForNoReason_isFoundOut() {
+  void unjustifiedRejection_isDetected() {
     answer(
         REFUSED_SIX,
         new RecordedOp.Results(
@@ -206,19 +206,19 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void groupSaidToBeGoneTooEarly_isFoundOut() {
+  void groupReportedDeletedTooEarly_isDetected() {
     answer(READ_SEVEN, new RecordedOp.Seen(Map.of()));
     assertThat(objections()).isNotEmpty();
   }
 
   @Test
-  void failedCallThatIsInTheLog_isFoundOut() {
+  void failedCallInTheLog_isDetected() {
     answer(COMMIT_SEVEN, new RecordedOp.DiskFailed());
     assertThat(objections()).isNotEmpty();
   }
 
   @Test
-  void dryRunThatWrites_isFoundOut() {
+  void dryRunThatWrites_isDetected() {
     LoggedChange last = log.get(3);
     log.add(
         3, new LoggedChange(last.position(), ops.get(DRY_RUN).id(), "g", log.get(1).offsets(), ""));
@@ -226,13 +226,13 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void idThatNobodyElseUsed_isFoundOut() {
-    answer(REPLAY, new RecordedOp.Refused(ErrorReason.REQUEST_ID_REUSED));
+  void falseReportOfAReusedId_isDetected() {
+    answer(REPLAY, new RecordedOp.Rejected(ErrorReason.REQUEST_ID_REUSED));
     assertThat(objections().toString()).contains("nobody else used");
   }
 
   @Test
-  void deletionThatTellsOfAnotherOffset_isFoundOut() {
+  void deletionThatReportsAWrongOffset_isDetected() {
     answer(DELETE, new RecordedOp.Deleted(List.of(7L)));
     assertThat(objections()).isNotEmpty();
     answer(DELETE, new RecordedOp.Deleted(List.of(3L)));
@@ -242,7 +242,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void otherOffsetInTheLog_isFoundOut() {
+  void wrongOffsetInTheLog_isDetected() {
     LoggedChange five = log.get(COMMIT_FIVE);
     log.set(
         0,

@@ -66,7 +66,7 @@ class KafkaOffsetsIT {
   private final ObjectMapper json = new ObjectMapper();
   @TempDir private Path given;
 
-  /** What is committed; an epoch of -1 is none. */
+  /** A committed offset. An epoch of -1 means none. */
   private record Value(long offset, int leaderEpoch, String metadata) {}
 
   private static Map<String, Map<TopicPartition, Value>> known(Collection<Group> groups) {
@@ -116,7 +116,7 @@ class KafkaOffsetsIT {
   }
 
   @Test
-  void offsetsWrittenHere_areThoseThatKafkaReads() throws Exception {
+  void embeddedOffsets_areReadableByKafka() throws Exception {
     Path ours = given.resolve("ours");
     Map<String, Map<TopicPartition, Value>> expected;
     try (GroupsDir dir = GroupsDir.open(ours)) {
@@ -135,10 +135,10 @@ class KafkaOffsetsIT {
     Map<String, String> noCleaning = Map.of("log.cleaner.min.compaction.lag.ms", "86400000");
     try (KafkaBroker broker = KafkaAdoption.startWithGroups(ours, noCleaning);
         Admin admin = broker.admin()) {
-      // The coordinator answers when it has read everything; the list is empty until then.
+      // The listing is empty until the coordinator has loaded the partition.
       assertThat(known(admin, GROUPS)).isEqualTo(expected);
       Map<String, Map<TopicPartition, Value>> listed = known(admin, names(admin));
-      // A coordinator forgets a group without offsets when it next looks for expired ones.
+      // The coordinator deletes a group without offsets at its next expiry check.
       assertThat(listed.remove("one-shot")).isNullOrEmpty();
       assertThat(listed).isEqualTo(expected);
       assertFormatted(broker, recordCounts, expected);
@@ -157,7 +157,7 @@ class KafkaOffsetsIT {
         2_000);
   }
 
-  /** Leaves one tombstone, and a group that is gone. */
+  /** Leaves one tombstone and one deleted group. */
   private static void write(GroupsDir dir) {
     for (String group : GROUPS) {
       for (int i = 0; i < 12; i++) {
@@ -207,8 +207,8 @@ class KafkaOffsetsIT {
   }
 
   /**
-   * Of logs and groups. We keep no index files of empty segments, and a broker says so before it
-   * makes some.
+   * Log and group warnings. Whence writes no index files for empty segments, so a broker logs that
+   * it creates them.
    */
   private static void assertNoErrors(String log, Path directory) {
     assertThat(log).doesNotContain("orrupt");
@@ -264,7 +264,7 @@ class KafkaOffsetsIT {
       Map<String, Map<TopicPartition, Value>> expected)
       throws IOException {
     Map<String, Map<TopicPartition, Value>> found = new TreeMap<>();
-    // One after the other, without line breaks.
+    // Concatenated without line breaks.
     String documents =
         recordCounts.entrySet().stream()
             .map(count -> formatted(broker, count.getKey(), count.getValue()))
@@ -300,7 +300,7 @@ class KafkaOffsetsIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void offsetsWrittenByABroker_areThoseThatAnArchiveHas() throws Exception {
+  void brokerOffsets_areReadableByAnArchive() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of("offsets.topic.num.partitions", "50"));
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, TOPIC, 4);

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills a server that commits, again and again: {@code -Dwhence.kill.rounds=200} for a long run.
- * Each group must be as it was acknowledged, or as the one call that was under way would have left
- * it: nothing in between. Requests that were acknowledged are known.
+ * Repeatedly kills a committing server; use {@code -Dwhence.kill.rounds=200} for a long run. Each
+ * group must have its acknowledged state, or that state plus the whole call in flight. The IDs of
+ * acknowledged requests must survive.
  */
 @Tag(Tags.SLOW)
 class KillCommitsIT {
@@ -43,10 +43,10 @@ class KillCommitsIT {
   private final Map<String, SortedMap<Integer, Long>> acknowledged = new TreeMap<>();
   private final Map<String, GroupOp> open = new HashMap<>();
 
-  /** Requests that were answered, and with what. */
+  /** The acknowledged requests and their results. */
   private final Map<GroupOp, String> answers = new LinkedHashMap<>();
 
-  /** Begins above what refused entries expect. */
+  /** Starts above the offset that rejected entries expect. */
   private long largestOffset = 10;
 
   private int acknowledgements;
@@ -104,7 +104,7 @@ class KillCommitsIT {
     return acknowledged.getOrDefault(group, new TreeMap<>());
   }
 
-  /** Opens a copy: the next child shall find what the kill left. */
+  /** Opens a copy, so that the next process recovers from the killed one's files. */
   private void check(Path data) throws IOException {
     Path copy = given.resolve("copy");
     Directories.copy(data, copy);
@@ -167,7 +167,7 @@ class KillCommitsIT {
     assertThat(changes).isSortedAccordingTo((one, two) -> Long.compare(two, one));
   }
 
-  /** It may have expired, but never goes back. */
+  /** An offset may have expired, but never moves backwards. */
   private void checkFleeting(GroupOffsets offsets, String name) {
     SortedMap<Integer, Long> found = offsetsOf(offsets, name);
     SortedMap<Integer, Long> last = known(name);
@@ -181,7 +181,7 @@ class KillCommitsIT {
   private void checkReplays(EmbeddedGroupOffsets offsets) {
     List<GroupOp> recent = new ArrayList<>(answers.keySet());
     for (int i = 0; i < REPLAYS && !recent.isEmpty(); i++) {
-      // One of long ago, or one of the last few.
+      // Picks an old request or one of the latest.
       int at =
           i % 2 == 0
               ? random.nextInt(recent.size())
@@ -201,7 +201,7 @@ class KillCommitsIT {
         });
   }
 
-  /** A client that got no answer sends the request again: it is made once, now or before. */
+  /** A client without a response retries. The commit must apply exactly once. */
   private void finish(EmbeddedGroupOffsets offsets, GroupOp op) {
     if (op.hasId()) {
       SortedMap<Integer, Long> before = offsetsOf(offsets, op.group());

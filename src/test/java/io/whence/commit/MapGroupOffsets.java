@@ -24,8 +24,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Group offsets in maps, with the semantics of the port and a disk that a test can hold up or let
- * fail. Decides by what was asked for, shows only what is "on disk". Thread safety: thread-safe.
+ * In-memory {@link GroupOffsets} with a simulated disk that a test can block or fail. Guards see
+ * pending commits, but reads see only durable ones. Thread safety: thread-safe.
  */
 public final class MapGroupOffsets implements GroupOffsets {
   private final Object lock = new Object();
@@ -39,7 +39,7 @@ public final class MapGroupOffsets implements GroupOffsets {
   private final Map<String, Group> written = new HashMap<>();
 
   @GuardedBy("lock")
-  private final Map<String, Answered> requests = new HashMap<>();
+  private final Map<String, Completed> requests = new HashMap<>();
 
   @GuardedBy("lock")
   private final List<CommitRequest> made = new ArrayList<>();
@@ -56,30 +56,29 @@ public final class MapGroupOffsets implements GroupOffsets {
   @GuardedBy("lock")
   private long nextPosition;
 
-  /** A request that was answered, refused ones included. */
-  private record Answered(List<CommitEntry> entries, List<CommitResult> results) {}
+  /** A completed request, which may have been rejected. */
+  private record Completed(List<CommitEntry> entries, List<CommitResult> results) {}
 
-  /** Makes an empty store of the offsets of a source. */
   public MapGroupOffsets(LogSource source, InstantSource clock) {
     this.source = source;
     this.clock = clock;
   }
 
-  /** Refuses commits from now on, as an archive does. */
+  /** Rejects later commits, as an archive does. */
   public void makeReadOnly() {
     synchronized (lock) {
       readOnly = true;
     }
   }
 
-  /** Lets everything that is written from now on wait for the disk. */
+  /** Holds later commits as pending. */
   public void holdDisk() {
     synchronized (lock) {
       held = true;
     }
   }
 
-  /** Puts on disk what waits. */
+  /** Makes the pending commits durable. */
   public void releaseDisk() {
     List<CompletableFuture<Void>> done;
     synchronized (lock) {
@@ -91,19 +90,19 @@ public final class MapGroupOffsets implements GroupOffsets {
     done.forEach(commit -> commit.complete(null));
   }
 
-  /** Refuses what waits, as a full disk does. */
+  /** Fails the pending commits, as a full disk does. */
   public void failDisk() {
-    List<CompletableFuture<Void>> refused;
+    List<CompletableFuture<Void>> rejected;
     synchronized (lock) {
       held = false;
       written.clear();
       written.putAll(onDisk);
       requests.clear();
-      refused = List.copyOf(waiting);
+      rejected = List.copyOf(waiting);
       waiting.clear();
     }
     WhenceException full = WhenceException.of(ErrorReason.STORAGE_FULL, "the disk is full");
-    refused.forEach(commit -> commit.completeExceptionally(full));
+    rejected.forEach(commit -> commit.completeExceptionally(full));
   }
 
   /** Returns the requests that committed something, in order. */
@@ -113,12 +112,12 @@ public final class MapGroupOffsets implements GroupOffsets {
     }
   }
 
-  /** Commits one offset for the topic as it is, whatever is committed. */
+  /** Commits one offset for the current topic, without guards. */
   public void put(String group, TopicPartition partition, long offset) {
     put(group, partition, offset, source.topic(partition.topic()).id());
   }
 
-  /** Commits one offset for a topic of this id, whether there is one or not. */
+  /** Commits one offset with this topic ID, even if no such topic exists. */
   public void put(String group, TopicPartition partition, long offset, @Nullable TopicId id) {
     put(group, partition, offset, id, -1);
   }
@@ -166,7 +165,7 @@ public final class MapGroupOffsets implements GroupOffsets {
         throw WhenceException.of(ErrorReason.READ_ONLY_SOURCE, "it is an archive");
       }
       String key = request.group() + "\n" + request.requestId();
-      Answered earlier = requests.get(key);
+      Completed earlier = requests.get(key);
       if (!request.requestId().isEmpty() && !request.dryRun() && earlier != null) {
         if (!earlier.entries().equals(request.entries())) {
           throw WhenceException.of(ErrorReason.REQUEST_ID_REUSED, "another request");
@@ -177,14 +176,14 @@ public final class MapGroupOffsets implements GroupOffsets {
       for (CommitEntry entry : request.entries()) {
         results.add(judge(request, entry));
       }
-      boolean refused = results.stream().anyMatch(r -> r.failure().isPresent());
-      if (refused && request.atomic()) {
+      boolean rejected = results.stream().anyMatch(r -> r.failure().isPresent());
+      if (rejected && request.atomic()) {
         results = results.stream().map(MapGroupOffsets::notApplied).toList();
       } else if (!request.dryRun()) {
         make(request, results);
       }
       if (!request.dryRun()) {
-        requests.put(key, new Answered(request.entries(), results));
+        requests.put(key, new Completed(request.entries(), results));
       }
       return reply(results, false);
     }
@@ -233,9 +232,9 @@ public final class MapGroupOffsets implements GroupOffsets {
   private CommitResult judge(CommitRequest request, CommitEntry entry) {
     Optional<CommittedOffset> stored = stored(request.group(), entry.partition());
     long before = stored.map(CommittedOffset::nextOffset).orElse(-1L);
-    Optional<ErrorReason> refusal = refusal(entry, stored);
-    if (refusal.isPresent()) {
-      WhenceException error = WhenceException.of(refusal.get(), "refused: " + refusal.get());
+    Optional<ErrorReason> rejection = rejection(entry, stored);
+    if (rejection.isPresent()) {
+      WhenceException error = WhenceException.of(rejection.get(), "refused: " + rejection.get());
       return new CommitResult(CommitOutcome.FAILED, before, before, error);
     }
     boolean same =
@@ -247,7 +246,7 @@ public final class MapGroupOffsets implements GroupOffsets {
     return new CommitResult(outcome, before, entry.nextOffset(), null);
   }
 
-  private Optional<ErrorReason> refusal(CommitEntry entry, Optional<CommittedOffset> stored) {
+  private Optional<ErrorReason> rejection(CommitEntry entry, Optional<CommittedOffset> stored) {
     Optional<TopicId> id;
     LogSnapshot log;
     try {

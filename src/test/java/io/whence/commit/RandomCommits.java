@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * Commits with guards at random, near to what was seen. Single-writer.
+ * Generates commits with random guards near a recently read offset. Not thread-safe.
  *
- * @param seen what was committed, some time ago
+ * @param seen an earlier read of the group's offsets
  * @param writerEpoch the epoch of the newest writer
  */
 record RandomCommits(

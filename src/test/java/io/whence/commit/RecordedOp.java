@@ -6,44 +6,38 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One call and its answer. Thread safety: immutable.
+ * One call and its response. Thread safety: immutable.
  *
- * @param id names it; the records that it wrote have it as their time
- * @param call when it was made; from one sequence with {@code end}
- * @param end when it was answered
- * @param ask what was asked
- * @param answer what was answered
+ * @param id also the timestamp of the records that the call wrote
+ * @param call the start, from the same sequence as {@code end}
  */
-public record RecordedOp(long id, long call, long end, Ask ask, Answer answer) {
-  /** What was asked. */
-  sealed interface Ask {
+public record RecordedOp(long id, long call, long end, Request ask, Response answer) {
+  sealed interface Request {
     String group();
   }
 
-  /** A commit. */
-  record Commit(CommitRequest request) implements Ask {
+  record Commit(CommitRequest request) implements Request {
     @Override
     public String group() {
       return request.group();
     }
   }
 
-  /** What has the group committed? */
-  record Read(String group) implements Ask {}
+  /** A read of the group's offsets. */
+  record Read(String group) implements Request {}
 
   /** A deletion of some offsets. */
-  record Delete(String group, List<TopicPartition> partitions) implements Ask {}
+  record Delete(String group, List<TopicPartition> partitions) implements Request {}
 
   /** A deletion of all offsets. */
-  record DeleteGroup(String group) implements Ask {}
+  record DeleteGroup(String group) implements Request {}
 
-  /** What was answered. */
-  sealed interface Answer {}
+  sealed interface Response {}
 
-  /** To a commit. */
-  record Results(List<Verdict> verdicts, boolean replayed) implements Answer {}
+  /** The response to a commit. */
+  record Results(List<Verdict> verdicts, boolean replayed) implements Response {}
 
-  /** What became of an entry; the reason is empty unless it failed. */
+  /** The result of an entry. The reason is empty unless it failed. */
   public record Verdict(CommitOutcome outcome, long before, long now, String reason) {
     public static Verdict of(CommitResult result) {
       return new Verdict(
@@ -54,18 +48,18 @@ public record RecordedOp(long id, long call, long end, Ask ask, Answer answer) {
     }
   }
 
-  /** To a read. */
-  record Seen(Map<TopicPartition, CommittedOffset> offsets) implements Answer {}
+  /** The response to a read. */
+  record Seen(Map<TopicPartition, CommittedOffset> offsets) implements Response {}
 
-  /** To a deletion of some offsets: what each was; -1 for nothing. */
-  record Deleted(List<Long> before) implements Answer {}
+  /** The deleted offsets; -1 for a partition without one. */
+  record Deleted(List<Long> before) implements Response {}
 
-  /** To a deletion of all offsets: how many there were. */
-  record DeletedAll(int count) implements Answer {}
+  /** The number of offsets that a group deletion removed. */
+  record DeletedAll(int count) implements Response {}
 
-  /** The whole call was refused. */
-  record Refused(ErrorReason reason) implements Answer {}
+  /** The whole call was rejected. */
+  record Rejected(ErrorReason reason) implements Response {}
 
-  /** The disk refused it, or what it was judged by. */
-  record DiskFailed() implements Answer {}
+  /** The write failed, or an earlier one that the call depended on. */
+  record DiskFailed() implements Response {}
 }

@@ -142,7 +142,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void commitOfAnotherOffset_leavesAllAsItIs() {
+  void commitAfterThePlan_rejectsTheWholeReset() {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 51), -1, 3));
     assertThatThrownBy(() -> apply(plan))
@@ -151,7 +151,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void sameOffsetOfTheSameWriterAgain_hasNotMoved() {
+  void identicalCommitBySameWriter_keepsThePlanValid() {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 50), -1, 3));
     assertThat(apply(plan)).hasSize(PARTITIONS);
@@ -159,7 +159,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void newerWriter_isNotOvertaken() {
+  void commitByANewerWriter_outdatesThePlan() {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 50), -1, 4));
     assertThatThrownBy(() -> apply(plan)).hasMessageContaining("orders-5 changed");
@@ -167,7 +167,7 @@ class ResetOverStoreTest {
   }
 
   @Test
-  void offsetThatCameBack_hasMoved() {
+  void offsetThatChangedAndChangedBack_outdatesThePlan() {
     ResetPlan plan = plan(10);
     dir.commit(GROUP, withEpochs(entry(5, 60), -1, 3));
     dir.commit(GROUP, allowing(withEpochs(entry(5, 50), -1, 3), true, false));

@@ -1,7 +1,7 @@
 package io.whence.commit;
 
-import io.whence.commit.RecordedOp.Answer;
-import io.whence.commit.RecordedOp.Ask;
+import io.whence.commit.RecordedOp.Request;
+import io.whence.commit.RecordedOp.Response;
 import io.whence.commit.RecordedOp.Verdict;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
@@ -13,34 +13,31 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a call must be answered when it is the only one: the rules of commits in their plainest
- * form, without requests that are sent again. Thread safety: immutable.
+ * The sequential specification of commits, without request IDs. Thread safety: immutable.
  *
- * @param id of the topic
- * @param partitions how many it has
- * @param end of each partition; all start at 0
+ * @param id the topic ID
+ * @param partitions the partition count
+ * @param end the end offset of every partition; all start at 0
  */
 public record SequentialGroups(TopicId id, int partitions, long end) {
   /**
-   * What a call comes to.
+   * The effect of a call.
    *
-   * @param answer to it
-   * @param writes in order; an empty value removes
-   * @param after what the group has committed then
+   * @param writes in log order; an empty value is a tombstone
+   * @param after the group's offsets afterwards
    */
-  record Step(Answer answer, List<Write> writes, Map<TopicPartition, CommittedOffset> after) {}
+  record Step(Response answer, List<Write> writes, Map<TopicPartition, CommittedOffset> after) {}
 
   /** A record of an offset. */
   public record Write(TopicPartition partition, Optional<CommittedOffset> value) {}
 
   /**
-   * Answers a call.
+   * Runs a call.
    *
-   * @param before what the group has committed
-   * @param nowMs when
-   * @param position where the first record goes
+   * @param before the group's offsets
+   * @param position the log position of the call's first record
    */
-  Step answer(Ask ask, Map<TopicPartition, CommittedOffset> before, long nowMs, long position) {
+  Step answer(Request ask, Map<TopicPartition, CommittedOffset> before, long nowMs, long position) {
     if (ask instanceof RecordedOp.Commit commit) {
       return commit(commit.request(), before, nowMs, position);
     }
@@ -55,7 +52,7 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
     }
     if (ask instanceof RecordedOp.DeleteGroup) {
       return before.isEmpty()
-          ? new Step(new RecordedOp.Refused(ErrorReason.UNKNOWN_GROUP), List.of(), before)
+          ? new Step(new RecordedOp.Rejected(ErrorReason.UNKNOWN_GROUP), List.of(), before)
           : remove(new RecordedOp.DeletedAll(before.size()), before, List.copyOf(before.keySet()));
     }
     return new Step(new RecordedOp.Seen(before), List.of(), before);
@@ -66,7 +63,7 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
   }
 
   private static Step remove(
-      Answer answer, Map<TopicPartition, CommittedOffset> before, List<TopicPartition> gone) {
+      Response answer, Map<TopicPartition, CommittedOffset> before, List<TopicPartition> gone) {
     Map<TopicPartition, CommittedOffset> after = new HashMap<>(before);
     gone.forEach(after::remove);
     return new Step(answer, gone.stream().map(p -> new Write(p, Optional.empty())).toList(), after);
@@ -81,10 +78,10 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
     List<Verdict> verdicts = new ArrayList<>();
     for (CommitEntry entry : request.entries()) {
       Optional<CommittedOffset> stored = Optional.ofNullable(before.get(entry.partition()));
-      String refusal = refusal(entry, stored);
+      String rejection = rejection(entry, stored);
       long was = offset(stored);
-      if (!refusal.isEmpty()) {
-        verdicts.add(new Verdict(CommitOutcome.FAILED, was, was, refusal));
+      if (!rejection.isEmpty()) {
+        verdicts.add(new Verdict(CommitOutcome.FAILED, was, was, rejection));
         continue;
       }
       boolean same = stored.isPresent() && isSame(entry, stored.get());
@@ -130,8 +127,8 @@ public record SequentialGroups(TopicId id, int partitions, long end) {
         && entry.metadata().equals(stored.metadata());
   }
 
-  /** Returns why an entry is refused; empty if it isn't. */
-  private String refusal(CommitEntry entry, Optional<CommittedOffset> stored) {
+  /** Returns the reason for rejecting an entry, or empty text. */
+  private String rejection(CommitEntry entry, Optional<CommittedOffset> stored) {
     if (entry.partition().partition() >= partitions) {
       return "UNKNOWN_PARTITION";
     }

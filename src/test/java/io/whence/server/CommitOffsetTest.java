@@ -73,7 +73,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void atomicBatch_isMadeWholeOrNotAtAll() {
+  void atomicBatch_commitsAllOrNothing() {
     CommitOffsetRequest.Builder request =
         group.request(entry(topic, 0, 4), entry(topic, 1, 99)).setAtomic(true);
     assertThat(group.commit(request).getResultsList())
@@ -89,8 +89,8 @@ class CommitOffsetTest {
   }
 
   @Test
-  void atomicOverGroups_refused() {
-    assertRefused(
+  void atomicBatchOverSeveralGroups_isRejected() {
+    assertRejected(
         group
             .request(entry(topic, 0, 4), entry(topic, 0, 4).setGroup("other"))
             .setAtomic(true)
@@ -99,7 +99,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void dryRun_tellsAndChangesNothing() {
+  void dryRun_reportsOutcomesAndChangesNothing() {
     CommitOffsetRequest.Builder request =
         group.request(entry(topic, 0, 4)).setDryRun(true).setRequestId("dry");
     CommitResult result = group.commit(request).getResults(0);
@@ -111,7 +111,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void sameAgain_unchanged() {
+  void identicalCommit_isUnchanged() {
     group.commit(entry(topic, 0, 4).setMetadata("m"));
     CommitResult again = group.commit(entry(topic, 0, 4).setMetadata("m"));
     assertThat(again.getOutcome()).isEqualTo(CommitOutcome.COMMIT_OUTCOME_UNCHANGED);
@@ -121,7 +121,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void requestSentAgain_firstResultOnce() {
+  void retriedRequest_returnsTheFirstResult() {
     CommitOffsetRequest.Builder request = group.request(entry(topic, 0, 4)).setRequestId("r-1");
     CommitOffsetResponse first = group.commit(request);
     group.commit(entry(topic, 0, 7));
@@ -133,7 +133,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void requestSentAgain_byAnotherConnection() throws InterruptedException {
+  void retryOnAnotherConnection_returnsTheFirstResult() throws InterruptedException {
     CommitOffsetRequest request =
         group.request(entry(topic, 0, 4)).setRequestId("from-anywhere").build();
     CommitOffsetResponse first = client.groups.commitOffset(request);
@@ -145,7 +145,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void requestIdOfAnotherRequest_refused() {
+  void reusedRequestId_isRejected() {
     group.commit(group.request(entry(topic, 0, 4)).setRequestId("mine"));
     StatusRuntimeException failure =
         Client.failure(() -> group.commit(group.request(entry(topic, 0, 5)).setRequestId("mine")));
@@ -157,7 +157,7 @@ class CommitOffsetTest {
   }
 
   @Test
-  void requestIdReusedInOneGroup_othersGoOn() {
+  void requestIdReusedInOneGroup_doesNotAffectTheOthers() {
     group.commit(group.request(entry(topic, 0, 4)).setRequestId("shared"));
     String other = "other-of-" + topic;
     CommitOffsetResponse response =
@@ -219,14 +219,14 @@ class CommitOffsetTest {
   }
 
   @Test
-  void badRequest_refusedWhole() {
-    assertRefused(
+  void badRequest_failsTheWholeCall() {
+    assertRejected(
         group.request(entry(topic, 0, 4), entry(topic, 1, -1)).build(),
         "entries[1].next_offset: -1 is negative");
     assertThat(group.fetch().getExists()).isFalse();
   }
 
-  private void assertRefused(CommitOffsetRequest request, String start) {
+  private void assertRejected(CommitOffsetRequest request, String start) {
     StatusRuntimeException failure = Client.failure(() -> client.groups.commitOffset(request));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure.getStatus().getDescription()).startsWith(start);

@@ -11,7 +11,7 @@ import io.whence.v1.OffsetResult;
 import io.whence.v1.TopicPartitions;
 import java.util.Arrays;
 
-/** Commits of one group and looks at them. */
+/** Commits and fetches the offsets of one group. */
 final class GroupClient {
   private final Client client;
   private final String group;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What groups have committed, across the ends of the server. */
+/** Committed offsets across server restarts. */
 class GroupOffsetsProcessIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 50;
@@ -24,7 +24,7 @@ class GroupOffsetsProcessIT {
   }
 
   @Test
-  void killedServer_hasKeptCommitsAndWhatItAnswered() throws Exception {
+  void killedServer_keepsCommitsAndRequestResults() throws Exception {
     CommitOffsetRequest request = request();
     CommitOffsetResponse first;
     GroupOffsetsResult before;

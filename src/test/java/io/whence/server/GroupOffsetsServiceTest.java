@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Looking at committed offsets and removing them, over gRPC. */
+/** Fetching, listing and deleting committed offsets over gRPC. */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class GroupOffsetsServiceTest {
@@ -73,7 +73,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void fetchListed_inTheOrderOfTheRequest() {
+  void fetchOfListedPartitions_keepsRequestOrder() {
     group.commit(group.request(entry(topic, 0, 1), entry(topic, 2, 0)));
     GroupOffsetsResult result = group.fetch(query(topics(topic, 2, 9, 0, 1), topics("gone", 4)), 0);
     assertThat(result.getOffsetsList())
@@ -87,7 +87,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void fetchAllOfTopic_alsoThoseWithoutOffset() {
+  void fetchOfATopic_includesPartitionsWithoutAnOffset() {
     group.commit(entry(topic, 1, 0));
     GroupOffsetsResult result = group.fetch(query(topics(topic), topics("gone")), 0);
     assertThat(result.getOffsetsList())
@@ -112,7 +112,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void fetchHistory_asMuchAsAskedFor() {
+  void fetchHistory_isLimitedToTheRequestedLength() {
     for (int offset = 0; offset < 4; offset++) {
       group.commit(entry(topic, 0, Math.min(offset, 3)));
     }
@@ -123,23 +123,23 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void badFetches_refusedByField() {
-    assertRefused(FetchOffsetRequest.getDefaultInstance(), "queries: ");
-    assertRefused(fetch(GroupQuery.newBuilder()), "queries[0].group: ");
-    assertRefused(
+  void badFetches_nameTheField() {
+    assertRejected(FetchOffsetRequest.getDefaultInstance(), "queries: ");
+    assertRejected(fetch(GroupQuery.newBuilder()), "queries[0].group: ");
+    assertRejected(
         fetch(query(topics(topic, 0, -1))), "queries[0].topics[0].partitions[1]: -1 is negative");
-    assertRefused(fetch(query(topics("", 0))), "queries[0].topics[0].topic: ");
-    assertRefused(
+    assertRejected(fetch(query(topics("", 0))), "queries[0].topics[0].topic: ");
+    assertRejected(
         fetch(query()).toBuilder().setHistory(101).build(), "history: 101 is not between 0 and");
-    assertRefused(
+    assertRejected(
         fetch(query(topics(topic, new int[20_001]))),
         "queries[0].topics[0]: 20001 partitions exceed the limit of 20000");
-    assertRefused(
+    assertRejected(
         fetch(query(topics(topic, new int[2_000]))).toBuilder().setHistory(100).build(),
         "history: 200000 history entries exceed the limit of 2000");
   }
 
-  private void assertRefused(FetchOffsetRequest request, String start) {
+  private void assertRejected(FetchOffsetRequest request, String start) {
     StatusRuntimeException failure = Client.failure(() -> client.groups.fetchOffset(request));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure.getStatus().getDescription()).startsWith(start);
@@ -166,7 +166,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void listPages_goOnWhereTheLastOneEnded() {
+  void listPages_continueAfterThePreviousPage() {
     for (String suffix : List.of("-c", "-a", "-b")) {
       new GroupClient(client, name + suffix).commit(entry(topic, 0, 1));
     }
@@ -194,7 +194,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void deleteOffset_tellsWhatWasThere() {
+  void deleteOffset_returnsTheDeletedOffset() {
     group.commit(group.request(entry(topic, 0, 1), entry(topic, 1, 0), entry(topic, 2, 0)));
     DeleteOffsetRequest.Builder request = DeleteOffsetRequest.newBuilder().setGroup(name);
     List<DeleteOffsetResult> listed =
@@ -244,7 +244,7 @@ class GroupOffsetsServiceTest {
   }
 
   @Test
-  void badDeletions_refusedByField() {
+  void badDeletions_nameTheField() {
     assertThat(
             Client.failure(() -> client.groups.deleteGroup(DeleteGroupRequest.getDefaultInstance()))
                 .getStatus()

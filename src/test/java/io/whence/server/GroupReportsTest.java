@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What went wrong with commits elsewhere, by the public reports about it. */
+/** Regression tests for commit bugs that were publicly reported in other projects. */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class GroupReportsTest {
@@ -61,7 +61,7 @@ class GroupReportsTest {
 
   /** Spring Kafka 3186: a commit that was retried after a newer one moved the group back. */
   @Test
-  void lateRetryOfAnOlderCommit_refused() {
+  void lateRetryOfAnOlderCommit_isRejected() {
     CommitOffsetRequest.Builder late = group.request(entry(topic, 0, 100)).setRequestId("late");
     group.commit(group.request(entry(topic, 0, 120)).setRequestId("newer"));
     CommitResult retry = group.commit(late).getResults(0);
@@ -71,7 +71,7 @@ class GroupReportsTest {
     assertThat(meant.getOffsetNow()).isEqualTo(100);
   }
 
-  /** librdkafka 2782: nobody could tell who had committed a much older offset. */
+  /** librdkafka 2782: the writer of a much older offset could not be identified. */
   @Test
   void everyChange_isInTheHistoryWithItsWriter() {
     group.commit(group.request(entry(topic, 0, 500)).setWriter("app-1").setRequestId("a"));
@@ -94,9 +94,9 @@ class GroupReportsTest {
             });
   }
 
-  /** kafka-go 900: a lower commit rewound the group without a word. */
+  /** kafka-go 900: a lower commit silently rewound the group. */
   @Test
-  void lowerCommit_needsAnExplicitYes() {
+  void lowerCommit_requiresAllowRewind() {
     group.commit(entry(topic, 0, 500));
     CommitResult lower = group.commit(entry(topic, 0, 10));
     assertFailed(lower, "REGRESSION");
@@ -115,14 +115,14 @@ class GroupReportsTest {
 
   /** kaf 103, sarama 925: a time that was not found was committed as -1. */
   @Test
-  void minusOne_refused() {
+  void minusOne_isRejected() {
     StatusRuntimeException failure = Client.failure(() -> group.commit(entry(topic, 0, -1)));
     assertThat(Client.reason(failure)).isEqualTo("INVALID_ARGUMENT");
     assertThat(failure.getStatus().getDescription()).startsWith("entries[0].next_offset: -1 is ");
     assertThat(group.fetch().getExists()).isFalse();
   }
 
-  /** sarama 530: a commit without a time of the client expired within a minute. */
+  /** sarama 530: a commit without a client timestamp expired within a minute. */
   @Test
   void commitTime_isTheServers() throws Exception {
     group.commit(entry(topic, 0, 1));
@@ -133,7 +133,7 @@ class GroupReportsTest {
         .isEqualTo(T + Duration.ofDays(7).toMillis());
   }
 
-  /** KAFKA-16371: one metadata that was too long left the rest of its batch pending. */
+  /** KAFKA-16371: one oversized metadata string left the rest of its batch pending. */
   @Test
   void longMetadata_failsAlone() {
     assertFailed(
@@ -150,7 +150,7 @@ class GroupReportsTest {
 
   /** KAFKA-12660: failed commits were counted as commits. */
   @Test
-  void metrics_tellFailedCommitsFromMadeOnes() {
+  void metrics_distinguishFailedFromSuccessfulCommits() {
     String wide = "wide-" + topic;
     client.topic(wide, 13);
     double committed = commits("committed");
@@ -166,7 +166,7 @@ class GroupReportsTest {
 
   /** ruby-kafka 231: offsets outside the log were committed. */
   @Test
-  void outsideTheLog_refusedUnlessAllowed() {
+  void offsetOutsideTheLog_isRejectedUnlessAllowed() {
     String short10 = "short-" + topic;
     client.topic(short10, 1, times(10));
     client.log.trimLog(
@@ -188,7 +188,7 @@ class GroupReportsTest {
         .isEqualTo(11);
   }
 
-  /** KAFKA-10048: offset 0 was taken for no commit. */
+  /** KAFKA-10048: offset 0 was mistaken for no commit. */
   @Test
   void offsetZero_isACommit() {
     group.commit(entry(topic, 0, 0));
@@ -201,7 +201,7 @@ class GroupReportsTest {
     assertThat(never.fetch(topic, 0).hasCommitted()).isFalse();
   }
 
-  /** strimzi 9269: offsets of a topic that was created again made the group read nothing. */
+  /** strimzi 9269: offsets from before a topic's recreation made the group read nothing. */
   @Test
   void offsetAboveTheEndOfARecreatedTopic_stale() {
     group.commit(entry(topic, 0, RECORDS));
@@ -209,9 +209,12 @@ class GroupReportsTest {
     assertStale();
   }
 
-  /** kop 616: the new topic was longer already, so that its first records were skipped. */
+  /**
+   * kop 616: the recreated topic had already passed the old offset, so its first records were
+   * skipped.
+   */
   @Test
-  void offsetInsideARecreatedTopic_staleAllTheSame() {
+  void offsetInsideARecreatedTopic_isStillStale() {
     group.commit(entry(topic, 0, 5));
     recreate(10);
     assertStale();

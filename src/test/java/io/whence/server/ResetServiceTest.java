@@ -94,7 +94,7 @@ class ResetServiceTest {
   }
 
   @Test
-  void timeThatIsYetToCome_needsAYes() {
+  void futureTime_givesAFallbackThatMustBeAccepted() {
     group.commit(entry(topic, 0, 2).setAllowRewind(true));
     PlanResetResponse plan = plan(T + 100);
 

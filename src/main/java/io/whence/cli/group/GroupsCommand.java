@@ -59,6 +59,7 @@ public final class GroupsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     TimeDisplay times = zone.display();
+
     new UnusedOptions(output).checkZone();
     ListGroupsResponse response = all();
     if (output.json()) {

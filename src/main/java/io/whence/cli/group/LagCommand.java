@@ -139,6 +139,7 @@ public final class LagCommand implements Callable<Integer> {
 
   private void checkUnusedOptions() {
     UnusedOptions unused = new UnusedOptions(output);
+
     unused.checkZone();
     unused.warnIf(!allGroups, "without --all-groups", "--sort");
     unused.warnIf(watch == null, "without --watch", "--rounds");

@@ -127,8 +127,9 @@ public final class OffsetsCommand implements Callable<Integer> {
   private void checkUnusedOptions() {
     UnusedOptions unused = new UnusedOptions(output);
     boolean deletes = action.delete || action.deleteOffsets;
-    unused.checkZone();
+
     unused.warnIf(output.isTable() && (deletes || action.csv), "with --csv or --delete", "--zone");
+    unused.checkZone();
     unused.warnIf(!deletes, "without --delete", "--yes");
   }
 

@@ -152,12 +152,10 @@ public final class ResetCommand implements Callable<Integer> {
   private void checkUnusedOptions() {
     UnusedOptions unused = new UnusedOptions(output);
     unused.warnIf(
-        !target.isTime(),
-        "without --to-time",
-        "--unit",
-        "--on-clock-change",
-        "--allow-unusual-time");
-    unused.warnIf(!target.isTime() && !printsTable(), "without --to-time or a table", "--zone");
+        (export || output.format() == Format.csv) && !target.isTime(),
+        "on CSV output, unless --to-time is given",
+        "--zone");
+
     unused.warnIf(isPreview(), "unless the plan is applied", "--writer");
   }
 

@@ -2,6 +2,7 @@ package io.whence.cli.group;
 
 import io.whence.cli.options.Client;
 import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.Format;
 import io.whence.cli.output.OutputOptions;
 import io.whence.v1.ListTopicsRequest;
 import io.whence.v1.SourceKind;
@@ -21,9 +22,9 @@ record UnusedOptions(OutputOptions output) {
     return output.commandSpec().commandLine().getParseResult().hasMatchedOption(option);
   }
 
-  /** Only tables show local times. */
+  /** The option warns about other formats itself, but expects CSV to show times. */
   void checkZone() {
-    warnIf(!output.isTable(), "with --format " + output.format(), "--zone");
+    warnIf(output.format() == Format.csv, "with --format csv", "--zone");
   }
 
   /** Call this after a change, so that a failure of the extra request cannot prevent it. */

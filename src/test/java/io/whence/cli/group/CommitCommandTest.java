@@ -92,7 +92,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void oneRefused_exit1AndSaysWhy() {
+  void oneEntryRejected_exits1WithTheReason() {
     server.answer(
         response(
             result(0, CommitOutcome.COMMIT_OUTCOME_NOT_APPLIED).setOffsetBefore(1).setOffsetNow(1),
@@ -123,7 +123,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void replayed_saysSo() {
+  void replayedResult_isMarked() {
     server.answer(
         response(result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED)).toBuilder()
             .setReplayed(true)
@@ -150,7 +150,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void answerLost_namesTheRequestIdToSendAgain() {
+  void lostResponse_printsTheRequestIdForARetry() {
     server.fail(FakeServer.failure(Code.UNAVAILABLE, "DRAINING", "going down", Map.of()));
 
     assertThat(run("commit", "g", "orders:0=5", "--request-id", "r-7")).isEqualTo(5);
@@ -160,7 +160,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void callRefused_saysNothingOfSendingAgain() {
+  void rejectedCall_suggestsNoRetry() {
     server.fail(
         FakeServer.failure(Code.FAILED_PRECONDITION, "READ_ONLY_SOURCE", "read-only", Map.of()));
 
@@ -169,7 +169,7 @@ class CommitCommandTest extends CommandFixture {
   }
 
   @Test
-  void partitionLeftOut_takenAsZeroOnlyWhereThereIsOnlyOne() {
+  void omittedPartition_isAcceptedOnlyForASinglePartitionTopic() {
     server.answer(topics(1)).answer(response(result(0, CommitOutcome.COMMIT_OUTCOME_COMMITTED)));
     server.answer(topics(12));
 

@@ -62,7 +62,7 @@ class GroupsCommandTest extends CommandFixture {
   }
 
   @Test
-  void sameTokenAgain_ends() {
+  void repeatedPageToken_endsTheListing() {
     server.answer(page("p", GroupSummary.newBuilder().setGroup("a")));
     server.answer(page("p", GroupSummary.newBuilder().setGroup("b")));
 

@@ -34,7 +34,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void behind_showsRecordsTimesAndSum() {
+  void laggingGroup_showsRecordsTimesAndSum() {
     server.answer(
         response(
             group(
@@ -175,7 +175,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void lagBeyondDouble_stringInJson() {
+  void lagBeyondDoublePrecision_isAStringInJson() {
     server.answer(
         response(
             group(
@@ -223,7 +223,7 @@ class LagCommandTest extends CommandFixture {
   }
 
   @Test
-  void laterRoundFails_goesOn() {
+  void failedRefresh_doesNotEndTheWatch() {
     server.answer(response(group(LagSum.newBuilder())));
     server.fail(FakeServer.failure(Code.UNAVAILABLE, "DRAINING", "going down", Map.of()));
     server.answer(response(group(LagSum.newBuilder())));

@@ -70,7 +70,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void history_showsWhoWhenFromToAndRequest() {
+  void history_showsWriterTimeOffsetsAndRequestId() {
     server.answer(
         response(
             group(
@@ -156,7 +156,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void partitions_countForTopicsWithoutAList() {
+  void partitionsOption_appliesToTopicsWithoutAList() {
     server.answer(response(group("g", current(0, 1))));
 
     run("offsets", "g", "a", "b:7", "--partitions", "0-2");
@@ -204,7 +204,7 @@ class OffsetsCommandTest extends CommandFixture {
   }
 
   @Test
-  void offsetBeyondDouble_stringInJson() {
+  void offsetBeyondDoublePrecision_isAStringInJson() {
     server.answer(response(group("g", current(0, 9_007_199_254_740_993L))));
 
     run("offsets", "g", "--format", "json");

@@ -64,7 +64,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void deadlineOfTheServer_isUnknownToo() {
+  void serverDeadline_isAnUnknownOutcome() {
     server.fail(failure(Code.DEADLINE_EXCEEDED, "DEADLINE_EXCEEDED"));
     server.answer(APPLIED);
 
@@ -72,7 +72,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void clusterThatDidNotSay_isUnknownToo() {
+  void lostBrokerResponse_isAnUnknownOutcome() {
     server.fail(
         FakeServer.failure(
             Code.UNAVAILABLE, "LEADER_UNAVAILABLE", "away", Map.of("outcome", "unknown")));
@@ -84,7 +84,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void neverKnown_saysSoAndHowToLook() {
+  void outcomeStaysUnknown_advisesHowToCheck() {
     for (int i = 0; i < 5; i++) {
       server.fail(Status.UNAVAILABLE.withDescription("lost").asRuntimeException());
     }
@@ -104,7 +104,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void planGoneAfterUnknownOutcome_isNoRefusal() {
+  void expiredPlanAfterUnknownOutcome_staysUnknown() {
     server.fail(Status.UNAVAILABLE.asRuntimeException());
     server.fail(failure(Code.NOT_FOUND, "UNKNOWN_PLAN"));
 
@@ -121,7 +121,7 @@ class PlanApplicationTest {
     "UNAVAILABLE, NOT_READY",
     "RESOURCE_EXHAUSTED, OVERLOADED",
   })
-  void refusalOfTheCallAfterUnknownOutcome_goesOn(Code code, String reason) {
+  void transientRejectionAfterUnknownOutcome_isRetried(Code code, String reason) {
     server.fail(Status.UNAVAILABLE.asRuntimeException());
     server.fail(failure(code, reason));
     server.answer(APPLIED);
@@ -139,7 +139,7 @@ class PlanApplicationTest {
     "FAILED_PRECONDITION, PLAN_OUTDATED, true",
     "UNAVAILABLE, STORAGE_ERROR, true",
   })
-  void knownRefusal_isGivenAtOnce(Code code, String reason, boolean afterUnknown) {
+  void definiteRejection_isNotRetried(Code code, String reason, boolean afterUnknown) {
     if (afterUnknown) {
       server.fail(Status.UNAVAILABLE.asRuntimeException());
     }
@@ -153,7 +153,7 @@ class PlanApplicationTest {
   }
 
   @Test
-  void noServer_nothingWasDone() {
+  void refusedConnection_isNotAnUnknownOutcome() {
     server.close();
 
     CallFailedException failed =

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ResetCommandTest extends CommandFixture {
   @Test
-  void withoutTerminal_showsPlanAndIsRefused() {
+  void withoutTerminal_showsThePlanAndChangesNothing() {
     server.answer(
         plan(
                 "billing",
@@ -243,7 +243,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void movedSince_exit2AndSaysToPlanAgain() {
+  void outdatedPlan_exits2AndAdvisesANewPlan() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     server.fail(
         FakeServer.failure(
@@ -255,7 +255,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void answerLost_appliedAgainByTheSamePlan() {
+  void lostResponse_retriesTheSamePlan() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     server.fail(Status.UNAVAILABLE.asRuntimeException());
     server.answer(applied("billing", AppliedReset.newBuilder().setOffsetBefore(50)));
@@ -268,7 +268,7 @@ class ResetCommandTest extends CommandFixture {
   }
 
   @Test
-  void answerLostAndPlanGone_exit5AndSaysHowToLook() {
+  void lostResponseAndExpiredPlan_exits5AndAdvisesHowToCheck() {
     server.answer(plan("billing", move(0, 50, 42)).build());
     server.fail(Status.UNAVAILABLE.asRuntimeException());
     server.fail(FakeServer.failure(Code.NOT_FOUND, "UNKNOWN_PLAN", "no such plan", Map.of()));
@@ -357,7 +357,7 @@ class ResetCommandTest extends CommandFixture {
     assertThat(server.requests(Object.class)).isEmpty();
   }
 
-  /** Answers at a terminal. */
+  /** Simulates replies at a terminal. */
   private void type(String text) {
     System.setProperty(ASKS, "true");
     System.setIn(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));

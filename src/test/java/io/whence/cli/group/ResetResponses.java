@@ -6,7 +6,7 @@ import io.whence.v1.PlanOutcome;
 import io.whence.v1.PlanResetResponse;
 import io.whence.v1.PlannedReset;
 
-/** Plans, and what comes of them, that tests let the fake server give. */
+/** Builds plan and apply responses for the fake server. */
 final class ResetResponses {
   private ResetResponses() {}
 

@@ -6,8 +6,10 @@ import com.google.rpc.Code;
 import io.whence.cli.CommandFixture;
 import io.whence.cli.FakeServer;
 import io.whence.v1.CommitOffsetResponse;
+import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.ListGroupsResponse;
 import io.whence.v1.ListTopicsResponse;
+import io.whence.v1.PlanResetResponse;
 import io.whence.v1.SourceKind;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -27,15 +29,11 @@ class UnusedOptionsTest extends CommandFixture {
     "lag g --members --offsets,",
     "lag g --members --offsets --format csv, --offsets",
     "lag g --sum --format json, --sum",
-    "lag g --zone UTC --format csv, --zone",
-    "groups --zone UTC --format json, --zone",
     "groups --zone UTC,",
     "offsets g --yes, --yes",
     "offsets g --csv --zone UTC, --zone",
     "offsets g --delete --yes,",
     "commit g t:0=1 --dry-run --writer me, --writer",
-    "reset g --to-latest --unit s, --unit",
-    "reset g --by-duration 1h --allow-unusual-time, --allow-unusual-time",
     "reset g --to-latest --export --zone UTC, --zone",
     "reset g --to-time 2024-03-09T14:00 --export --zone UTC,",
     "reset g --to-latest --dry-run --writer me, --writer",
@@ -72,5 +70,25 @@ class UnusedOptionsTest extends CommandFixture {
     assertThat(run("groups", "--state", "stable")).isZero();
 
     assertThat(err.toString()).contains("source 'disk' reports no group states");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "lag g --zone UTC --format csv, --zone",
+    "groups --zone UTC --format json, --zone",
+    "reset g --to-latest --unit s, --unit",
+    "reset g --by-duration 1h --allow-unusual-time, --allow-unusual-time",
+  })
+  void timeOptionWithoutEffect_causesOneWarning(String line, String unused) {
+    server.answer(
+        switch (line.split(" ", -1)[0]) {
+          case "lag" -> GetGroupLagResponse.getDefaultInstance();
+          case "groups" -> ListGroupsResponse.getDefaultInstance();
+          default -> PlanResetResponse.getDefaultInstance();
+        });
+
+    assertThat(run(line.split(" "))).isIn(0, 4);
+
+    assertThat(err.toString()).containsOnlyOnce(unused + " has no effect");
   }
 }

@@ -28,15 +28,15 @@ import org.junit.jupiter.api.Test;
 class CommitDecisionTest {
   private static final TopicPartition P0 = new TopicPartition(TOPIC, 0);
   private static final TopicPartition P1 = new TopicPartition(TOPIC, 1);
-  private static final WhenceException REFUSAL =
+  private static final WhenceException REJECTION =
       WhenceException.of(ErrorReason.NOT_AUTHORIZED, "no");
 
-  /** Returns a group as an answer of the cluster tells it: null where nothing is committed. */
+  /** Returns a group as OffsetFetch reports it, with null for a partition without an offset. */
   private static Group group(Map<TopicPartition, OffsetAndMetadata> offsets) {
-    Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> told = new HashMap<>();
-    told.put(new org.apache.kafka.common.TopicPartition(TOPIC, 9), null);
-    offsets.forEach((partition, offset) -> told.put(KafkaTypes.kafka(partition), offset));
-    return OffsetReads.group("g", GroupState.SIMPLE, told);
+    Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> results = new HashMap<>();
+    results.put(new org.apache.kafka.common.TopicPartition(TOPIC, 9), null);
+    offsets.forEach((partition, offset) -> results.put(KafkaTypes.kafka(partition), offset));
+    return OffsetReads.group("g", GroupState.SIMPLE, results);
   }
 
   private static OffsetAndMetadata at(long offset) {
@@ -59,7 +59,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void sameOffsetEpochAndMetadata_isUnchangedAndWrittenAllTheSame() {
+  void identicalCommit_isUnchangedButStillWritten() {
     CommitRequest request =
         request(
             "g",
@@ -80,7 +80,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void refusedEntryOfAtomicRequest_leavesNothingToWrite() {
+  void rejectedEntryOfAtomicRequest_leavesNothingToWrite() {
     CommitRequest request = atomic(request("g", write(0, 4), write(1, 4)));
     CommitDecision judgement = judge(request, group(Map.of(P0, at(5))));
     assertThat(judgement.isEmpty()).isTrue();
@@ -90,7 +90,7 @@ class CommitDecisionTest {
   }
 
   @Test
-  void anotherReading_countsOnlyForWhatIsWritten() {
+  void secondRead_isComparedOnlyForWrittenPartitions() {
     CommitRequest request = request("g", write(0, 6), write(1, 4));
     CommitDecision judgement = judge(request, group(Map.of(P0, at(5), P1, at(5))));
     assertThat(judgement.partitions()).containsExactly(P0);
@@ -102,12 +102,12 @@ class CommitDecisionTest {
   }
 
   @Test
-  void refusalOfTheCluster_failsThatEntryOnly() {
+  void coordinatorRejection_failsThatEntryOnly() {
     CommitRequest request = request("g", write(0, 6), write(1, 7));
     CommitDecision judgement = judge(request, group(Map.of(P0, at(5))));
-    List<CommitResult> results = judgement.without(facts(request), Map.of(P0, REFUSAL));
+    List<CommitResult> results = judgement.without(facts(request), Map.of(P0, REJECTION));
     assertThat(results.get(0).outcome()).isEqualTo(CommitOutcome.FAILED);
-    assertThat(results.get(0).error()).isSameAs(REFUSAL);
+    assertThat(results.get(0).error()).isSameAs(REJECTION);
     assertThat(results.get(0).now()).isEqualTo(5);
     assertThat(results.get(1).outcome()).isEqualTo(CommitOutcome.COMMITTED);
   }

@@ -36,18 +36,19 @@ class GroupMembersTest {
 
   @Test
   void members_areNamedWithClientHostAndTopics() {
-    WhenceException told = GroupMembers.active("g", List.of(member("m1", "u", "t"), member("m2")));
-    assertThat(told.reason()).isEqualTo(ErrorReason.GROUP_ACTIVE);
-    assertThat(told.metadata())
+    WhenceException failure =
+        GroupMembers.active("g", List.of(member("m1", "u", "t"), member("m2")));
+    assertThat(failure.reason()).isEqualTo(ErrorReason.GROUP_ACTIVE);
+    assertThat(failure.metadata())
         .containsEntry("group", "g")
         .containsEntry(
             "members",
             "m1 (client app at 10.0.0.7, topics: t, u); m2 (client app at 10.0.0.7, topics: none)");
-    assertThat(told).hasMessageContaining("stop them first: m1 (client app");
+    assertThat(failure).hasMessageContaining("stop them first: m1 (client app");
   }
 
   @Test
-  void manyMembersAndTopics_areCutShort() {
+  void manyMembersAndTopics_areTruncated() {
     List<Membership.Member> many =
         IntStream.range(0, 13)
             .mapToObj(i -> member("m" + i, "a", "b", "c", "d", "e", "f", "g"))
@@ -59,7 +60,7 @@ class GroupMembersTest {
   }
 
   @Test
-  void membersThatCantBeTold_areStillSaidToBeThere() {
+  void unavailableMemberList_stillReportsAnActiveGroup() {
     assertThat(GroupMembers.active("g", List.of()).metadata().get("members"))
         .isEqualTo("member list unavailable");
   }

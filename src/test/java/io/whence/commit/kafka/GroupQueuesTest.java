@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 class GroupQueuesTest {
   private final Deque<Runnable> queue = new ArrayDeque<>();
   private final List<String> done = new ArrayList<>();
-  private final GroupQueues lanes = new GroupQueues(queue::add);
+  private final GroupQueues queues = new GroupQueues(queue::add);
 
   private CompletableFuture<String> add(String group, String name) {
-    return lanes.run(
+    return queues.run(
         group,
         () -> {
           done.add(name);
@@ -34,11 +34,11 @@ class GroupQueuesTest {
   }
 
   @Test
-  void workOfOneGroup_isDoneInOrderOneAtATime() {
+  void tasksOfOneGroup_runSequentiallyInOrder() {
     CompletableFuture<String> first = add("a", "a1");
     CompletableFuture<String> second = add("a", "a2");
     add("b", "b1");
-    assertThat(queue).hasSize(2); // One of each group.
+    assertThat(queue).hasSize(2); // One running task per group.
 
     queue.remove().run();
     assertThat(first).isCompletedWithValue("a1");
@@ -49,10 +49,10 @@ class GroupQueuesTest {
   }
 
   @Test
-  void workThatFails_failsAloneAndFreesTheGroup() {
+  void failedTask_doesNotBlockItsGroup() {
     IllegalStateException failure = new IllegalStateException("odd");
     CompletableFuture<String> bad =
-        lanes.run(
+        queues.run(
             "a",
             () -> {
               throw failure;
@@ -65,14 +65,14 @@ class GroupQueuesTest {
   }
 
   @Test
-  void whoWaitsForWork_mayAskForMoreOfTheGroup() {
-    CompletableFuture<String> more = add("a", "a1").thenCompose(told -> add("a", "a2"));
+  void completionCallback_canWaitForAnotherTaskOfTheGroup() {
+    CompletableFuture<String> more = add("a", "a1").thenCompose(failure -> add("a", "a2"));
     runAll();
     assertThat(more).isCompletedWithValue("a2");
   }
 
   @Test
-  void tooMuchWork_isRefused() {
+  void fullQueue_rejectsTasks() {
     for (int i = 0; i <= GroupQueues.MAX_WAITING; i++) {
       CompletableFuture<String> unused = add("a", "x");
     }
@@ -84,7 +84,7 @@ class GroupQueuesTest {
   }
 
   @Test
-  void executorWithoutRoom_refusesAndKeepsNothing() {
+  void saturatedExecutor_rejectsTheTaskAndLeavesNoState() {
     List<Boolean> full = new ArrayList<>(List.of(true));
     GroupQueues some =
         new GroupQueues(
@@ -100,10 +100,10 @@ class GroupQueuesTest {
   }
 
   @Test
-  void close_refusesWhatWaitsAndWhatComes() {
+  void close_rejectsQueuedAndNewTasks() {
     CompletableFuture<String> running = add("a", "a1");
     CompletableFuture<String> waiting = add("a", "a2");
-    lanes.close();
+    queues.close();
     runAll();
     assertThat(running).isCompletedWithValue("a1");
     assertThatThrownBy(waiting::join)

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Guarded commits of several servers, and of strangers, for one group at once. */
+/** Concurrent commits to one group from several Whence servers and from other applications. */
 class GuardedCommitsIT {
   private static final int INCREMENTS = 120;
   private static final int SWAPS = 200;
@@ -72,7 +72,7 @@ class GuardedCommitsIT {
     cluster.close();
   }
 
-  /** Two servers count in the same offsets, each believing that it alone does. */
+  /** Two servers increment the same offsets without coordinating. */
   @Test
   void incrementsOfTwoServers_loseNone() throws Exception {
     long seed = System.nanoTime();
@@ -94,21 +94,21 @@ class GuardedCommitsIT {
       long made = first.made[i] + second.made[i];
       assertThat(committed(after, "counter", i))
           .as("partition %d, seed %d", i, seed)
-          .isBetween(made, made + first.untold[i] + second.untold[i]);
+          .isBetween(made, made + first.unknown[i] + second.unknown[i]);
       sum += made;
     }
     assertThat(sum).isGreaterThanOrEqualTo(4 * INCREMENTS);
   }
 
-  /** What one server has counted, by partition. Thread safety: single-writer. */
+  /** One server's successful increments, by partition. Thread safety: single-writer. */
   private static final class Tally {
     private final long[] made = new long[GroupBroker.PARTITIONS];
 
-    /** Those of which the cluster didn't say; rare. */
-    private final long[] untold = new long[GroupBroker.PARTITIONS];
+    /** Increments with an unknown outcome, which are rare. */
+    private final long[] unknown = new long[GroupBroker.PARTITIONS];
   }
 
-  /** Increments two partitions at a time, all or nothing. */
+  /** Increments two partitions atomically at a time. */
   private static Tally count(KafkaGroupOffsets offsets, Random random) {
     Tally tally = new Tally();
     for (int done = 0; done < INCREMENTS; ) {
@@ -125,8 +125,8 @@ class GuardedCommitsIT {
       } catch (WhenceException e) {
         assertThat(e.reason()).as(e.getMessage()).isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
         if (e.isOutcomeUnknown()) {
-          tally.untold[first]++;
-          tally.untold[second]++;
+          tally.unknown[first]++;
+          tally.unknown[second]++;
         }
       }
     }
@@ -139,11 +139,11 @@ class GuardedCommitsIT {
   }
 
   /**
-   * A stranger commits without any guard, at a random moment of each swap; the cluster's own log
-   * tells what came after what.
+   * Another application makes a plain commit at a random time during each compare-and-set. The
+   * offsets topic shows the resulting order.
    */
   @Test
-  void swapsAgainstPlainWriter_followWhatTheyExpected() throws Exception {
+  void compareAndSetAgainstAPlainWriter_replacesOnlyTheExpectedOffset() throws Exception {
     long seed = System.nanoTime();
     System.out.println("seed " + seed);
     Random random = new Random(seed);
@@ -151,25 +151,25 @@ class GuardedCommitsIT {
     commit(offsets, request("swaps", anywhere(0, 0)));
 
     List<long[]> swapped = new ArrayList<>();
-    int refused = 0;
+    int rejected = 0;
     for (int i = 0; i < SWAPS; i++) {
       long now = committed(offsets, "swaps", 0);
-      Future<?> stranger = disturb(1_000_000 + i, random.nextInt(MAX_DELAY_NANOS));
+      Future<?> application = disturb(1_000_000 + i, random.nextInt(MAX_DELAY_NANOS));
       long next = 2_000_000 + i;
       CommitResult result =
           commit(offsets, request("swaps", swap(0, new Expected.Offset(now), next))).get(0);
-      stranger.get(30, SECONDS);
+      application.get(30, SECONDS);
       if (result.outcome() == CommitOutcome.COMMITTED) {
         swapped.add(new long[] {now, next});
       } else {
         assertThat(result.failure().orElseThrow().reason()).isEqualTo(ErrorReason.CONFLICT);
-        refused++;
+        rejected++;
       }
     }
 
     List<Long> log = OffsetsLog.read(cluster, "swaps", P0);
     assertThat(swapped).as("seed %d", seed).isNotEmpty();
-    assertThat(refused).as("seed %d", seed).isPositive();
+    assertThat(rejected).as("seed %d", seed).isPositive();
     for (long[] swap : swapped) {
       int at = log.indexOf(swap[1]);
       assertThat(at).as("swap to %d, seed %d", swap[1], seed).isPositive();
@@ -182,7 +182,7 @@ class GuardedCommitsIT {
     return threads.submit(
         () -> {
           while (System.nanoTime() - atNanos < 0) {
-            Thread.onSpinWait(); // The moments that matter are some microseconds long.
+            Thread.onSpinWait(); // The race windows last only microseconds.
           }
           await(
               cluster
@@ -193,14 +193,14 @@ class GuardedCommitsIT {
         });
   }
 
-  /** What a transaction has yet to decide is neither none nor decided. */
+  /** An offset in an open transaction must not be read as absent or as committed. */
   @Test
-  void openTransactionOfAStranger_isNotTakenForNone() {
+  void openTransactionOfAnotherApplication_isNotReadAsNoOffset() {
     KafkaGroupOffsets offsets = cluster.open();
     KafkaGroupOffsets impatient =
         cluster.open(Duration.ofSeconds(4), KafkaGroupOptions.usualTransactionPrefix("cluster"));
     commit(offsets, request("open", write(0, 3)));
-    try (var stranger =
+    try (var application =
         KafkaProducers.create(
             Map.of(
                 "bootstrap.servers",
@@ -209,9 +209,9 @@ class GuardedCommitsIT {
                 "stranger"),
             new ByteArraySerializer(),
             new ByteArraySerializer())) {
-      stranger.initTransactions();
-      stranger.beginTransaction();
-      stranger.sendOffsetsToTransaction(
+      application.initTransactions();
+      application.beginTransaction();
+      application.sendOffsetsToTransaction(
           Map.of(P0, new OffsetAndMetadata(8)), GroupBroker.nonMember("open"));
 
       assertThat(committed(offsets, "open", 0)).isEqualTo(3);
@@ -225,7 +225,7 @@ class GuardedCommitsIT {
               })
           .hasMessageContaining("an open transaction blocks");
 
-      stranger.commitTransaction();
+      application.commitTransaction();
     }
     CommitResult result =
         commit(offsets, request("open", swap(0, new Expected.Offset(3), 4))).get(0);
@@ -234,11 +234,11 @@ class GuardedCommitsIT {
   }
 
   /**
-   * The next commit of any server ends what a dead one left open, without waiting for it: that
-   * would take ten minutes.
+   * Any server's next commit aborts a dead server's transaction instead of waiting ten minutes for
+   * its timeout.
    */
   @Test
-  void openTransactionOfADeadServer_isEndedByTheNext() {
+  void openTransactionOfADeadServer_isAbortedByTheNextCommit() {
     KafkaGroupOffsets offsets = cluster.open();
     commit(offsets, request("dead", write(0, 3)));
     var dead = cluster.producerOfEarlierRelease("dead");

@@ -145,13 +145,13 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void groupWithoutCommits_isNotThere() {
+  void groupWithoutCommits_isAbsent() {
     assertThat(offsets.group("nobody")).isEmpty();
     assertThat(membership("nobody")).isEqualTo(Membership.ABSENT);
   }
 
   @Test
-  void guards_refuseEachOnItsOwn() {
+  void eachGuard_rejectsItsEntry() {
     commit(offsets, request("guards", write(0, 5), write(1, 5), write(2, 5)));
 
     List<CommitResult> results =
@@ -217,7 +217,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void atomicRequestWithRefusedEntry_commitsNothing() {
+  void atomicRequestWithRejectedEntry_commitsNothing() {
     commit(offsets, request("atomic", write(0, 5)));
     List<CommitResult> results =
         commit(offsets, atomic(request("atomic", write(0, 4), write(1, 4))));
@@ -232,7 +232,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void dryRun_tellsAndCommitsNothing() {
+  void dryRun_reportsOutcomesAndCommitsNothing() {
     commit(offsets, request("dry", write(0, 5)));
     List<CommitResult> results = commit(offsets, dry(request("dry", write(0, 6), write(1, 99))));
     assertThat(results)
@@ -242,7 +242,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void requestSentAgain_givesFirstResultOnce() {
+  void retriedRequest_returnsTheFirstResult() {
     CommitReply first =
         offsets.commit(named(request("again", write(0, 5)), "r1"), Cancellation.NONE);
     await(first.durable());
@@ -265,7 +265,7 @@ class KafkaGroupOffsetsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void consumer_startsWhereTheCommitPutIt(String protocol) {
+  void consumer_startsAtTheCommittedOffset(String protocol) {
     String group = "starts-" + protocol;
     commit(offsets, request(group, write(0, 4), write(1, 9), write(2, 10)));
     try (KafkaConsumer<byte[], byte[]> consumer =
@@ -288,7 +288,7 @@ class KafkaGroupOffsetsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void activeGroup_isRefusedWithItsMembersNamed(String protocol) {
+  void activeGroup_isRejectedWithItsMembersNamed(String protocol) {
     String group = "active-" + protocol;
     TopicPartition unsubscribed = commitToNewTopic(group);
     commit(offsets, request(group, write(0, 4)));
@@ -306,12 +306,12 @@ class KafkaGroupOffsetsIT {
 
       assertOneStableMember(
           group, protocol.equals("classic") ? GroupKind.CLASSIC : GroupKind.CONSUMER);
-      for (var refused :
+      for (var rejected :
           List.of(
               request(group, write(0, 6)), // In a transaction.
               request(group, anywhere(0, 6)), // With a plain request.
               dry(request(group, write(0, 6))))) {
-        assertActive(group, () -> commit(offsets, refused));
+        assertActive(group, () -> commit(offsets, rejected));
       }
       assertActive(group, () -> await(offsets.deleteGroup(group, Cancellation.NONE)));
       assertActive(
@@ -434,7 +434,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void topicCreatedAgain_isStaleForItsOldId() {
+  void recreatedTopic_rejectsItsOldId() {
     cluster.createTopic("again");
     TopicId old = topicId("again");
     commit(offsets, request("stale", inTopic(write(0, 3), "again", old)));
@@ -448,13 +448,13 @@ class KafkaGroupOffsetsIT {
               return true;
             });
 
-    CommitResult refused =
+    CommitResult rejected =
         commit(offsets, request("stale", inTopic(write(0, 4), "again", old))).get(0);
 
-    assertThat(refused.failure().orElseThrow().reason()).isEqualTo(ErrorReason.STALE_TOPIC);
+    assertThat(rejected.failure().orElseThrow().reason()).isEqualTo(ErrorReason.STALE_TOPIC);
     TopicId now = topicId("again");
     assertThat(now).isNotEqualTo(old);
-    assertThat(refused.failure().orElseThrow().metadata())
+    assertThat(rejected.failure().orElseThrow().metadata())
         .containsEntry("topic_id", now.toString());
     assertThat(commit(offsets, request("stale", inTopic(write(0, 4), "again", now))).get(0).error())
         .isNull();
@@ -467,7 +467,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void deleteOffsets_removesThoseAndTellsWhatTheyWere() {
+  void deleteOffsets_returnsTheDeletedValues() {
     commit(offsets, request("delete", write(0, 5), write(1, 6), write(2, 7)));
     var deleted =
         await(
@@ -483,9 +483,9 @@ class KafkaGroupOffsetsIT {
         .containsExactly(-1L);
   }
 
-  /** The end of a transaction comes to the coordinator of the group a moment later. */
+  /** The transaction marker reaches the group coordinator slightly later. */
   @Test
-  void newGroup_isThereOnceItsCommitIsAcknowledged() {
+  void newGroup_isVisibleOnceItsCommitIsAcknowledged() {
     for (int i = 0; i < 100; i++) {
       commit(offsets, request("seen-" + i, write(0, 5)));
       assertThat(committed(offsets, "seen-" + i, 0)).as("group %d", i).isEqualTo(5);
@@ -504,7 +504,7 @@ class KafkaGroupOffsetsIT {
   }
 
   @Test
-  void groups_areAllThereWithTheirKinds() {
+  void groups_areAllListedWithTheirKinds() {
     commit(offsets, request("listed-simple", write(0, 5)));
     try (KafkaConsumer<byte[], byte[]> classic =
             cluster.consumer("listed-classic", Map.of("group.protocol", "classic"));

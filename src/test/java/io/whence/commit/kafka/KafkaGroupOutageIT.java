@@ -29,7 +29,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that is away keeps nobody for longer than the time-out, and comes back by itself. */
+/** Calls end within the request timeout during an outage, and succeed again after it. */
 @Tag(Tags.ENDURANCE)
 class KafkaGroupOutageIT {
   private static final Duration TIME_OUT = Duration.ofSeconds(3);
@@ -37,41 +37,41 @@ class KafkaGroupOutageIT {
   private static final Duration HEALED = Duration.ofSeconds(60);
 
   @Test
-  void brokerAway_answersInTimeAndHeals() {
+  void brokerOutage_failsCallsInTimeAndRecovers() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       KafkaGroupOffsets offsets = cluster.open(TIME_OUT, "whence-");
       commit(cluster.open(), request("g", write(0, 3)));
-      // A broker of Kafka 4.4 that is killed before it has written the end of a transaction, and is
-      // back at once, may take it for ended and never write it.
+      // If a Kafka 4.4 broker is killed before it writes a transaction marker and restarts
+      // immediately, it may consider the transaction complete and never write the marker.
       KafkaGroupOffsets patient = cluster.open();
       Awaitility.await().atMost(HEALED).until(() -> committed(patient, "g", 0) == 3);
       cluster.broker.kill();
 
-      long askedNanos = System.nanoTime();
+      long startNanos = System.nanoTime();
       CommitReply reply = offsets.commit(named(request("g", write(0, 4)), "r"), Cancellation.NONE);
-      assertThat(Duration.ofNanos(System.nanoTime() - askedNanos)).isLessThan(TIME_OUT);
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(TIME_OUT);
       assertThat(reply.isForeseen()).isFalse();
-      assertAway(() -> await(reply.durable()));
-      assertAway(() -> offsets.group("g"));
-      assertAway(offsets::groups);
-      assertAway(() -> commit(offsets, request("g", anywhere(0, 4))));
-      assertAway(() -> await(offsets.deleteGroup("g", Cancellation.NONE)));
+      assertUnavailable(() -> await(reply.durable()));
+      assertUnavailable(() -> offsets.group("g"));
+      assertUnavailable(offsets::groups);
+      assertUnavailable(() -> commit(offsets, request("g", anywhere(0, 4))));
+      assertUnavailable(() -> await(offsets.deleteGroup("g", Cancellation.NONE)));
 
       cluster.broker.restart();
       Awaitility.await()
           .atMost(HEALED)
-          .ignoreExceptionsMatching(KafkaGroupOutageIT::isAway)
+          .ignoreExceptionsMatching(KafkaGroupOutageIT::isUnavailable)
           .until(() -> commit(offsets, request("g", write(0, 4))).get(0).failure().isEmpty());
       CommitReply again = offsets.commit(named(request("g", write(0, 4)), "r"), Cancellation.NONE);
-      assertThat(again.replayed()).as("one that came to nothing is done anew").isFalse();
+      assertThat(again.replayed()).as("a request that failed entirely runs again").isFalse();
       await(again.durable());
       assertThat(committed(patient, "g", 0)).isEqualTo(4);
     }
   }
 
-  /** Judged is right before it is written. */
+  /** The guards are checked immediately before the write. */
   @Test
-  void brokerThatHangsWhenACommitIsJudged_leavesOpenOnlyWhatItMayHaveMade() {
+  void brokerHangsAfterTheGuardCheck_outcomeIsUnknownOnlyIfTheCommitWasSent() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       AtomicBoolean hangs = new AtomicBoolean();
       InstantSource clock =
@@ -108,9 +108,9 @@ class KafkaGroupOutageIT {
   }
 
   @Test
-  void brokerThatHangsWhileAHistoryIsRead_endsTheRead() {
+  void brokerHangsDuringAHistoryRead_failsTheRead() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
-      // A batch an answer, so that there is a middle.
+      // One batch per Fetch response, so that the read can be interrupted halfway.
       KafkaGroupOffsets offsets =
           cluster.open(TIME_OUT, "whence-", Map.of("max.partition.fetch.bytes", 1));
       KafkaGroupOffsets patient = cluster.open();
@@ -126,14 +126,14 @@ class KafkaGroupOutageIT {
             }
           };
       try {
-        assertAway(() -> offsets.history("g", partition, 5, pausing));
+        assertUnavailable(() -> offsets.history("g", partition, 5, pausing));
         assertThat(looks).hasValueGreaterThan(20);
       } finally {
         cluster.broker.resume();
       }
       Awaitility.await()
           .atMost(HEALED)
-          .ignoreExceptionsMatching(KafkaGroupOutageIT::isAway)
+          .ignoreExceptionsMatching(KafkaGroupOutageIT::isUnavailable)
           .untilAsserted(
               () ->
                   assertThat(offsets.history("g", partition, 100, Cancellation.NONE)).hasSize(60));
@@ -141,7 +141,7 @@ class KafkaGroupOutageIT {
   }
 
   @Test
-  void whatNobodyWaitsForAtItsTurn_isNotBegun() {
+  void workCancelledWhileQueued_neverStarts() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       KafkaGroupOffsets offsets = cluster.open();
       Cancellation gone =
@@ -171,7 +171,7 @@ class KafkaGroupOutageIT {
   }
 
   @Test
-  void close_refusesWhatComesThen() {
+  void close_rejectsLaterCalls() {
     try (GroupBroker cluster = GroupBroker.start(Map.of())) {
       KafkaGroupOffsets offsets = cluster.open();
       offsets.close();
@@ -181,12 +181,12 @@ class KafkaGroupOutageIT {
     }
   }
 
-  private static boolean isAway(Throwable failure) {
+  private static boolean isUnavailable(Throwable failure) {
     return failure instanceof WhenceException told
         && told.reason() == ErrorReason.LEADER_UNAVAILABLE;
   }
 
-  private static void assertAway(ThrowingCallable work) {
+  private static void assertUnavailable(ThrowingCallable work) {
     long startNanos = System.nanoTime();
     assertThatThrownBy(work)
         .isInstanceOfSatisfying(

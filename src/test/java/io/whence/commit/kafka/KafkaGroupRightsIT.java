@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A cluster that lets this server do less than all. */
+/** Group operations on a broker whose ACLs restrict this server. */
 @Tag(Tags.SLOW)
 class KafkaGroupRightsIT {
   private static final String CLOSED_TOPIC = "closed";
@@ -85,16 +85,16 @@ class KafkaGroupRightsIT {
   }
 
   @Test
-  void noTransactions_commitsByReadingAndWritingAndSaysSo() {
+  void deniedTransactions_fallBackToPlainCommitsWithAWarning() {
     KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIME_OUT, CLOSED_PREFIX);
     assertThat(offsets.warnings()).isEmpty();
 
     assertThat(commit(offsets, request("plain", write(0, 5))).get(0).outcome())
         .isEqualTo(CommitOutcome.COMMITTED);
-    CommitResult refused =
+    CommitResult rejected =
         commit(offsets, request("plain", swap(0, new Expected.Offset(4), 6))).get(0);
 
-    assertThat(refused.failure().orElseThrow().reason()).isEqualTo(ErrorReason.CONFLICT);
+    assertThat(rejected.failure().orElseThrow().reason()).isEqualTo(ErrorReason.CONFLICT);
     assertThat(committed(offsets, "plain", 0)).isEqualTo(5);
     assertThat(offsets.warnings())
         .singleElement()
@@ -103,43 +103,43 @@ class KafkaGroupRightsIT {
   }
 
   @Test
-  void transactionsNotWanted_guardsHoldAndOnlyCallersAreWarned() {
+  void disabledTransactions_keepTheGuardsAndWarnOnlyCallers() {
     KafkaGroupOffsets offsets = cluster.open(GroupBroker.TIME_OUT, "");
     commit(offsets, request("unwanted", write(0, 5)));
-    CommitResult refused = commit(offsets, request("unwanted", write(0, 4))).get(0);
-    assertThat(refused.failure().orElseThrow().reason()).isEqualTo(ErrorReason.REGRESSION);
+    CommitResult rejected = commit(offsets, request("unwanted", write(0, 4))).get(0);
+    assertThat(rejected.failure().orElseThrow().reason()).isEqualTo(ErrorReason.REGRESSION);
     assertThat(offsets.warnings()).isEmpty();
     assertThat(offsets.commitWarnings()).singleElement().asString().contains("are disabled");
   }
 
   @Test
-  void closedTopic_isRefusedAlone() {
+  void deniedTopic_failsOnlyItsEntry() {
     KafkaGroupOffsets offsets = cluster.open();
     for (boolean guarded : List.of(true, false)) {
       var mine = guarded ? write(0, 5) : anywhere(0, 5);
       List<CommitResult> results =
           commit(offsets, request("topics-" + guarded, mine, inTopic(mine, CLOSED_TOPIC, null)));
       assertThat(results.get(0).error()).isNull();
-      WhenceException refusal = results.get(1).failure().orElseThrow();
-      assertThat(refusal.reason()).isEqualTo(ErrorReason.NOT_AUTHORIZED);
-      assertThat(refusal.metadata()).containsEntry("topic", CLOSED_TOPIC);
+      WhenceException rejection = results.get(1).failure().orElseThrow();
+      assertThat(rejection.reason()).isEqualTo(ErrorReason.NOT_AUTHORIZED);
+      assertThat(rejection.metadata()).containsEntry("topic", CLOSED_TOPIC);
     }
   }
 
   @Test
-  void closedOffsetsTopic_refusesHistoryAlone() {
+  void deniedOffsetsTopic_failsOnlyTheHistory() {
     KafkaGroupOffsets offsets = cluster.open();
     commit(offsets, request("known", write(0, 5)));
     assertThat(committed(offsets, "known", 0)).isEqualTo(5);
     assertThatThrownBy(() -> offsets.histories("known", 5, Cancellation.NONE))
         .isInstanceOfSatisfying(
             WhenceException.class,
-            refusal -> assertThat(refusal.reason()).isEqualTo(ErrorReason.NOT_AUTHORIZED))
+            rejection -> assertThat(rejection.reason()).isEqualTo(ErrorReason.NOT_AUTHORIZED))
         .hasMessageContainingAll("known", OffsetsHistory.TOPIC, "READ");
   }
 
   @Test
-  void closedGroup_isRefusedAndNotListed() {
+  void deniedGroup_isRejectedAndNotListed() {
     KafkaGroupOffsets offsets = cluster.open();
     commit(offsets, request("open", write(0, 5)));
     for (ThrowingCallable work :

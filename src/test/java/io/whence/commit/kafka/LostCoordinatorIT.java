@@ -26,14 +26,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A broker that alone keeps the offsets of groups is away: they are not taken for gone. */
+/** Groups whose only coordinator is down must not be reported as deleted. */
 @Tag(Tags.SLOW)
 class LostCoordinatorIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int GROUPS = 12;
 
   @Test
-  void groupsOfABrokerThatIsAway_areMissedByName_andToldAgainAfterwards() throws Exception {
+  void coordinatorOutage_isReported_andItsGroupsReturnAfterwards() throws Exception {
     Map<String, String> spread =
         Map.of("offsets.topic.num.partitions", "6", "offsets.topic.replication.factor", "1");
     ExecutorService worker = Executors.newSingleThreadExecutor();
@@ -98,7 +98,7 @@ class LostCoordinatorIT {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Whatever it says meanwhile, it never says that there are fewer groups. */
+  /** During the outage a listing may fail, but it must never omit a group. */
   private static boolean isMissed(KafkaGroupOffsets offsets) {
     try {
       assertThat(names(offsets)).hasSize(GROUPS);

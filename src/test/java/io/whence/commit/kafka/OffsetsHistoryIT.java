@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What the cluster has kept of each group's offsets, in the partition that keeps the group. */
+/** Reads offset history from a real broker's offsets topic. */
 class OffsetsHistoryIT {
   private static final TopicPartition P0 = new TopicPartition(TOPIC, 0);
   private static final TopicPartition P1 = new TopicPartition(TOPIC, 1);
@@ -38,7 +38,7 @@ class OffsetsHistoryIT {
   }
 
   @Test
-  void history_isWhatTheClusterHasKept_newestFirst() {
+  void history_listsRetainedCommitsNewestFirst() {
     long startMs = System.currentTimeMillis();
     for (int offset = 1; offset <= 6; offset++) {
       commit(offsets, request("moved", write(0, offset), write(1, 10 - offset / 6)));
@@ -75,7 +75,7 @@ class OffsetsHistoryIT {
 
   @Test
   void group_isFoundInItsPartition() {
-    // The last one's hash is the smallest int there is.
+    // The last name hashes to Integer.MIN_VALUE.
     for (String group : List.of("a", "orders-billing", "polygenelubricants")) {
       commit(offsets, request(group, write(0, 4)));
       assertThat(offsets.history(group, P0, 5, Cancellation.NONE))

@@ -11,14 +11,14 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a cluster wrote down of the commits of a group, in the order of its own log. */
+/** Reads a group's commits from the offsets topic, in log order. */
 final class OffsetsLog {
   private static final TopicPartition LOG = new TopicPartition("__consumer_offsets", 0);
   private static final int MAX_OFFSET_KEY = 1;
 
   private OffsetsLog() {}
 
-  /** Returns the committed offsets, oldest first; those of transactions that failed are not in. */
+  /** Returns the committed offsets, oldest first, without those of aborted transactions. */
   static List<Long> read(GroupBroker cluster, String group, TopicPartition partition) {
     List<Long> offsets = new ArrayList<>();
     try (KafkaConsumer<byte[], byte[]> consumer =

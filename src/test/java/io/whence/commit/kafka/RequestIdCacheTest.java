@@ -30,19 +30,19 @@ class RequestIdCacheTest {
   private final RequestIdCache requests =
       new RequestIdCache(new KafkaGroupOptions.RequestMemory(Duration.ofSeconds(10), 2), clock);
   private final List<CompletableFuture<List<CommitResult>>> work = new ArrayList<>();
-  private final List<CommitRequest> asked = new ArrayList<>();
+  private final List<CommitRequest> submitted = new ArrayList<>();
   private final List<Cancellation> waits = new ArrayList<>();
 
-  private CommitReply ask(CommitRequest request) {
-    return ask(request, Cancellation.NONE);
+  private CommitReply submit(CommitRequest request) {
+    return submit(request, Cancellation.NONE);
   }
 
-  private CommitReply ask(CommitRequest request, Cancellation cancellation) {
+  private CommitReply submit(CommitRequest request, Cancellation cancellation) {
     return requests.answer(
         request,
         cancellation,
         (rest, waiting) -> {
-          asked.add(rest);
+          submitted.add(rest);
           waits.add(waiting);
           work.add(new CompletableFuture<>());
           return work.get(work.size() - 1);
@@ -50,9 +50,9 @@ class RequestIdCacheTest {
   }
 
   @Test
-  void requestSentAgain_sharesTheAnswerToTheFirst() {
-    CommitReply first = ask(REQUEST);
-    CommitReply second = ask(REQUEST);
+  void retry_sharesTheFirstResult() {
+    CommitReply first = submit(REQUEST);
+    CommitReply second = submit(REQUEST);
     assertThat(work).hasSize(1);
     assertThat(first.replayed()).isFalse();
     assertThat(second.replayed()).isTrue();
@@ -63,23 +63,24 @@ class RequestIdCacheTest {
 
     assertThat(first.durable().toCompletableFuture()).isCompleted();
     assertThat(second.results()).isEqualTo(RESULTS);
-    assertThat(ask(REQUEST).results()).isEqualTo(RESULTS);
+    assertThat(submit(REQUEST).results()).isEqualTo(RESULTS);
     assertThat(work).hasSize(1);
   }
 
   @Test
-  void otherRequestOfTheSameId_isRefused() {
-    ask(REQUEST);
-    assertReason(() -> ask(named(request("g", write(0, 6)), "r")), ErrorReason.REQUEST_ID_REUSED);
-    assertThat(ask(named(request("h", write(0, 6)), "r")).replayed()).isFalse();
+  void differentRequestWithTheSameId_isRejected() {
+    submit(REQUEST);
+    assertReason(
+        () -> submit(named(request("g", write(0, 6)), "r")), ErrorReason.REQUEST_ID_REUSED);
+    assertThat(submit(named(request("h", write(0, 6)), "r")).replayed()).isFalse();
   }
 
   @Test
-  void requestThatCameToNothing_isDoneAnew() {
-    CommitReply first = ask(REQUEST);
+  void requestThatFailedEntirely_runsAgain() {
+    CommitReply first = submit(REQUEST);
     work.get(0).completeExceptionally(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "away"));
     assertThat(first.durable().toCompletableFuture()).isCompletedExceptionally();
-    assertThat(ask(REQUEST).replayed()).isFalse();
+    assertThat(submit(REQUEST).replayed()).isFalse();
     assertThat(work).hasSize(2);
   }
 
@@ -88,58 +89,58 @@ class RequestIdCacheTest {
   }
 
   @Test
-  void nothingCommitted_andSomeFailedForTheMoment_isDoneAnew() {
+  void nothingCommittedAndARetriableError_runsAgain() {
     CommitRequest two = named(request("g", write(0, 5), write(1, 6)), "r");
-    CommitReply first = ask(two);
+    CommitReply first = submit(two);
     work.get(0)
         .complete(List.of(failed(ErrorReason.LEADER_UNAVAILABLE), failed(ErrorReason.CONFLICT)));
     assertThat(first.results()).hasSize(2);
 
-    assertThat(ask(two).replayed()).isFalse();
-    assertThat(asked).containsExactly(two, two);
+    assertThat(submit(two).replayed()).isFalse();
+    assertThat(submitted).containsExactly(two, two);
   }
 
   @Test
-  void refusedForGood_isRemembered() {
-    ask(REQUEST);
+  void permanentRejection_isCached() {
+    submit(REQUEST);
     work.get(0).complete(List.of(failed(ErrorReason.CONFLICT)));
-    assertThat(ask(REQUEST).replayed()).isTrue();
+    assertThat(submit(REQUEST).replayed()).isTrue();
     assertThat(work).hasSize(1);
   }
 
   @Test
-  void whatFailedForTheMoment_isTriedAgain_andOnlyThat() {
+  void retry_runsOnlyTheRetriableEntries() {
     CommitRequest three = named(request("g", write(0, 5), write(1, 6), write(2, 7)), "r");
     CommitResult made = RESULTS.get(0);
-    CommitResult refused = failed(ErrorReason.CONFLICT);
-    CommitResult away = failed(ErrorReason.LEADER_UNAVAILABLE);
+    CommitResult rejected = failed(ErrorReason.CONFLICT);
+    CommitResult unavailable = failed(ErrorReason.LEADER_UNAVAILABLE);
     CommitResult madeLater = new CommitResult(CommitOutcome.COMMITTED, 3, 7, null);
-    ask(three);
-    work.get(0).complete(List.of(made, refused, away));
+    submit(three);
+    work.get(0).complete(List.of(made, rejected, unavailable));
 
-    CommitReply second = ask(three);
-    CommitReply meanwhile = ask(three);
-    assertThat(asked.get(1)).isEqualTo(named(request("g", write(2, 7)), "r"));
+    CommitReply second = submit(three);
+    CommitReply meanwhile = submit(three);
+    assertThat(submitted.get(1)).isEqualTo(named(request("g", write(2, 7)), "r"));
     WhenceException all = WhenceException.of(ErrorReason.GROUP_ACTIVE, "members");
     work.get(1).completeExceptionally(all);
     assertThat(second.replayed()).isTrue();
-    assertThat(second.results().subList(0, 2)).containsExactly(made, refused);
+    assertThat(second.results().subList(0, 2)).containsExactly(made, rejected);
     assertThat(second.results().get(2).error()).isSameAs(all);
     assertThat(meanwhile.results()).isEqualTo(second.results());
 
-    CommitReply third = ask(three);
-    assertThat(asked.get(2)).isEqualTo(asked.get(1));
+    CommitReply third = submit(three);
+    assertThat(submitted.get(2)).isEqualTo(submitted.get(1));
     work.get(2).complete(List.of(madeLater));
-    assertThat(third.results()).containsExactly(made, refused, madeLater);
-    assertThat(ask(three).results()).containsExactly(made, refused, madeLater);
+    assertThat(third.results()).containsExactly(made, rejected, madeLater);
+    assertThat(submit(three).results()).containsExactly(made, rejected, madeLater);
     assertThat(work).hasSize(3);
   }
 
   @Test
-  void requestSentAgain_keepsTheWorkWaitedFor() {
+  void retry_keepsTheWorkFromBeingCancelled() {
     boolean[] over = new boolean[2];
-    ask(REQUEST, () -> stopIf(over[0]));
-    ask(REQUEST, () -> stopIf(over[1]));
+    submit(REQUEST, () -> stopIf(over[0]));
+    submit(REQUEST, () -> stopIf(over[1]));
     over[0] = true;
     waits.get(0).check();
     over[1] = true;
@@ -148,25 +149,25 @@ class RequestIdCacheTest {
   }
 
   @Test
-  void answeredRequestSentAgain_leavesNobodyWaiting() {
-    AtomicInteger askedCalls = new AtomicInteger();
+  void retryOfACompletedRequest_isNotKeptAsAWaiter() {
+    AtomicInteger submittedCalls = new AtomicInteger();
     Cancellation call =
         () -> {
-          askedCalls.incrementAndGet();
+          submittedCalls.incrementAndGet();
           stopIf(true);
         };
-    ask(REQUEST, call);
-    ask(REQUEST, call);
+    submit(REQUEST, call);
+    submit(REQUEST, call);
     assertReason(() -> waits.get(0).check(), ErrorReason.DEADLINE_EXCEEDED);
-    assertThat(askedCalls.getAndSet(0)).isEqualTo(2);
+    assertThat(submittedCalls.getAndSet(0)).isEqualTo(2);
     work.get(0).complete(RESULTS);
 
     for (int i = 0; i < 1_000; i++) {
-      assertThat(ask(REQUEST, call).results()).isEqualTo(RESULTS);
+      assertThat(submit(REQUEST, call).results()).isEqualTo(RESULTS);
     }
 
     waits.get(0).check();
-    assertThat(askedCalls).hasValue(0);
+    assertThat(submittedCalls).hasValue(0);
     assertThat(work).hasSize(1);
   }
 
@@ -177,38 +178,38 @@ class RequestIdCacheTest {
   }
 
   @Test
-  void workThatIsRefused_isNotRemembered() {
-    WhenceException refusal = WhenceException.of(ErrorReason.OVERLOADED, "full");
+  void requestRejectedBeforeItStarts_isNotCached() {
+    WhenceException rejection = WhenceException.of(ErrorReason.OVERLOADED, "full");
     assertThatThrownBy(
             () ->
                 requests.answer(
                     REQUEST,
                     Cancellation.NONE,
                     (rest, waiting) -> {
-                      throw refusal;
+                      throw rejection;
                     }))
-        .isSameAs(refusal);
-    assertThat(ask(REQUEST).replayed()).isFalse();
+        .isSameAs(rejection);
+    assertThat(submit(REQUEST).replayed()).isFalse();
   }
 
   @Test
-  void answers_areForgottenAfterTheWindowAndNotBefore() {
-    ask(REQUEST);
+  void results_expireExactlyAfterTheWindow() {
+    submit(REQUEST);
     work.get(0).complete(RESULTS);
     clock.advance(9_999);
-    assertThat(ask(REQUEST).replayed()).isTrue();
+    assertThat(submit(REQUEST).replayed()).isTrue();
     clock.advance(1);
-    assertThat(ask(REQUEST).replayed()).isFalse();
+    assertThat(submit(REQUEST).replayed()).isFalse();
   }
 
   @Test
-  void noRoom_refusesNewOnes() {
-    ask(REQUEST);
-    ask(named(REQUEST, "s"));
-    assertReason(() -> ask(named(REQUEST, "t")), ErrorReason.OVERLOADED);
+  void fullCache_rejectsNewIds() {
+    submit(REQUEST);
+    submit(named(REQUEST, "s"));
+    assertReason(() -> submit(named(REQUEST, "t")), ErrorReason.OVERLOADED);
     work.get(0).complete(RESULTS);
     clock.advance(10_000);
-    assertThat(ask(named(REQUEST, "t")).replayed()).isFalse();
+    assertThat(submit(named(REQUEST, "t")).replayed()).isFalse();
   }
 
   private static void assertReason(Runnable work, ErrorReason reason) {

@@ -10,23 +10,23 @@ import io.whence.model.TopicPartition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Entries and requests, with everything but what a test is about left out. */
+/** Builds commit entries and requests with defaults. */
 final class Writes {
   static final String TOPIC = "orders";
 
   private Writes() {}
 
-  /** Returns an entry with all guards. */
+  /** Returns an entry with the rewind and range guards. */
   static CommitEntry write(int partition, long offset) {
     return entry(new TopicPartition(TOPIC, partition), offset, -1, "", Expected.ANYTHING, false);
   }
 
-  /** Returns an entry that may go anywhere: nothing guards it. */
+  /** Returns an entry without guards. */
   static CommitEntry anywhere(int partition, long offset) {
     return entry(new TopicPartition(TOPIC, partition), offset, -1, "", Expected.ANYTHING, true);
   }
 
-  /** Returns an entry that may go anywhere if something is committed now. */
+  /** Returns an entry that is guarded only by an expected offset. */
   static CommitEntry swap(int partition, Expected expected, long offset) {
     return entry(new TopicPartition(TOPIC, partition), offset, -1, "", expected, true);
   }

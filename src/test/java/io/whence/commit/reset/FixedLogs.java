@@ -16,19 +16,18 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** A source whose logs stay as they are until a test puts others there. Thread-safe. */
+/** A source whose logs change only when a test replaces them. Thread-safe. */
 public class FixedLogs extends GivenSource {
   private final Map<TopicPartition, LogSnapshot> logs = new ConcurrentHashMap<>();
   private final Map<String, TopicInfo> topics = new ConcurrentHashMap<>();
   private final Map<TopicPartition, RuntimeException> failures = new ConcurrentHashMap<>();
   private final Map<TopicPartition, WhenceException> behind = new ConcurrentHashMap<>();
 
-  /** Makes a source without topics. */
   public FixedLogs() {
     super("fixed");
   }
 
-  /** Puts the log of a partition there; the topic has as many as its highest number says. */
+  /** Sets a partition's log. The highest partition number determines the partition count. */
   public FixedLogs put(TopicPartition partition, LogSnapshot log, @Nullable TopicId id) {
     logs.put(partition, log);
     topics.merge(
@@ -40,13 +39,12 @@ public class FixedLogs extends GivenSource {
     return this;
   }
 
-  /** Lets the log of a partition be unreadable. */
+  /** Makes reads of a partition fail. */
   public FixedLogs fail(TopicPartition partition, RuntimeException failure) {
     failures.put(partition, failure);
     return this;
   }
 
-  /** Removes a topic. */
   void remove(String topic) {
     topics.remove(topic);
   }
@@ -71,7 +69,7 @@ public class FixedLogs extends GivenSource {
         topic(topic).partitionCount(), partition -> log(new TopicPartition(topic, partition)));
   }
 
-  /** Lets the log of a partition lack records of the one that it follows. */
+  /** Makes a partition's replica lag behind its leader. */
   public FixedLogs behind(TopicPartition partition, WhenceException failure) {
     behind.put(partition, failure);
     return this;

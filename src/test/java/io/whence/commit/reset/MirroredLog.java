@@ -28,8 +28,8 @@ import java.util.Random;
 import java.util.UUID;
 
 /**
- * A log, and another one that has some of its records and some others, in another order. Asks for
- * plans, and works out every answer again by looking at every record. Thread safety: single-writer.
+ * An origin log and a mirror with some of its records and some others, in a different order. Checks
+ * reset plans between them against a brute-force scan. Thread safety: single-writer.
  */
 final class MirroredLog implements AutoCloseable {
   private static final int COMMITS = 12;
@@ -47,10 +47,10 @@ final class MirroredLog implements AutoCloseable {
   private final TestLogs.Loaded mirror;
   private final long mirrorStart;
 
-  /** The offsets here of records there; of those that are mirrored. */
+  /** Maps the origin offset of each mirrored record to its offset in the mirror. */
   private final Map<OracleRecord, Long> mirrored = new HashMap<>();
 
-  /** The timestamps here, by offset. */
+  /** The mirror's timestamps, by offset. */
   private final Map<Long, Long> times = new HashMap<>();
 
   private long mirrorEnd;
@@ -71,7 +71,7 @@ final class MirroredLog implements AutoCloseable {
     here.put(PARTITION, mirror.log(), ID);
   }
 
-  /** Makes the other log in the notation of {@link WrittenLog}; offsets have gaps. */
+  /** Generates the mirror, with offset gaps, in the notation of {@link WrittenLog}. */
   private List<String> records() {
     List<Optional<OracleRecord>> order = new ArrayList<>();
     double kept = random.nextDouble();
@@ -101,18 +101,18 @@ final class MirroredLog implements AutoCloseable {
     return records;
   }
 
-  /** Asks and compares; returns how many plans there were. */
-  long askAll() {
+  /** Checks random plans and returns their number. */
+  long checkAll() {
     LogBounds bounds = log.oracle().bounds(IsolationLevel.READ_UNCOMMITTED);
     long length = Math.min(bounds.endOffset() - bounds.logStartOffset(), 1 << 20);
     for (int i = 0; i < COMMITS; i++) {
-      ask(Math.max(0, bounds.logStartOffset() - 2 + random.nextInt((int) length + 5)));
+      requestPlan(Math.max(0, bounds.logStartOffset() - 2 + random.nextInt((int) length + 5)));
     }
-    ask(bounds.endOffset());
+    requestPlan(bounds.endOffset());
     return COMMITS + 1;
   }
 
-  private void ask(long committed) {
+  private void requestPlan(long committed) {
     MapGroupOffsets offsets = new MapGroupOffsets(there, clock);
     offsets.put("g", PARTITION, committed, ID);
     ResetTarget target = new ResetTarget.OfSourceGroup(there, offsets.group("g").orElseThrow());
@@ -144,7 +144,7 @@ final class MirroredLog implements AutoCloseable {
     requireNoMoreReplayedThanNeeded(committed, unread, plan, what);
   }
 
-  /** Also what transactions have not decided is yet to be read. */
+  /** Records in open transactions also count as unread. */
   private List<OracleRecord> unread(long committed) {
     long stable = log.oracle().bounds(isolation).endOffset();
     List<OracleRecord> unread = new ArrayList<>(log.oracle().visible(isolation).stream().toList());

@@ -50,17 +50,15 @@ final class PlannerLogs implements AutoCloseable {
     return this;
   }
 
-  /** Returns a group as it is. */
   Group group(String name) {
     return offsets.group(name).orElseGet(() -> Group.empty(name));
   }
 
-  /** Plans partitions that somebody named. */
+  /** Plans partitions that the request names explicitly. */
   List<PlannedReset> plan(ResetTarget target, TopicPartition... partitions) {
     return plan(true, target, partitions);
   }
 
-  /** Plans partitions. */
   List<PlannedReset> plan(boolean named, ResetTarget target, TopicPartition... partitions) {
     ResetRequest request =
         new ResetRequest(

@@ -27,8 +27,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a planner about one log, and works out every answer again by looking at every record. Thread
- * safety: single-writer.
+ * Checks random reset plans for one log against a brute-force scan. Thread safety: single-writer.
  */
 final class RandomResets {
   private static final int COMMITS = 6;
@@ -57,18 +56,18 @@ final class RandomResets {
     planner = new ResetPlanner(clock);
   }
 
-  /** Asks and compares; returns how many plans there were. */
-  long askAll() {
-    long asked = 0;
+  /** Checks random plans and returns their number. */
+  long checkAll() {
+    long checked = 0;
     for (int i = 0; i < COMMITS; i++) {
       OptionalLong before = i == 0 ? OptionalLong.empty() : OptionalLong.of(anyOffset());
       boolean stale = i == 1;
       for (ResetTarget target : targets()) {
         compare(target, before, stale);
-        asked++;
+        checked++;
       }
     }
-    return asked;
+    return checked;
   }
 
   private List<ResetTarget> targets() {
@@ -114,7 +113,7 @@ final class RandomResets {
   private void compare(ResetTarget target, OptionalLong before, boolean stale) {
     Group group =
         before.isPresent() ? group("g", before.getAsLong(), stale ? OLD_ID : ID) : Group.empty("g");
-    PlannedReset answer =
+    PlannedReset plan =
         planner
             .plan(
                 new ResetRequest(group, List.of(PARTITION), true, target, isolation),
@@ -127,9 +126,9 @@ final class RandomResets {
             .await()
             .indefinitely()
             .get(0);
-    Expected found = Expected.of(answer, clock.millis());
+    Expected found = Expected.of(plan, clock.millis());
     Expected expected = expected(target, stale ? OptionalLong.empty() : before);
-    if (!found.equals(expected) || !bounds.equals(answer.bounds())) {
+    if (!found.equals(expected) || !bounds.equals(plan.bounds())) {
       throw new AssertionError(
           target
               + " from "
@@ -147,7 +146,7 @@ final class RandomResets {
     }
   }
 
-  /** What can be told by brute force of a planned reset; the numbers are absent where null. */
+  /** The parts of a plan that a brute-force scan can predict. Null means absent. */
   private record Expected(
       PlanOutcome outcome,
       @Nullable Long planned,
@@ -157,18 +156,18 @@ final class RandomResets {
       @Nullable Long distanceMs,
       boolean warnsOfFuture) {
 
-    static Expected of(PlannedReset answer, long nowMs) {
-      PlannedOffset planned = answer.planned();
-      ResetEffect effect = answer.effect();
-      OptionalLong distance = answer.timeDistanceMs();
+    static Expected of(PlannedReset plan, long nowMs) {
+      PlannedOffset planned = plan.planned();
+      ResetEffect effect = plan.effect();
+      OptionalLong distance = plan.timeDistanceMs();
       return new Expected(
-          answer.outcome(),
+          plan.outcome(),
           planned == null ? null : planned.offset(),
           planned == null ? null : planned.record(),
           effect == null ? null : effect.recordsSkipped(),
           effect == null ? null : effect.recordsReplayed(),
           distance.isPresent() ? distance.getAsLong() : null,
-          answer.warnings().stream().anyMatch(warning -> warning.contains("future")));
+          plan.warnings().stream().anyMatch(warning -> warning.contains("future")));
     }
   }
 
@@ -203,7 +202,7 @@ final class RandomResets {
         record.filter(r -> r.timestampMs() > clock.millis()).isPresent());
   }
 
-  /** Where the target leads if the log had no bounds; nothing if it leads nowhere. */
+  /** Returns the target's offset before clamping to the log bounds, or empty if it has none. */
   private Optional<BigInteger> ideal(ResetTarget target, OptionalLong before) {
     Optional<BigInteger> committed =
         before.isPresent() ? Optional.of(BigInteger.valueOf(before.getAsLong())) : Optional.empty();
@@ -217,7 +216,7 @@ final class RandomResets {
     } else if (target instanceof ResetTarget.Latest) {
       return Optional.of(BigInteger.valueOf(bounds.endOffset()));
     } else if (target instanceof ResetTarget.MaxTimestamp) {
-      // Of equal ones the first is the minimum in the reverse order.
+      // In reverse order, min() returns the first of several equal timestamps.
       return first(
           visible.stream()
               .filter(OracleRecord::isTimed)

@@ -106,7 +106,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void groupWithoutOffsets_isMadeByTheReset() {
+  void groupWithoutOffsets_isCreatedByTheReset() {
     logs.clock.advance(5);
     ResetPlan plan = plan(new ResetTarget.AtOrAfter(12), P1);
 
@@ -115,7 +115,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void unknownPlan_isRefused() {
+  void unknownPlan_isRejected() {
     WhenceException failure =
         failure(() -> applier.apply("nonesuch", NONE, "me", logs.offsets, Cancellation.NONE));
 
@@ -135,7 +135,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void fallback_withoutDecision_isRefused() {
+  void fallbackWithoutDecision_isRejected() {
     logs.log(3, 0, "0:10");
     ResetPlan plan = plan(TO_2, P0, P2, partition(3));
 
@@ -220,7 +220,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void offsetCommittedAnewInBetween_makesItOutdated() {
+  void sameOffsetCommittedAgain_makesThePlanOutdated() {
     ResetPlan plan = plan(TO_2, P0);
     logs.offsets.put(GROUP, P0, 4);
 
@@ -256,7 +256,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void topicMadeAnewOrGone_makesItOutdated() {
+  void recreatedOrDeletedTopic_makesThePlanOutdated() {
     ResetPlan one = plan(TO_2, P0, P1);
     ResetPlan other = plan(TO_2, P0, P1);
     logs.source.put(P0, logs.source.snapshot(P0), OLD_ID);
@@ -284,7 +284,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void offsetOfAnEarlierTopic_isReplaced() {
+  void offsetFromBeforeARecreation_isReplaced() {
     logs.offsets.put(GROUP, P1, 30, OLD_ID, 8);
     ResetPlan plan = plan(TO_2, P1);
 
@@ -293,7 +293,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void epochOfAWriter_doesNotFenceAReset_andStays() {
+  void writerEpoch_doesNotFenceAReset_andIsKept() {
     logs.offsets.put(GROUP, P1, 3, NEW_ID, 8);
 
     assertThat(apply(plan(TO_2, P1), NONE)).containsExactly(new AppliedReset(P1, 3, 2));
@@ -316,7 +316,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void twoAtOnce_commitOnce_andNobodyIsToldBeforeTheDisk() {
+  void concurrentApplies_commitOnce_andCompleteAfterTheFsync() {
     ResetPlan plan = plan(TO_2, P0);
     logs.offsets.holdDisk();
     CompletableFuture<List<AppliedReset>> one = stage(plan, NONE).toCompletableFuture();
@@ -332,7 +332,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void fullDisk_changesNothing_andAllowsAnotherTry() {
+  void fullDisk_changesNothing_andAllowsARetry() {
     ResetPlan plan = plan(TO_2, P0);
     logs.offsets.holdDisk();
     CompletionStage<List<AppliedReset>> first = stage(plan, NONE);
@@ -354,7 +354,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void leaderEpoch_isThatOfTheRecordAtTheVeryOffset() {
+  void leaderEpoch_comesOnlyFromARecordAtThePlannedOffset() {
     logs.log(3, 0, "0:10 | 5:15");
     TopicPartition p3 = partition(3);
 
@@ -367,7 +367,7 @@ class ResetApplierTest {
   }
 
   @Test
-  void readBack_showsWhatSomebodyCommittedSince() {
+  void readBack_showsALaterCommit() {
     ResetPlan plan = plan(TO_2, P0);
     logs.offsets.holdDisk();
     CompletionStage<List<AppliedReset>> applied = stage(plan, NONE);

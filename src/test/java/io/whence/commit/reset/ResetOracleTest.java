@@ -8,7 +8,7 @@ import io.whence.testkit.Tags;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares plans with what a brute-force scan says, over logs and offsets that were made up. */
+/** Compares plans with a brute-force scan, over random logs and offsets. */
 class ResetOracleTest {
   private static final int LEAST_PLANS = 100;
 
@@ -25,10 +25,10 @@ class ResetOracleTest {
   }
 
   private static long check(RandomLog log, LogSnapshot snapshot, long seed) {
-    long asked = 0;
+    long checked = 0;
     for (IsolationLevel isolation : IsolationLevel.values()) {
-      asked += new RandomResets(log, snapshot, isolation, seed).askAll();
+      checked += new RandomResets(log, snapshot, isolation, seed).checkAll();
     }
-    return asked;
+    return checked;
   }
 }

@@ -44,7 +44,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void copyThatLacksRecords_isNotPlanned() {
+  void laggingReplica_failsThePartition() {
     tenRecords();
     logs.source.behind(P0, WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "gone"));
 
@@ -192,7 +192,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void time_cutByTheLogStart_warns() {
+  void timeBeforeDeletedRecords_warns() {
     tenRecords();
 
     PlannedReset cut = plan(new ResetTarget.AtOrAfter(9_000));
@@ -244,7 +244,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void before_belowTheLogStart_countsFromThere() {
+  void committedOffsetBelowTheLogStart_isCountedFromTheLogStart() {
     tenRecords();
     logs.offsets.put(GROUP, P0, 3);
 
@@ -259,7 +259,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void before_aboveTheEnd_countsFromThere() {
+  void committedOffsetBeyondTheEnd_isCountedFromTheEnd() {
     tenRecords();
     logs.offsets.put(GROUP, P0, 500);
 
@@ -273,7 +273,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void before_ofAnEarlierTopic_countsAsNone() {
+  void offsetFromBeforeARecreation_isIgnored() {
     tenRecords();
     logs.offsets.put(GROUP, P0, 15, OLD_ID);
 
@@ -294,7 +294,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void otherGroup_leadsToItsOffsetsOnly() {
+  void groupTarget_usesOnlyThatGroupsOffsets() {
     tenRecords();
     logs.log(1, 0, "0:1").log(2, 0, "0:1").log(3, 0, "0:1");
     logs.offsets.put("other", P0, 13);
@@ -326,7 +326,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void partitionThatIsGone_failsOnlyIfNamed() {
+  void deletedPartition_failsOnlyIfNamed() {
     tenRecords();
     TopicPartition gone = new TopicPartition("gone", 0);
     TopicPartition beyond = partition(7);
@@ -372,7 +372,7 @@ class ResetPlannerTest {
   }
 
   @Test
-  void partitionTwice_isRefused() {
+  void duplicatePartition_isRejected() {
     tenRecords();
 
     assertThatThrownBy(() -> logs.plan(LATEST, P0, P0))

@@ -91,7 +91,7 @@ class ResetRacesTest {
   }
 
   @Test
-  void commitAgainstApply_eitherComesFirst_neverBoth() {
+  void commitRacingWithApply_exactlyOneSucceeds() {
     int outdated = 0;
     for (int round = 0; round < ROUNDS; round++) {
       long target = 1 + round % 2;

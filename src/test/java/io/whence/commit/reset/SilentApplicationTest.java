@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Plans whose application a cluster makes without saying so. */
+/** Applies plans when the outcome of the commit is unknown. */
 class SilentApplicationTest {
   private static final TopicPartition P0 = partition(0);
   private static final TopicPartition P1 = partition(1);
@@ -67,7 +67,7 @@ class SilentApplicationTest {
   }
 
   @Test
-  void groupThatCannotBeReadBack_isResetAllTheSame() {
+  void failedReadBack_doesNotFailTheReset() {
     ResetPlan plan = plan(P0);
     silent.failReads();
 
@@ -76,10 +76,10 @@ class SilentApplicationTest {
   }
 
   @Test
-  void lostAnswer_isToldByTheNextTry() {
+  void lostResponse_isResolvedByTheRetry() {
     logs.offsets.put(GROUP, P1, 2);
     ResetPlan plan = plan(P0, P1);
-    silent.loseAnswer();
+    silent.loseResponse();
 
     assertFails(plan, ErrorReason.LEADER_UNAVAILABLE);
     assertThat(committed(P0)).isEqualTo(2);
@@ -89,9 +89,9 @@ class SilentApplicationTest {
   }
 
   @Test
-  void lostAnswer_andMovedSince_mayHaveBeenApplied() {
+  void lostResponseAndALaterCommit_reportsThatThePlanMayHaveApplied() {
     ResetPlan plan = plan(P0, P1);
-    silent.loseAnswer();
+    silent.loseResponse();
     assertFails(plan, ErrorReason.LEADER_UNAVAILABLE);
     logs.offsets.put(GROUP, P1, 3);
 
@@ -102,9 +102,9 @@ class SilentApplicationTest {
   }
 
   @Test
-  void commitThatWasSaidNotToBeMade_isNotTakenForOneThatMayBe() {
+  void rejectedCommit_isNotTreatedAsAnUnknownOutcome() {
     ResetPlan plan = plan(P0, P1);
-    silent.refuse();
+    silent.reject();
     assertFails(plan, ErrorReason.LEADER_UNAVAILABLE);
     logs.offsets.put(GROUP, P0, 2);
     logs.offsets.put(GROUP, P1, 2);
@@ -113,7 +113,7 @@ class SilentApplicationTest {
   }
 
   @Test
-  void sameOffsetsOfSomebodyElse_areNoResult() {
+  void sameOffsetsFromAnotherWriter_doNotCountAsApplied() {
     ResetPlan plan = plan(P0, P1);
     logs.offsets.put(GROUP, P0, 2);
     logs.offsets.put(GROUP, P1, 2);

@@ -18,32 +18,32 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Group offsets of a cluster that does what it is asked to, but doesn't always say so. */
+/** Group offsets that can lose the response to a successful commit. */
 final class SilentOffsets implements GroupOffsets {
   private final GroupOffsets offsets;
-  private boolean losesAnswer;
+  private boolean losesResponse;
   private boolean failsReads;
-  private boolean refuses;
+  private boolean rejects;
 
   SilentOffsets(GroupOffsets offsets) {
     this.offsets = offsets;
   }
 
-  /** Loses the answer to the next commit. */
-  void loseAnswer() {
-    losesAnswer = true;
+  /** Applies the next commit but loses its response. */
+  void loseResponse() {
+    losesResponse = true;
   }
 
-  /** Makes nothing of the next commit, and says so. */
-  void refuse() {
-    refuses = true;
+  /** Rejects the next commit. */
+  void reject() {
+    rejects = true;
   }
 
   void failReads() {
     failsReads = true;
   }
 
-  private static WhenceException away() {
+  private static WhenceException unavailable() {
     return WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "the coordinator is away");
   }
 
@@ -55,12 +55,12 @@ final class SilentOffsets implements GroupOffsets {
         WhenceException.UNKNOWN);
   }
 
-  /** As a cluster's, which remembers no request whose answer was lost. */
+  /** Like a Kafka source, this does not cache a request whose response was lost. */
   @Override
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {
-    if (refuses) {
-      refuses = false;
-      return CommitReply.later(CompletableFuture.failedFuture(away()), false);
+    if (rejects) {
+      rejects = false;
+      return CommitReply.later(CompletableFuture.failedFuture(unavailable()), false);
     }
     CommitReply made =
         offsets.commit(
@@ -73,8 +73,8 @@ final class SilentOffsets implements GroupOffsets {
                 request.writer(),
                 request.cause()),
             cancellation);
-    if (losesAnswer) {
-      losesAnswer = false;
+    if (losesResponse) {
+      losesResponse = false;
       return CommitReply.later(CompletableFuture.failedFuture(lost()), false);
     }
     return made;
@@ -83,7 +83,7 @@ final class SilentOffsets implements GroupOffsets {
   @Override
   public Optional<Group> group(String group) {
     if (failsReads) {
-      throw away();
+      throw unavailable();
     }
     return offsets.group(group);
   }

@@ -7,8 +7,8 @@ import io.whence.resolve.RandomLogs;
 import org.junit.jupiter.api.Test;
 
 /**
- * Moves groups between logs that were made up, the other one in any order: what was not read in one
- * never lies below the planned offset in the other.
+ * Moves groups from random logs to shuffled mirrors. No unread record may precede the planned
+ * offset.
  */
 class SourceGroupOracleTest {
   private static final int LOGS = 600;
@@ -20,12 +20,12 @@ class SourceGroupOracleTest {
   }
 
   private static long check(RandomLog log, LogSnapshot snapshot, long seed) {
-    long asked = 0;
+    long checked = 0;
     for (IsolationLevel isolation : IsolationLevel.values()) {
       try (MirroredLog mirror = new MirroredLog(log, snapshot, isolation, seed)) {
-        asked += mirror.askAll();
+        checked += mirror.checkAll();
       }
     }
-    return asked;
+    return checked;
   }
 }

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group is put where it stands in another source, by the times of what it has not read there. */
+/** Translates a group's offsets from another source by the timestamps of its unread records. */
 class SourceGroupTest {
   private static final TopicPartition ORDERS = PlannerLogs.partition(0);
 
@@ -69,7 +69,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void orderedLogs_goesOnAtTheNextRecord() {
+  void orderedLogs_resumeAtTheNextRecord() {
     there.log(0, 0, "0:100 1:200 2:300 | 3:400");
     here.log(0, 0, "10:100 12:200 | 14:300 16:400");
     commit(2);
@@ -85,7 +85,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void disorderedRecords_theOldestUnreadOneCounts() {
+  void outOfOrderRecords_resumeAtTheOldestUnreadOne() {
     there.log(0, 0, "0:100 1:200 2:300 3:150 4:400");
     here.log(0, 0, "0:100 1:200 2:300 3:150 4:400");
     commit(2);
@@ -94,7 +94,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void allRead_lastRecordComesAgain_andNewOnesHereAreNotSkipped() {
+  void noLag_replaysTheLastRecordAndSkipsNoNewerOne() {
     there.log(0, 0, "0:100 1:200 2:300");
     here.log(0, 0, "0:100 1:200 2:300 3:310");
     commit(3);
@@ -107,7 +107,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void allRead_nothingAsNewHere_theEnd() {
+  void noLagAndAnOlderMirror_resumesAtTheEnd() {
     there.log(0, 0, "0:100 1:200 2:300");
     here.log(0, 0, "0:100 1:200");
     commit(3);
@@ -119,7 +119,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void unreadRecordsAreNotHereYet_endNeedsAYes() {
+  void unreadRecordsNotYetMirrored_fallBackToTheEnd() {
     there.log(0, 0, "0:100 1:200 2:300");
     here.log(0, 0, "0:100 1:200");
     commit(2);
@@ -131,7 +131,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void recordsGoneThere_firstRecordLeft_needsAYes() {
+  void recordsDeletedAtTheOrigin_fallBackToTheOldestRemainingOne() {
     there.log(0, 1, "0:100 1:200 2:300");
     here.log(0, 0, "5:100 6:200 7:300");
     commit(0);
@@ -144,7 +144,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void unreadRecordWithoutTimestamp_logStart_needsAYes() {
+  void unreadRecordWithoutTimestamp_fallsBackToTheLogStart() {
     there.log(0, 0, "0:100 1:200 2:-1");
     here.log(0, 1, "0:50 1:100 2:200 3:-1");
     commit(1);
@@ -157,7 +157,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void nothingLeftThere_logStart_needsAYes() {
+  void emptyOrigin_fallsBackToTheLogStart() {
     there.log(0, 2, "0:100 1:200");
     here.log(0, 0, "0:100 1:200");
     commit(2);
@@ -180,7 +180,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void offsetOfAnEarlierTopic_skipped_withWarning() {
+  void offsetFromBeforeARecreation_isSkippedWithAWarning() {
     there.log(0, 0, "0:100");
     here.log(0, 0, "0:100");
     there.offsets.put("a", ORDERS, 0, PlannerLogs.OLD_ID);
@@ -191,7 +191,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void otherNumberOfPartitions_fails() {
+  void differentPartitionCounts_fail() {
     there.log(0, 0, "0:100").log(1, 0, "0:100");
     here.log(0, 0, "0:100");
     commit(0);
@@ -203,7 +203,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void topicIsGoneThere_skipped() {
+  void topicDeletedAtTheOrigin_isSkipped() {
     there.log(0, 0, "0:100");
     here.log(0, 0, "0:100");
     commit(0);
@@ -214,7 +214,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void topicIsNotHere_skippedUnlessNamed() {
+  void topicWithoutAMirror_isSkippedUnlessNamed() {
     there.log(0, 0, "0:100");
     commit(0);
 
@@ -224,7 +224,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void otherLogIsBehindItsLeader_fails() {
+  void laggingOriginReplica_failsThePartition() {
     there.log(0, 0, "0:100");
     here.log(0, 0, "0:100");
     commit(0);
@@ -236,7 +236,7 @@ class SourceGroupTest {
   }
 
   @Test
-  void timestampsOfTheBroker_needAYes() {
+  void logAppendTimeInTheMirror_makesTheOffsetAFallback() {
     there.log(0, 0, "0:100 1:200");
     Path directory = Directories.temporary("whence-reset");
     try (TestLogs.Loaded log =
@@ -253,9 +253,11 @@ class SourceGroupTest {
     }
   }
 
-  /** A record that is mirrored between the two looks would be skipped in the other order. */
+  /**
+   * In the opposite order, a record that is mirrored between the two snapshots would be skipped.
+   */
   @Test
-  void logsHere_areTakenBeforeThoseThere() {
+  void mirrorSnapshots_areTakenBeforeOriginSnapshots() {
     there.log(0, 0, "0:100 1:200");
     here.log(0, 0, "0:100 1:200");
     commit(2);

@@ -75,7 +75,7 @@ class CommitBatchesTest {
 
   @ParameterizedTest
   @MethodSource("badRequests")
-  void badRequest_refusedByFieldWithWayOut(String message, CommitOffsetRequest request) {
+  void badRequest_namesTheFieldAndARemedy(String message, CommitOffsetRequest request) {
     WhenceException failure =
         catchThrowableOfType(WhenceException.class, () -> CommitBatches.of(request, LIMITS));
     assertThat(failure).hasMessageStartingWith(message);
@@ -122,7 +122,7 @@ class CommitBatchesTest {
   }
 
   @Test
-  void unsetFields_meanNothing() {
+  void unsetFields_addNoGuards() {
     assertThat(only(GOOD))
         .isEqualTo(
             new io.whence.commit.CommitEntry(
@@ -132,7 +132,7 @@ class CommitBatchesTest {
   }
 
   @Test
-  void topicIds_areEachOfTheirEntry() {
+  void topicIds_areParsedPerEntry() {
     String one = new TopicId(new UUID(0, 1)).toString();
     String two = new TopicId(new UUID(0, 2)).toString();
     List<io.whence.commit.CommitEntry> entries =

@@ -33,7 +33,7 @@ class CommitHandlerTest {
   private final Map<String, CompletableFuture<Void>> disks = new HashMap<>();
 
   @Test
-  void answer_waitsForEveryDisk() {
+  void response_waitsUntilEveryGroupIsDurable() {
     CompletableFuture<CommitOffsetResponse> answer = commit(this::taken, twoGroups());
     assertThat(answer).isNotDone();
     disk("b").complete(null);
@@ -60,9 +60,9 @@ class CommitHandlerTest {
   }
 
   @Test
-  void groupThatRefuses_failsAlone() {
+  void rejectedGroup_failsAlone() {
     CompletableFuture<CommitOffsetResponse> answer =
-        commit(request -> request.group().equals("a") ? refuse(FULL) : taken(request), twoGroups());
+        commit(request -> request.group().equals("a") ? reject(FULL) : taken(request), twoGroups());
     disk("b").complete(null);
     assertOutcomesOfA(answer, CommitOutcome.COMMIT_OUTCOME_FAILED);
   }
@@ -71,7 +71,7 @@ class CommitHandlerTest {
   void groupThatCantBeRead_failsAlone() {
     ScriptedGroups groups =
         new ScriptedGroups(
-            Map.of(), request -> request.group().equals("b") ? refuse(DAMAGED) : taken(request));
+            Map.of(), request -> request.group().equals("b") ? reject(DAMAGED) : taken(request));
     disk("a").complete(null);
 
     CommitOffsetResponse answer = commit(groups.damage("b"), twoGroups()).join();
@@ -89,12 +89,12 @@ class CommitHandlerTest {
   }
 
   @Test
-  void faultOfOneGroup_hidesWhatItWas() {
+  void internalErrorOfOneGroup_hidesItsDetails() {
     CompletableFuture<CommitOffsetResponse> answer =
         commit(
             request ->
                 request.group().equals("a")
-                    ? refuse(new IllegalStateException("a secret"))
+                    ? reject(new IllegalStateException("a secret"))
                     : taken(request),
             twoGroups());
     disk("b").complete(null);
@@ -104,8 +104,8 @@ class CommitHandlerTest {
   }
 
   @Test
-  void allGroupsRefuse_failsTheCall() {
-    assertThatThrownBy(() -> commit(request -> refuse(FULL), twoGroups())).isSameAs(FULL);
+  void allGroupsRejected_failsTheCall() {
+    assertThatThrownBy(() -> commit(request -> reject(FULL), twoGroups())).isSameAs(FULL);
     assertThat(counted).isEqualTo(Map.of("storage_full", 3));
   }
 
@@ -119,15 +119,15 @@ class CommitHandlerTest {
   }
 
   @Test
-  void groupThatRefusesAndDiskThatFails_failTheCall() {
+  void oneRejectedGroupAndOneFailedWrite_failTheCall() {
     CompletableFuture<CommitOffsetResponse> answer =
-        commit(request -> request.group().equals("b") ? refuse(FULL) : taken(request), twoGroups());
+        commit(request -> request.group().equals("b") ? reject(FULL) : taken(request), twoGroups());
     disk("a").completeExceptionally(FULL);
     assertThatThrownBy(answer::join).hasCause(FULL);
   }
 
   @Test
-  void resultsKnownLater_areToldAsTheyTurnOut() {
+  void unpredictedResults_areReturnedOnceDurable() {
     Map<String, CompletableFuture<List<CommitResult>>> clusters =
         Map.of("a", new CompletableFuture<>(), "b", new CompletableFuture<>());
     CompletableFuture<CommitOffsetResponse> answer =
@@ -147,13 +147,14 @@ class CommitHandlerTest {
   @EnumSource(
       value = ErrorReason.class,
       names = {"LEADER_UNAVAILABLE", "OVERLOADED", "DEADLINE_EXCEEDED", "DRAINING"})
-  void whatNothingOfTheGroupExplains_failsTheCallAndAsksForNothing(ErrorReason reason) {
-    WhenceException away = WhenceException.of(reason, "away");
+  void unavailableSource_failsTheCallWithoutAReadBack(ErrorReason reason) {
+    WhenceException unavailable = WhenceException.of(reason, "away");
     ScriptedGroups groups =
         new ScriptedGroups(
-            Map.of(), request -> CommitReply.later(CompletableFuture.failedFuture(away), false));
+            Map.of(),
+            request -> CommitReply.later(CompletableFuture.failedFuture(unavailable), false));
     CompletableFuture<CommitOffsetResponse> answer = commit(groups, twoGroups());
-    assertThatThrownBy(answer::join).hasCause(away);
+    assertThatThrownBy(answer::join).hasCause(unavailable);
     assertThat(groups.reads).isEmpty();
   }
 
@@ -167,7 +168,7 @@ class CommitHandlerTest {
   }
 
   @Test
-  void replay_toldAndCountedAsSuch() {
+  void replay_isMarkedAndCountedSeparately() {
     CompletableFuture<CommitOffsetResponse> answer =
         commit(
             request ->
@@ -181,7 +182,7 @@ class CommitHandlerTest {
   }
 
   @Test
-  void request_handedOnWhole() {
+  void request_isPassedOnUnchanged() {
     ScriptedGroups groups = new ScriptedGroups(Map.of(), this::taken);
     var unused =
         CommitHandler.commit(
@@ -234,7 +235,7 @@ class CommitHandlerTest {
     return disks.computeIfAbsent(group, name -> new CompletableFuture<>());
   }
 
-  private static CommitReply refuse(RuntimeException failure) {
+  private static CommitReply reject(RuntimeException failure) {
     throw failure;
   }
 

@@ -41,7 +41,7 @@ class FetchHandlerTest {
   }
 
   @Test
-  void groupThatCantBeRead_othersAreTold() {
+  void unreadableGroup_doesNotAffectTheOthers() {
     groups.damage("a");
 
     List<GroupOffsetsResult> results =

@@ -24,7 +24,7 @@ class GroupListingTest {
   private static final int GROUPS = 100_000;
 
   @Test
-  void pages_giveEachOfManyGroupsOnceByName() {
+  void pages_listEveryGroupOnceInNameOrder() {
     ScriptedGroups groups = groups(GROUPS);
     List<String> listed = new ArrayList<>();
     String token = "";
@@ -81,7 +81,7 @@ class GroupListingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, -1, 10_001})
-  void badPageSize_refused(int size) {
+  void badPageSize_isRejected(int size) {
     assertThatThrownBy(
             () -> list(groups(1), ListGroupsRequest.newBuilder().setPageSize(size).build()))
         .hasMessage("page_size: " + size + " is not between 1 and 10000");

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Groups that a test makes up, and that tell when they are read. Thread safety: thread-safe. */
+/** In-memory groups with a callback for reads. Thread safety: thread-safe. */
 final class KnownGroups implements GroupOffsets {
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
   private volatile Consumer<String> probe = group -> {};
@@ -30,7 +30,7 @@ final class KnownGroups implements GroupOffsets {
     probe = beforeRead;
   }
 
-  /** Commits besides what the group has committed. */
+  /** Adds an offset to a group. */
   synchronized void commit(String group, String topic, int partition, CommittedOffset offset) {
     Map<String, Map<Integer, CommittedOffset>> all = new TreeMap<>();
     Group before = groups.getOrDefault(group, Group.empty(group));

@@ -71,7 +71,7 @@ class OffsetProtosTest {
   }
 
   @Test
-  void offsetBeyondTheCut_truncatedWithTheSafeOne() {
+  void offsetBeyondATruncation_isReportedWithTheSafeOffset() {
     OffsetResult result = status(100, 3);
 
     assertThat(result.getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_TRUNCATED);
@@ -81,7 +81,7 @@ class OffsetProtosTest {
   }
 
   @Test
-  void offsetAtTheCut_orOfTheNewEpoch_orWithoutEpoch_current() {
+  void offsetAtTheTruncationOrWithoutTheOldEpoch_isCurrent() {
     for (OffsetResult result :
         List.of(status(CUT_AT, 3), status(100, 4), status(150, 4), status(100, NO_EPOCH))) {
       assertThat(result.getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_CURRENT);
@@ -90,7 +90,7 @@ class OffsetProtosTest {
   }
 
   @Test
-  void logNotFollowedYet_offsetIsTold() {
+  void partitionWithoutAReplica_stillReportsItsOffset() {
     ready = false;
 
     OffsetResult result = status(100, 3);

@@ -56,7 +56,7 @@ import java.util.function.Consumer;
 final class ResetCalls implements AutoCloseable {
   static final long NOW_MS = 1_700_000_100_000L;
   static final long FIRST_MS = 1_700_000_000_000L;
-  private static final java.time.Duration PATIENCE = java.time.Duration.ofMinutes(2);
+  private static final java.time.Duration TIMEOUT = java.time.Duration.ofMinutes(2);
   static final ResetTarget LATEST =
       ResetTarget.newBuilder().setLatest(ResetToLatest.getDefaultInstance()).build();
 
@@ -75,7 +75,7 @@ final class ResetCalls implements AutoCloseable {
     this(directory, "local");
   }
 
-  /** Opens the same as a source of this name. */
+  /** Opens the same topic in a source with this name. */
   ResetCalls(Path directory, String name) throws IOException {
     source =
         EmbeddedSource.open(
@@ -154,7 +154,7 @@ final class ResetCalls implements AutoCloseable {
         rpc,
         NOW_MS,
         new OpenSources(new SourceCatalog(List.of(source)), Map.of(source.name(), offsets)),
-        new CallLimits(partitionLimit, 1, 1, 1, 1, PATIENCE),
+        new CallLimits(partitionLimit, 1, 1, 1, 1, TIMEOUT),
         CallListener.NOOP);
   }
 
@@ -182,7 +182,7 @@ final class ResetCalls implements AutoCloseable {
         .join();
   }
 
-  WhenceException refusal(String planId, Consumer<ApplyResetRequest.Builder> decision) {
+  WhenceException rejection(String planId, Consumer<ApplyResetRequest.Builder> decision) {
     return (WhenceException)
         CallErrors.unwrap(
             catchThrowableOfType(RuntimeException.class, () -> apply(planId, decision)));

@@ -96,7 +96,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void groupThatIsNew_isMadeAtATime() {
+  void newGroup_isCreatedByAResetToATime() {
     PlanResetResponse plan = calls.plan(atMs(FIRST_MS + 1_000), topic("orders", 0));
 
     ApplyResetResponse applied = calls.apply(plan.getPlanId(), decision -> {});
@@ -108,7 +108,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void commitAfterThePlan_refusesAllOfIt() {
+  void commitAfterThePlan_rejectsTheWholeReset() {
     calls.commit("g", 0, 4);
     calls.commit("g", 1, 2);
     PlanResetResponse plan = calls.plan(atMs(FIRST_MS));
@@ -131,7 +131,7 @@ class ResetCallsTest {
   }
 
   @Test
-  void fallback_needsAYes() {
+  void fallback_mustBeAccepted() {
     PlanResetResponse plan = calls.plan(atMs(FIRST_MS + 1_000), topic("orders"));
 
     assertThat(plan.getReady()).isFalse();
@@ -141,11 +141,11 @@ class ResetCallsTest {
             "the first record at or after 2023-11-14T22:13:21Z",
             "no record at or after 2023-11-14T22:13:21Z yet; falls back to the log end, 2",
             "the log is empty; falls back to the log end, 0");
-    assertThat(calls.refusal(plan.getPlanId(), decision -> {}).reason())
+    assertThat(calls.rejection(plan.getPlanId(), decision -> {}).reason())
         .isEqualTo(ErrorReason.FALLBACK_NOT_ACCEPTED);
     assertThat(
             calls
-                .refusal(plan.getPlanId(), d -> d.addAcceptedFallbacks(topic("orders", 2)))
+                .rejection(plan.getPlanId(), d -> d.addAcceptedFallbacks(topic("orders", 2)))
                 .metadata())
         .containsEntry("partition", "1");
     assertThat(calls.offsets.group("g")).isEmpty();
@@ -164,13 +164,13 @@ class ResetCallsTest {
   }
 
   @Test
-  void acceptedFallbackThatThePlanDoesNotHave_isRefused() {
+  void acceptedFallbackOutsideThePlan_isRejected() {
     PlanResetResponse plan = calls.plan(LATEST, topic("orders", 0));
 
     WhenceException partition =
-        calls.refusal(plan.getPlanId(), d -> d.addAcceptedFallbacks(topic("orders", 0, 1)));
+        calls.rejection(plan.getPlanId(), d -> d.addAcceptedFallbacks(topic("orders", 0, 1)));
     WhenceException topic =
-        calls.refusal(plan.getPlanId(), d -> d.addAcceptedFallbacks(topic("order")));
+        calls.rejection(plan.getPlanId(), d -> d.addAcceptedFallbacks(topic("order")));
 
     assertThat(List.of(partition, topic))
         .allSatisfy(
@@ -188,12 +188,12 @@ class ResetCallsTest {
     assertThat(plan.getPartitions(1).getOutcome()).isEqualTo(PlanOutcome.PLAN_OUTCOME_FAILED);
     assertThat(plan.getPartitions(1).getError().getReason())
         .isEqualTo(io.whence.v1.ErrorReason.ERROR_REASON_UNKNOWN_PARTITION);
-    assertThat(calls.refusal(plan.getPlanId(), decision -> {}).reason())
+    assertThat(calls.rejection(plan.getPlanId(), decision -> {}).reason())
         .isEqualTo(ErrorReason.PLAN_INCOMPLETE);
   }
 
   @Test
-  void topicMadeAnew_skipsWhatIsShiftedAndOutdatesOlderPlans() {
+  void recreatedTopic_skipsShiftsAndOutdatesOlderPlans() {
     calls.commit("g", 0, 4);
     PlanResetResponse old = calls.plan(atMs(FIRST_MS));
     calls.source.deleteTopic("orders", java.util.Optional.empty());
@@ -253,13 +253,13 @@ class ResetCallsTest {
   }
 
   @Test
-  void planOfAnExpiredOrUnknownId_isRefused() {
+  void expiredOrUnknownPlan_isRejected() {
     PlanResetResponse plan = calls.plan(LATEST, topic("orders", 0));
     calls.clock.advance(600_000);
 
-    assertThat(calls.refusal(plan.getPlanId(), decision -> {}).reason())
+    assertThat(calls.rejection(plan.getPlanId(), decision -> {}).reason())
         .isEqualTo(ErrorReason.UNKNOWN_PLAN);
-    assertThat(calls.refusal("nonesuch", decision -> {}).reason())
+    assertThat(calls.rejection("nonesuch", decision -> {}).reason())
         .isEqualTo(ErrorReason.UNKNOWN_PLAN);
   }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What PlanReset and ApplyReset refuse before any work. */
+/** Request validation of PlanReset and ApplyReset. */
 class ResetRequestsTest {
   @TempDir Path directory;
   private ResetCalls calls;
@@ -46,7 +46,7 @@ class ResetRequestsTest {
   }
 
   @Test
-  void tooManyPartitions_areRefused() {
+  void tooManyPartitions_areRejected() {
     calls.commit("g", 0, 0);
     calls.commit("g", 1, 0);
     CallScope scope = calls.scope("PlanReset", 1);
@@ -118,12 +118,12 @@ class ResetRequestsTest {
   void badApplyRequest_failure_namesTheField() {
     String planId = calls.plan(LATEST, topic("orders", 0)).getPlanId();
 
-    assertThat(calls.refusal("", decision -> {}).metadata()).containsEntry("field", "plan_id");
-    assertThat(calls.refusal(planId, d -> d.setWriter("x".repeat(256))).metadata())
+    assertThat(calls.rejection("", decision -> {}).metadata()).containsEntry("field", "plan_id");
+    assertThat(calls.rejection(planId, d -> d.setWriter("x".repeat(256))).metadata())
         .containsEntry("field", "writer");
-    assertThat(calls.refusal(planId, d -> d.setFallbacksValue(9)).metadata())
+    assertThat(calls.rejection(planId, d -> d.setFallbacksValue(9)).metadata())
         .containsEntry("field", "fallbacks");
-    assertThat(calls.refusal(planId, d -> d.addAcceptedFallbacks(topic(""))).metadata())
+    assertThat(calls.rejection(planId, d -> d.addAcceptedFallbacks(topic(""))).metadata())
         .containsEntry("field", "accepted_fallbacks[0].topic");
   }
 }

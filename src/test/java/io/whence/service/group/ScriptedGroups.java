@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Offsets of groups that answer what a test says. */
+/** Group offsets with scripted commit results. */
 public final class ScriptedGroups implements GroupOffsets {
   static final long NOW_MS = 1_717_200_000_000L;
 
@@ -50,7 +50,7 @@ public final class ScriptedGroups implements GroupOffsets {
     this.commits = commits;
   }
 
-  /** Returns what a call of a server may use whose only source has these groups. */
+  /** Returns a call scope whose only source has these groups. */
   public CallScope scope(String rpc, CallListener listener) {
     CallLimits limits = new CallLimits(100, 100, 1, 1, 1, Duration.ofSeconds(10));
     return GrpcCalls.scope(
@@ -61,7 +61,7 @@ public final class ScriptedGroups implements GroupOffsets {
         listener);
   }
 
-  /** Fails each read of a group, as on a partition of the offsets topic that is damaged. */
+  /** Fails each read of a group, as a corrupt partition of the offsets topic does. */
   ScriptedGroups damage(String group) {
     unreadable.add(group);
     return this;

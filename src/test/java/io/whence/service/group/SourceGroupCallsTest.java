@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plans to where a group of another source stands, over two real sources. */
+/** Plans moves of a group between two embedded sources. */
 class SourceGroupCallsTest {
   @TempDir Path directory;
   private ResetCalls old;
@@ -76,12 +76,12 @@ class SourceGroupCallsTest {
         .indefinitely();
   }
 
-  private WhenceException refusal(String source, String group) {
+  private WhenceException rejection(String source, String group) {
     return catchThrowableOfType(WhenceException.class, () -> plan(source, group));
   }
 
   @Test
-  void groupOfTheSameName_itsPartitions_byTime() {
+  void groupWithTheSameName_isTranslatedByTimestamp() {
     old.commit("g", 0, 2);
     old.commit("g", 1, 2);
 
@@ -100,19 +100,19 @@ class SourceGroupCallsTest {
   }
 
   @Test
-  void groupOfAnotherName_isNamed() {
+  void groupWithAnotherName_canBeTheOrigin() {
     old.commit("h", 0, 3);
 
     assertThat(plan("old", "h").getPartitions(0).getPlannedOffset()).isEqualTo(3);
-    assertThat(refusal("old", "").reason()).isEqualTo(ErrorReason.UNKNOWN_GROUP);
+    assertThat(rejection("old", "").reason()).isEqualTo(ErrorReason.UNKNOWN_GROUP);
   }
 
   @Test
-  void whatIsNoOtherSource_isRefused() {
-    assertThat(refusal("", "").reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
-    assertThat(refusal("now", "").reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
-    assertThat(refusal("now", "")).hasMessageContaining("target.source_group.source");
-    assertThat(refusal("never", "").reason()).isEqualTo(ErrorReason.UNKNOWN_SOURCE);
+  void invalidOrigin_isRejected() {
+    assertThat(rejection("", "").reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
+    assertThat(rejection("now", "").reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
+    assertThat(rejection("now", "")).hasMessageContaining("target.source_group.source");
+    assertThat(rejection("never", "").reason()).isEqualTo(ErrorReason.UNKNOWN_SOURCE);
   }
 
   private static ResetToSourceGroup.Builder fromOld() {
