@@ -10,9 +10,12 @@ public final class TopicIds {
   private TopicIds() {}
 
   public static TopicId of(TopicDescription topic) {
-    Uuid id = topic.topicId();
+    return of(topic.name(), topic.topicId());
+  }
+
+  public static TopicId of(String topic, Uuid id) {
     return id.equals(Uuid.ZERO_UUID)
-        ? TopicId.placeholder(topic.name())
+        ? TopicId.placeholder(topic)
         : new TopicId(new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()));
   }
 

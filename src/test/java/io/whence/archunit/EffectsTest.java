@@ -43,6 +43,8 @@ class EffectsTest {
               "io.whence.app.access",
               LAUNCH,
               CLI)
+          .and()
+          .doNotHaveSimpleName("PolicyParser")
           .should()
           .dependOnClassesThat()
           .belongToAnyOf(

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** What every package and class of ours has in common. */
+/** Conventions for all packages and classes. */
 @AnalyzeClasses(packages = "io.whence", importOptions = ImportOption.DoNotIncludeTests.class)
 class PackagesTest {
   @ArchTest
@@ -56,7 +56,7 @@ class PackagesTest {
           .that()
           .resideOutsideOfPackage("io.whence.v1..")
           .should(resideInNullMarkedPackage())
-          .because("NullAway looks only there");
+          .because("NullAway checks only marked packages");
 
   @ArchTest
   static final ArchRule packages_areNamedForWhatTheyHold =

@@ -3,6 +3,7 @@ package io.whence.multinode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.protocol.produce.BatchProducer;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicId;
@@ -228,7 +229,7 @@ class KafkaWritesIT {
   private static BatchProducer producer(int deliverySeconds) {
     return new BatchProducer(
         "test",
-        Map.of("bootstrap.servers", broker.bootstrapServers()),
+        new ClientFactory(Map.of("bootstrap.servers", broker.bootstrapServers())),
         Duration.ofSeconds(1),
         Duration.ofSeconds(deliverySeconds),
         Thread::new);

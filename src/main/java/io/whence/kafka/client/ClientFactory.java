@@ -1,5 +1,6 @@
 package io.whence.kafka.client;
 
+import io.whence.kafka.TopicObserver;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public final class ClientFactory {
   private final Map<String, Object> configured;
   private final Network network;
   private volatile List<InetSocketAddress> knownBrokers = List.of();
+  private volatile TopicObserver observer = (topic, id, partitionCount) -> {};
 
   /** {@code settings} are the operator's, by Kafka's names, and include the bootstrap servers. */
   public ClientFactory(Map<String, ?> settings) {
@@ -95,6 +97,15 @@ public final class ClientFactory {
 
   List<InetSocketAddress> knownBrokers() {
     return knownBrokers;
+  }
+
+  /** Sets the observer of all raw clients, including those that are already open. */
+  public void observeTopics(TopicObserver newObserver) {
+    observer = newObserver;
+  }
+
+  TopicObserver observer() {
+    return observer;
   }
 
   Network network() {

@@ -2,6 +2,7 @@ package io.whence.kafka.client;
 
 import io.whence.kafka.KafkaErrors;
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.TopicIds;
 import io.whence.model.ErrorReason;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -40,6 +41,8 @@ public final class LeaderMetadata extends Metadata {
   private Set<String> topics = Set.of();
   private Map<String, Errors> topicErrors = Map.of();
   private long leaderHints;
+  private int urgentRefreshes;
+  private boolean outdated;
 
   /** Where to send a partition's requests. */
   public sealed interface Location {}
@@ -93,8 +96,20 @@ public final class LeaderMetadata extends Metadata {
     boolean more = !topics.containsAll(wanted);
     topics = Set.copyOf(wanted);
     if (more) {
-      requestUpdateForNewTopics();
+      refreshNow();
     }
+  }
+
+  /** Requests an update without backoff. A request that is already in flight does not count. */
+  public void refreshNow() {
+    requestUpdateForNewTopics(); // Increments the request version that update receives.
+    urgentRefreshes++;
+    outdated = true;
+  }
+
+  /** Returns true from {@link #refreshNow} until its response arrives. */
+  public boolean isOutdated() {
+    return outdated;
   }
 
   @Override
@@ -116,10 +131,19 @@ public final class LeaderMetadata extends Metadata {
   public synchronized void update(
       int requestVersion, MetadataResponse response, boolean isPartialUpdate, long nowMs) {
     super.update(requestVersion, response, isPartialUpdate, nowMs);
+    outdated = requestVersion < urgentRefreshes;
     factory.rememberBrokers(response.brokers());
     Map<String, Errors> errors = new HashMap<>();
     for (var topic : response.data().topics()) {
       errors.put(topic.name(), Errors.forCode(topic.errorCode()));
+      if (topic.errorCode() == Errors.NONE.code()) {
+        factory
+            .observer()
+            .observed(
+                topic.name(),
+                TopicIds.of(topic.name(), topic.topicId()),
+                topic.partitions().size());
+      }
     }
     topicErrors = errors;
   }

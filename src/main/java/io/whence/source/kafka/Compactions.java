@@ -42,7 +42,8 @@ final class Compactions implements AutoCloseable {
     // Its own connections, so that rereads never delay lookups.
     this.leaders =
         new LeaderClient(
-            options.client(),
+            "compaction",
+            admin.clients(),
             options.timing().request(),
             0,
             options.resources().threads(),

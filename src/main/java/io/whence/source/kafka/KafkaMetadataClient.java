@@ -51,10 +51,6 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
    *
    * @throws IllegalArgumentException if Kafka's client doesn't take the settings
    */
-  KafkaMetadataClient(Map<String, Object> client, Duration requestLimit) {
-    this(new ClientFactory(client), requestLimit);
-  }
-
   KafkaMetadataClient(ClientFactory clients, Duration requestLimit) {
     this.clients = clients;
     limitMs = Math.toIntExact(requestLimit.toMillis());

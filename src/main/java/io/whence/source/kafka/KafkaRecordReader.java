@@ -51,10 +51,6 @@ final class KafkaRecordReader {
    *
    * @param limit how long a read may take
    */
-  KafkaRecordReader(String source, Map<String, Object> client, Duration limit) {
-    this(source, new ClientFactory(client), limit);
-  }
-
   KafkaRecordReader(String source, ClientFactory clients, Duration limit) {
     this.source = source;
     this.clients = clients;

@@ -172,6 +172,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private LeaderClient newLeaderClient() {
     return new LeaderClient(
+        "lookups",
         clients,
         options.timing().request(),
         options.limits().scanBytes(),

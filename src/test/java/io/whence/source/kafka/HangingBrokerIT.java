@@ -3,6 +3,7 @@ package io.whence.source.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.kafka.client.ClientFactory;
 import io.whence.testkit.KafkaCluster;
 import io.whence.testkit.KafkaTopics;
 import io.whence.testkit.Tags;
@@ -44,7 +45,9 @@ class HangingBrokerIT {
       Map<String, Object> client = Map.of("bootstrap.servers", brokers.bootstrapServers());
       brokers.broker(2).pause();
       List<KafkaMetadataClient> clients =
-          Stream.generate(() -> new KafkaMetadataClient(client, QUESTION)).limit(CLIENTS).toList();
+          Stream.generate(() -> new KafkaMetadataClient(new ClientFactory(client), QUESTION))
+              .limit(CLIENTS)
+              .toList();
       ExecutorService all = Executors.newFixedThreadPool(CLIENTS);
       try {
         List<Future<Map<String, KafkaMetadataClient.Topic>>> answers =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.whence.kafka.client.ClientFactory;
 import io.whence.log.LogSnapshot;
 import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
@@ -74,7 +75,7 @@ class KafkaRecordReaderIT {
   }
 
   private static List<StoredRecord> read(String user, ReadRange range, long endOffset) {
-    return new KafkaRecordReader("cluster", client(user), Duration.ofSeconds(20))
+    return new KafkaRecordReader("cluster", new ClientFactory(client(user)), Duration.ofSeconds(20))
         .read(range, endOffset, Cancellation.NONE);
   }
 

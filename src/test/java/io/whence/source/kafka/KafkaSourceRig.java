@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.client.ScriptedCluster;
 import io.whence.kafka.protocol.fetch.FetchEvents;
 import io.whence.kafka.protocol.fetch.FetchLimits;
 import io.whence.kafka.protocol.fetch.ReplicaFetcher;
@@ -124,19 +125,13 @@ public final class KafkaSourceRig implements AutoCloseable {
 
   /** Returns a lane of a cluster that isn't there. */
   public static ReplicaFetcher idleLane() {
+    ScriptedCluster cluster = new ScriptedCluster(1);
+    cluster.broker(1).stop();
     return ReplicaFetcher.start(
-        "idle",
-        Map.of("bootstrap.servers", "127.0.0.1:1"),
-        FetchLimits.DEFAULT,
-        KafkaSourceRig::daemon,
-        FetchEvents.NOOP);
+        "idle", cluster.clients(), FetchLimits.DEFAULT, cluster.threads(), FetchEvents.NOOP);
   }
 
-  private static Thread daemon(Runnable work) {
-    Thread thread = new Thread(work);
-    thread.setDaemon(true);
-    return thread;
-  }
+  
 
   /** Returns the source. */
   public KafkaSource source() {

@@ -1,5 +1,6 @@
 package io.whence.bench.follow;
 
+import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.protocol.fetch.FetchEvents;
 import io.whence.kafka.protocol.fetch.FetchLimits;
 import io.whence.kafka.protocol.fetch.ReplicaFetcher;
@@ -36,7 +37,11 @@ final class FetcherReader implements Reader {
     Map<String, Object> settings = Map.of("bootstrap.servers", broker.bootstrapServers());
     try (ReplicaFetcher lane =
         ReplicaFetcher.start(
-            "bench", settings, FetchLimits.DEFAULT, Thread::new, FetchEvents.NOOP)) {
+            "bench",
+            new ClientFactory(settings),
+            FetchLimits.DEFAULT,
+            Thread::new,
+            FetchEvents.NOOP)) {
       for (int partition = 0; partition < topic.partitions(); partition++) {
         long end = topic.records() / topic.partitions();
         lane.follow(new CountingFeed(topic.name(), partition, id, decode, end, left::countDown));

@@ -8,10 +8,12 @@ import io.whence.kafka.client.LeaderMetadata.Location;
 import io.whence.kafka.client.LeaderMetadata.Missing;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -32,6 +34,10 @@ final class FetchAssignment {
   private final Map<TopicPartition, PartitionFetchState> followed = new LinkedHashMap<>();
   private final Map<Integer, BrokerFetches> brokers = new HashMap<>();
   private final List<PartitionFetchState> unknown = new ArrayList<>();
+
+  /** New partitions, whose topic or number may be newer than the cached metadata. */
+  private final Set<PartitionFetchState> recent = new HashSet<>();
+
   private boolean changed;
   private long placedVersion = -1;
   private long unknownSinceMs;
@@ -44,6 +50,7 @@ final class FetchAssignment {
   void follow(FeedHandle feed) {
     PartitionFetchState added = new PartitionFetchState(feed, parts);
     followed.put(added.partition(), added);
+    recent.add(added);
     added.askPosition();
     changed = true;
   }
@@ -83,6 +90,13 @@ final class FetchAssignment {
     LeaderMetadata metadata = client.metadata();
     if (changed) {
       metadata.track(followed.keySet().stream().map(TopicPartition::topic).distinct().toList());
+      if (recent.stream()
+          .anyMatch(one -> metadata.locate(one.partition(), one.topicId()) instanceof Missing)) {
+        metadata.refreshNow();
+      }
+    }
+    if (!metadata.isOutdated()) {
+      recent.clear();
     }
     long version = metadata.version();
     if (changed || version != placedVersion) {
@@ -104,7 +118,7 @@ final class FetchAssignment {
       one.moveTo(broker(client, leader.node()), leader.epoch(), nowMs);
     } else {
       one.leave();
-      if (location instanceof Missing missing) {
+      if (location instanceof Missing missing && !recent.contains(one)) {
         one.report(missing.fault());
       } else if (location instanceof LeaderMetadata.Disconnected) {
         one.reportUnlessFailing(NO_ANSWER);

@@ -60,15 +60,6 @@ public final class ReplicaFetcher implements AutoCloseable {
     return fetcher;
   }
 
-  public static ReplicaFetcher start(
-      String name,
-      Map<String, ?> settings,
-      FetchLimits limits,
-      ThreadFactory threads,
-      FetchEvents events) {
-    return start(name, new ClientFactory(settings), limits, threads, events);
-  }
-
   /**
    * Begins to follow a partition, from where its feed says.
    *

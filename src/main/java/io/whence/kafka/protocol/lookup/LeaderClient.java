@@ -8,7 +8,6 @@ import io.whence.remote.FetchedBatches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
@@ -27,8 +26,9 @@ public final class LeaderClient implements Brokers, AutoCloseable {
   @GuardedBy("this")
   private List<PartitionRequest> unflushed = new ArrayList<>();
 
-  /** {@code onBytes} receives the record bytes of each response. */
+  /** {@code role} ends the client ID, and {@code onBytes} receives each response's record bytes. */
   public LeaderClient(
+      String role,
       ClientFactory clients,
       Duration requestTimeout,
       long scanBytes,
@@ -37,20 +37,11 @@ public final class LeaderClient implements Brokers, AutoCloseable {
     limits = new Limits(requestTimeout, scanBytes, new Semaphore(MAX_BYTES_IN_FLIGHT));
     loop =
         new NetworkLoop<>(
-            clients.connector("lookups", requestTimeout),
+            clients.connector(role, requestTimeout),
             requestTimeout,
             threads,
             router -> new LeaderSession(router, onBytes),
             (requests, cause) -> requests.forEach(request -> request.fail(cause)));
-  }
-
-  public LeaderClient(
-      Map<String, ?> settings,
-      Duration requestTimeout,
-      long scanBytes,
-      ThreadFactory threads,
-      LongConsumer onBytes) {
-    this(new ClientFactory(settings), requestTimeout, scanBytes, threads, onBytes);
   }
 
   @Override

@@ -58,15 +58,6 @@ public final class BatchProducer implements AutoCloseable {
             PendingBatch::fail);
   }
 
-  public BatchProducer(
-      String source,
-      Map<String, ?> settings,
-      Duration requestTimeout,
-      Duration deliveryTimeout,
-      ThreadFactory threads) {
-    this(source, new ClientFactory(settings), requestTimeout, deliveryTimeout, threads);
-  }
-
   private static int maxRequestBytes(Map<String, Object> settings) {
     String key = ProducerConfig.MAX_REQUEST_SIZE_CONFIG;
     try {

@@ -1,12 +1,12 @@
 package io.whence.source.kafka.index;
 
+import io.whence.kafka.KafkaFault;
 import io.whence.log.LogSnapshot;
 import io.whence.log.UnfollowedHead;
 import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TopicPartition;
 import io.whence.source.kafka.replica.FollowedPartition;
-import io.whence.source.kafka.replica.LeaderFailures;
 import io.whence.source.kafka.replica.LeaderOffset;
 import io.whence.source.kafka.replica.Leaders;
 import java.time.Duration;
@@ -211,7 +211,7 @@ public final class BackfillPlanner {
         onResponse.accept(
             lookup, Objects.requireNonNull(responses.get(partition.partition())).join());
       } catch (CompletionException e) {
-        retryLater(partition, "ListOffsets failed: " + LeaderFailures.of(e).message());
+        retryLater(partition, "ListOffsets failed: " + KafkaFault.of(e).message());
       }
     }
   }

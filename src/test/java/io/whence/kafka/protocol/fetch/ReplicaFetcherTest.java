@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.kafka.Bandwidth;
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.client.ScriptedBroker;
 import io.whence.kafka.client.ScriptedCluster;
 import io.whence.kafka.client.ScriptedPartition;
@@ -13,6 +14,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -29,6 +32,7 @@ class ReplicaFetcherTest {
   private final ScriptedPartition log = cluster.partition("t", 0);
   private final RecordingEvents events = new RecordingEvents();
   private final RecordingFeed feed = new RecordingFeed("t", 0, id);
+  private final ClientFactory clients = cluster.clients();
   private ReplicaFetcher fetcher;
 
   private void start(PartitionFeed... feeds) {
@@ -37,11 +41,7 @@ class ReplicaFetcherTest {
         List.<ThreadFactory>of(cluster.threads(), Thread::new).iterator();
     fetcher =
         ReplicaFetcher.start(
-            "test",
-            cluster.clients(),
-            FetchLimits.DEFAULT,
-            task -> threads.next().newThread(task),
-            events);
+            "test", clients, FetchLimits.DEFAULT, task -> threads.next().newThread(task), events);
     cluster.addBarrier(() -> fetcher.delivered().toCompletableFuture().join());
     Stream.of(feeds).forEach(fetcher::follow);
   }
@@ -214,6 +214,25 @@ class ReplicaFetcherTest {
         () -> feed.faults().stream().anyMatch(fault -> fault.reason() == ErrorReason.STALE_TOPIC));
 
     assertThat(feed.nextOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void topicNewerThanTheCachedMetadata_isFetchedPromptlyAndObserved() {
+    replicate(2);
+    cluster.advance(Duration.ofSeconds(2));
+    TopicId recreated = cluster.createTopic("t", 3);
+    cluster.partition("t", 2).append(9);
+    Set<String> observed = ConcurrentHashMap.newKeySet();
+    clients.observeTopics(
+        (topic, topicId, count) -> observed.add(topic + " " + topicId + " " + count));
+    RecordingFeed successor = new RecordingFeed("t", 2, recreated);
+
+    fetcher.follow(successor);
+
+    assertThat(cluster.runUntil(() -> successor.nextOffset() == 9))
+        .isLessThan(Duration.ofSeconds(2));
+    assertThat(successor.faults()).isEmpty();
+    assertThat(observed).containsExactly("t " + recreated + " 3");
   }
 
   @Test

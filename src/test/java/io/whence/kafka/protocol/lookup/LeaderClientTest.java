@@ -23,9 +23,10 @@ class LeaderClientTest {
 
   private final ScriptedCluster cluster = new ScriptedCluster(2);
   private final ScriptedBroker first = cluster.broker(1);
-  private final TopicId id = cluster.createTopic("t", 3);
+  private TopicId id = cluster.createTopic("t", 3);
   private final LeaderClient client =
-      new LeaderClient(cluster.clients(), TIMEOUT, 1 << 20, cluster.threads(), bytes -> {});
+      new LeaderClient(
+          "lookups", cluster.clients(), TIMEOUT, 1 << 20, cluster.threads(), bytes -> {});
 
   @AfterEach
   void close() {
@@ -121,6 +122,15 @@ class LeaderClientTest {
     cluster.createTopic("t", 3);
 
     assertFails(end(0), ErrorReason.STALE_TOPIC, "was recreated");
+  }
+
+  @Test
+  void topicNewerThanTheCachedMetadata_isReadAfterARefresh() {
+    end(0).join();
+    id = cluster.createTopic("t", 4);
+    cluster.partition("t", 3).append(2);
+
+    assertThat(end(3)).isCompletedWithValue(2L);
   }
 
   @Test
