@@ -14,7 +14,9 @@ import io.whence.source.kafka.replica.Leaders;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -119,15 +121,22 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
             .client()
             .describeTopics(names, new DescribeTopicsOptions().timeoutMs(limitMs))
             .topicNameValues();
+    Set<Node> leaders = new HashSet<>();
     for (Map.Entry<String, KafkaFuture<TopicDescription>> description : descriptions.entrySet()) {
       try {
-        topics.put(description.getKey(), Topic.of(get(description.getValue()), sentNanos));
+        TopicDescription topic = get(description.getValue());
+        topics.put(description.getKey(), Topic.of(topic, sentNanos));
+        topic.partitions().stream()
+            .map(TopicPartitionInfo::leader)
+            .filter(Objects::nonNull)
+            .forEach(leaders::add);
       } catch (ExecutionException e) {
         if (!isGone(e.getCause())) {
           throw e;
         }
       }
     }
+    clients.rememberBrokers(leaders);
     return topics;
   }
 

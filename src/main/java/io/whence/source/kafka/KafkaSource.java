@@ -147,10 +147,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.demand =
         new IndexDemand(
             options.directory(), options.start(), options.limits(), options.resources().clock());
-    int laneCount = processLock == null ? 0 : options.lanes();
-    this.lanes =
-        new ReplicaFetchers(
-            IntStream.range(0, laneCount).mapToObj(i -> startLane("-" + i)).toList());
+    this.lanes = startFetchers(processLock == null ? 0 : options.lanes());
     this.configured = starting(options.limits().clamp(options.start()));
     this.earliest = starting(new StartPoint.Earliest());
     this.starts = new Starts(admin, configured, lanes, tasks);
@@ -163,11 +160,18 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.compactions = new Compactions(name, topics::partitions, admin, options, bandwidth);
     this.indexer = newIndexer();
     this.checks = newChecks();
+
     this.served = new ServedTopics(topics, filter, refresh, starts, checks);
     this.writer = options.writable() ? newWriter() : null;
     Rebalancer.Parts parts = new Rebalancer.Parts(topics, refresh, indexer, demand);
-    this.rebalancer = membership.map(joined -> new Rebalancer(name, options, joined, parts));
+    this.rebalancer =
+        membership.map(joined -> new Rebalancer(name, options, clients, joined, parts));
     this.cluster = rebalancer.map(Rebalancer::cluster);
+  }
+
+  private ReplicaFetchers startFetchers(int count) {
+    return new ReplicaFetchers(
+        IntStream.range(0, count).mapToObj(i -> startLane("-" + i)).toList());
   }
 
   private LeaderClient newLeaderClient() {
@@ -187,13 +191,16 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   private MetadataChecks newChecks() {
-    return new MetadataChecks(
-        topics,
-        admin::topics,
-        topic -> refresh.isListed() && filter.accepts(topic),
-        starts::ask,
-        options.timing().request(),
-        options.resources().threads());
+    MetadataChecks created =
+        new MetadataChecks(
+            topics,
+            admin::topics,
+            topic -> refresh.isListed() && filter.accepts(topic),
+            starts::ask,
+            options.timing().request(),
+            options.resources().threads());
+    clients.observeTopics(created::observed);
+    return created;
   }
 
   private KafkaWriter newWriter() {

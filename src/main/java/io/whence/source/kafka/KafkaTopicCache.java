@@ -2,6 +2,8 @@ package io.whence.source.kafka;
 
 import com.google.common.cache.CacheBuilder;
 import io.whence.cluster.Role;
+import io.whence.kafka.BackgroundTask;
+import io.whence.kafka.Deadline;
 import io.whence.log.file.StorageFailures;
 import io.whence.log.follower.FollowedLog;
 import io.whence.log.segment.LogConfig;
@@ -32,7 +34,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -424,20 +425,13 @@ final class KafkaTopicCache implements Indexer.Topics {
     Queue<FollowedPartition> left = new ConcurrentLinkedQueue<>(partitions());
     left.addAll(released.all());
     FirstFailure failures = new FirstFailure();
-    List<Thread> closers =
-        Stream.generate(() -> threads.newThread(() -> closeAll(left, failures)))
+    List<BackgroundTask> closers =
+        Stream.generate(() -> new BackgroundTask(threads, () -> closeAll(left, failures)))
             .limit(CLOSING_THREADS)
             .toList();
-    closers.forEach(Thread::start);
-    long endNanos = System.nanoTime() + CLOSE_LIMIT.toNanos();
-    try {
-      for (Thread closer : closers) {
-        closer.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime())));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    boolean isClosed = closers.stream().noneMatch(Thread::isAlive);
+    closers.forEach(BackgroundTask::start);
+    Deadline deadline = Deadline.in(CLOSE_LIMIT);
+    boolean isClosed = closers.stream().allMatch(closer -> closer.awaitStop(deadline));
     if (isClosed) { // Else what failed is not all that may.
       failures.throwIfAny();
     }

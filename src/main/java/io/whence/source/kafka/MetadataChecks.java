@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import com.google.common.collect.Maps;
 import io.smallrye.mutiny.Uni;
+import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaFault;
 import io.whence.model.ErrorReason;
@@ -11,7 +12,6 @@ import io.whence.source.BrokerWait;
 import io.whence.source.MetadataCheck;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
-import io.whence.source.kafka.replica.LeaderFailures;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -52,23 +52,19 @@ final class MetadataChecks implements AutoCloseable {
   /** Requests can name any number of missing topics, so only this many a second are checked. */
   private static final int MAX_UNKNOWN_TOPICS = 256;
 
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
-
   private final KafkaTopicCache topics;
   private final Describer describer;
   private final Predicate<String> discoverable;
   private final Runnable onChange;
   private final Duration timeout;
-  private final Thread thread;
+  private final BackgroundTask task;
   private final Map<String, CompletableFuture<Void>> queued = new ConcurrentHashMap<>();
   private final Set<String> recentlyUnknown = ConcurrentHashMap.newKeySet();
-  private final Semaphore work = new Semaphore(0);
+
   private final Semaphore waiters = new Semaphore(0);
 
   /** Whether the last round trip failed, in which case optional checks do not wait. */
   private volatile boolean failing;
-
-  private volatile boolean closed;
 
   /** Sends DescribeTopics. A topic that does not exist or is excluded gets an empty result. */
   @FunctionalInterface
@@ -93,11 +89,11 @@ final class MetadataChecks implements AutoCloseable {
     this.discoverable = discoverable;
     this.onChange = onChange;
     this.timeout = timeout;
-    this.thread = threads.newThread(this::run);
+    this.task = new BackgroundTask(threads, this::run);
   }
 
   void start() {
-    thread.start();
+    task.start();
   }
 
   /** Queues a check if a queried topic is due for one. */
@@ -173,7 +169,7 @@ final class MetadataChecks implements AutoCloseable {
 
   private CompletableFuture<Void> queue(String name) {
     CompletableFuture<Void> check = queued.computeIfAbsent(name, key -> new CompletableFuture<>());
-    work.release();
+    task.wakeUp();
     return check;
   }
 
@@ -195,7 +191,7 @@ final class MetadataChecks implements AutoCloseable {
     if (cause instanceof WhenceException known) {
       return known;
     }
-    KafkaFault fault = LeaderFailures.of(cause);
+    KafkaFault fault = KafkaFault.of(cause);
     return WhenceException.of(
         fault.reason(),
         "cannot check the partitions of topic '%s' with DescribeTopics: %s; check the brokers and retry"
@@ -204,23 +200,19 @@ final class MetadataChecks implements AutoCloseable {
         name);
   }
 
-  private void run() {
+  private void run() throws InterruptedException {
     long scannedNanos = System.nanoTime();
-    try {
-      while (!closed) {
-        var unused = work.tryAcquire(FAULT_SCAN_MS, TimeUnit.MILLISECONDS);
-        if (System.nanoTime() - scannedNanos >= TimeUnit.MILLISECONDS.toNanos(FAULT_SCAN_MS)) {
-          scannedNanos = System.nanoTime();
-          recentlyUnknown.clear();
-          queueFailingTopics();
-        }
-        work.drainPermits();
-        waiters.drainPermits();
-        checkQueued();
-        unused = waiters.tryAcquire(BACKGROUND_SPACING_MS, TimeUnit.MILLISECONDS);
+    while (task.pause(Duration.ofMillis(FAULT_SCAN_MS))) {
+
+      if (System.nanoTime() - scannedNanos >= TimeUnit.MILLISECONDS.toNanos(FAULT_SCAN_MS)) {
+        scannedNanos = System.nanoTime();
+        recentlyUnknown.clear();
+        queueFailingTopics();
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+
+      waiters.drainPermits();
+      checkQueued();
+      var unused = waiters.tryAcquire(BACKGROUND_SPACING_MS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -279,7 +271,7 @@ final class MetadataChecks implements AutoCloseable {
       return;
     }
     observed(name, seen.id(), 0);
-    topics.update(name, seen, () -> closed);
+    topics.update(name, seen, task::isStopped);
     onChange.run();
     WhenceException failure = topics.failures().get(name);
     if (failure != null) {
@@ -289,21 +281,16 @@ final class MetadataChecks implements AutoCloseable {
 
   /** Returns whether the thread has ended, so that it opens no more logs. */
   boolean hasEnded() {
-    return !thread.isAlive();
+    return task.hasEnded();
   }
 
   void stop() {
-    closed = true;
-    thread.interrupt();
+    task.interrupt();
   }
 
   @Override
   public void close() {
     stop();
-    try {
-      thread.join(CLOSE_LIMIT.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    task.awaitStop();
   }
 }

@@ -2,8 +2,10 @@ package io.whence.source.kafka;
 
 import io.whence.cluster.Cluster;
 import io.whence.cluster.Placement;
+import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaFault;
+import io.whence.kafka.client.ClientFactory;
 import io.whence.model.ErrorReason;
 import io.whence.source.IndexProgress;
 import io.whence.source.SourceHealth;
@@ -22,8 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * threads, because opening logs can outlast the group's rebalance timeout. Thread-safe.
  */
 final class Rebalancer {
-  private static final long INTERVAL_MS = 200;
+  private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -42,8 +42,8 @@ final class Rebalancer {
   private final Parts parts;
   private final ClusterMembership cluster;
   private final Optional<RosterFile> file;
-  private final List<Thread> threads;
-  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final BackgroundTask membershipTask;
+  private final BackgroundTask placementTask;
   private final CompletableFuture<Void> firstPlacement = new CompletableFuture<>();
   private volatile @Nullable Placement applied;
   private volatile boolean served;
@@ -54,7 +54,12 @@ final class Rebalancer {
   /** The parts of the source that a placement affects. */
   record Parts(KafkaTopicCache topics, TopicRefresh refresh, Indexer indexer, IndexDemand demand) {}
 
-  Rebalancer(String source, KafkaOptions options, ClusterOptions membership, Parts parts) {
+  Rebalancer(
+      String source,
+      KafkaOptions options,
+      ClientFactory clients,
+      ClusterOptions membership,
+      Parts parts) {
     this.source = source;
     this.options = options;
     // With the default settings, this covers a request deadline and a pinned snapshot.
@@ -65,7 +70,7 @@ final class Rebalancer {
         new ClusterMembership(
             source,
             membership,
-            options.client(),
+            clients::settings,
             resources.clock(),
             () -> parts.demand().export(parts.topics().all().values()),
             resources.events());
@@ -73,16 +78,16 @@ final class Rebalancer {
         options.start() instanceof StartPoint.Never
             ? Optional.empty()
             : Optional.of(new RosterFile(options.directory(), membership.name()));
-    this.threads =
-        List.of(
-            resources.threads().newThread(cluster::run), resources.threads().newThread(this::run));
+    this.membershipTask = new BackgroundTask(resources.threads(), this::participate);
+    this.placementTask = new BackgroundTask(resources.threads(), this::run);
   }
 
   /** Must precede the first topic refresh, which would otherwise open every partition. */
   void start() {
     file.ifPresent(stored -> cluster.restore(stored.read()));
-    parts.topics().assign(cluster.placement()::role, this::isStopped);
-    threads.forEach(Thread::start);
+    parts.topics().assign(cluster.placement()::role, placementTask::isStopped);
+    membershipTask.start();
+    placementTask.start();
   }
 
   Cluster cluster() {
@@ -133,21 +138,21 @@ final class Rebalancer {
     return result;
   }
 
-  private void run() {
-    try {
-      while (!stopped.await(INTERVAL_MS, TimeUnit.MILLISECONDS)) {
-        try {
-          if (parts.refresh().isListed()) {
-            update();
-          }
-        } catch (IOException e) {
-          options.resources().events().taskFailed(source, new UncheckedIOException(e));
-        } catch (RuntimeException e) {
-          options.resources().events().taskFailed(source, e);
+  private void participate() throws InterruptedException {
+    cluster.run(membershipTask);
+  }
+
+  private void run() throws InterruptedException {
+    while (placementTask.pause(INTERVAL)) {
+      try {
+        if (parts.refresh().isListed()) {
+          update();
         }
+      } catch (IOException e) {
+        options.resources().events().taskFailed(source, new UncheckedIOException(e));
+      } catch (RuntimeException e) {
+        options.resources().events().taskFailed(source, e);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 
@@ -156,7 +161,7 @@ final class Rebalancer {
     Placement placement = cluster.placement();
     if (!placement.equals(applied)) {
       parts.demand().merge(topics.all().values(), cluster.demand());
-      topics.assign(placement::role, this::isStopped);
+      topics.assign(placement::role, placementTask::isStopped);
       applied = placement;
       if (isPlaced()) {
         firstPlacement.complete(null);
@@ -170,7 +175,8 @@ final class Rebalancer {
     }
     if (file.isPresent() && isPlaced() && cleanUp != null && cleanUp.isOver()) {
       cleanUp = Deadline.in(RETRY_DELAY);
-      topics.deleteUnassigned(this::isStopped); // First, because it frees space on a full disk.
+      topics.deleteUnassigned(
+          placementTask::isStopped); // First, because it frees space on a full disk.
       file.get().write(placement.nodes());
       cleanUp = null;
     }
@@ -202,26 +208,16 @@ final class Rebalancer {
         .isPresent();
   }
 
-  private boolean isStopped() {
-    return stopped.getCount() == 0;
-  }
-
   /** Begins to leave the group without waiting. */
   void stop() {
-    stopped.countDown();
-    cluster.stop();
+    placementTask.stop();
+    membershipTask.stop();
   }
 
   /** Waits briefly after {@link #stop}; returns whether both threads have ended. */
   boolean awaitStop() {
     Deadline deadline = Deadline.in(STOP_TIMEOUT);
-    try {
-      for (Thread thread : threads) {
-        thread.join(deadline.remainingMs());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    return threads.stream().noneMatch(Thread::isAlive);
+    boolean left = membershipTask.awaitStop(deadline);
+    return placementTask.awaitStop(deadline) && left;
   }
 }

@@ -1,5 +1,6 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.KafkaText;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * is told of once, and tried again the next time. Thread safety: thread-safe.
  */
 final class TopicRefresh implements AutoCloseable {
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
+
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
 
   private final String source;
@@ -36,10 +37,7 @@ final class TopicRefresh implements AutoCloseable {
   private final Starts starts;
   private final ForgottenTopics forgotten;
 
-  /** Set before the lock is taken, so that a long first look ends soon. */
-  private volatile boolean closed;
-
-  private final Thread thread;
+  private final BackgroundTask task;
 
   /** Whether the cluster has told its topics since the start; their logs may not be open yet. */
   private volatile boolean told;
@@ -77,7 +75,7 @@ final class TopicRefresh implements AutoCloseable {
     this.topics = topics;
     this.starts = starts;
     this.forgotten = forgotten;
-    this.thread = options.resources().threads().newThread(this::runAgainAndAgain);
+    this.task = new BackgroundTask(options.resources().threads(), this::run);
   }
 
   /** Asks a cluster which topics it has that are to be followed. */
@@ -90,21 +88,13 @@ final class TopicRefresh implements AutoCloseable {
 
   /** Asks now, and after each interval, by a thread of its own: opening logs may take minutes. */
   void start() {
-    thread.start();
+    task.start();
   }
 
-  private void runAgainAndAgain() {
-    try {
-      while (!closed) {
-        run();
-        if (listsOnce()) {
-          return;
-        }
-        Thread.sleep(pause().toMillis());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // It is closed.
-    }
+  private void run() throws InterruptedException {
+    do {
+      refresh();
+    } while (!listsOnce() && task.pause(pause()));
   }
 
   /** A serverless command lists the topics once, and has no settings to mention in errors. */
@@ -118,7 +108,7 @@ final class TopicRefresh implements AutoCloseable {
     return listed || denied || refresh.compareTo(FIRST_PAUSE) < 0 ? refresh : FIRST_PAUSE;
   }
 
-  private void run() throws InterruptedException {
+  private void refresh() throws InterruptedException {
     try {
       Map<String, KafkaMetadataClient.Topic> cluster = question.ask();
       reachable = true;
@@ -131,8 +121,8 @@ final class TopicRefresh implements AutoCloseable {
         forgotten.begin();
         begun = true;
       }
-      topics.update(cluster, () -> closed);
-      if (closed) {
+      topics.update(cluster, task::isStopped);
+      if (task.isStopped()) {
         return;
       }
       starts.ask();
@@ -172,7 +162,7 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   private void tell(@Nullable String now) {
-    if (closed) {
+    if (task.isStopped()) {
       return; // What was under way fails of that.
     }
     options.resources().events().refreshed(source, now == null);
@@ -279,23 +269,18 @@ final class TopicRefresh implements AutoCloseable {
 
   /** Begins to end, and returns at once. */
   void stop() {
-    closed = true;
-    thread.interrupt();
+    task.interrupt();
   }
 
   /** Returns whether it changes nothing any more, and never will. */
   boolean hasEnded() {
-    return !thread.isAlive();
+    return task.hasEnded();
   }
 
   /** Changes topics no longer. Logs that are just being opened are waited for, for a while. */
   @Override
   public void close() {
     stop();
-    try {
-      thread.join(CLOSE_LIMIT.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    task.awaitStop();
   }
 }

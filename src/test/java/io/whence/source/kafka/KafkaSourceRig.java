@@ -131,8 +131,6 @@ public final class KafkaSourceRig implements AutoCloseable {
         "idle", cluster.clients(), FetchLimits.DEFAULT, cluster.threads(), FetchEvents.NOOP);
   }
 
-  
-
   /** Returns the source. */
   public KafkaSource source() {
     return source;

@@ -4,6 +4,7 @@ import io.whence.cluster.Cluster;
 import io.whence.cluster.Member;
 import io.whence.cluster.Node;
 import io.whence.cluster.Placement;
+import io.whence.kafka.BackgroundTask;
 import io.whence.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -47,7 +48,7 @@ public final class ClusterMembership implements Cluster {
   public ClusterMembership(
       String source,
       ClusterOptions options,
-      Map<String, Object> client,
+      Supplier<Map<String, Object>> client,
       InstantSource clock,
       Supplier<Map<TopicId, Long>> localDemand,
       MembershipEvents events) {
@@ -80,13 +81,9 @@ public final class ClusterMembership implements Cluster {
     placement = new Placement(self.id(), known.list(), options.replicationFactor());
   }
 
-  /** Takes part in the group until {@link #stop}. */
-  public void run() {
-    session.run();
-  }
-
-  public void stop() {
-    session.stop();
+  /** Takes part in the group until the calling task is stopped, and then leaves it. */
+  public void run(BackgroundTask task) throws InterruptedException {
+    session.run(task);
   }
 
   /** Returns the current placement; each change creates a new instance. */

@@ -1,5 +1,6 @@
 package io.whence.source.kafka.membership;
 
+import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.ClientTimeouts;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaText;
@@ -8,9 +9,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * Keeps one consumer in the membership group. Membership is dynamic, because a static member would
  * be fenced by any newcomer with its ID. Thread-safe; one thread runs it and calls the listener.
  */
-final class GroupSession implements Runnable {
+final class GroupSession {
   private static final Pattern NO_TOPICS = Pattern.compile("(?!)");
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
@@ -38,9 +38,9 @@ final class GroupSession implements Runnable {
 
   private final String group;
   private final Duration sessionTimeout;
-  private final Map<String, Object> settings;
+  private final Supplier<Map<String, Object>> clientSettings;
   private final Listener listener;
-  private final CountDownLatch stopped = new CountDownLatch(1);
+
   private final AtomicBoolean rejoin = new AtomicBoolean();
 
   /** The node's side of the group protocol. */
@@ -56,12 +56,20 @@ final class GroupSession implements Runnable {
   }
 
   GroupSession(
-      String group, Duration sessionTimeout, Map<String, Object> client, Listener listener) {
+      String group,
+      Duration sessionTimeout,
+      Supplier<Map<String, Object>> clientSettings,
+      Listener listener) {
     this.group = group;
     this.sessionTimeout = sessionTimeout;
     this.listener = listener;
+    this.clientSettings = clientSettings;
+  }
+
+  private Map<String, Object> settings() {
+    Map<String, Object> client = clientSettings.get();
     int sessionMs = Math.toIntExact(sessionTimeout.toMillis());
-    settings = new HashMap<>();
+    Map<String, Object> settings = new HashMap<>();
     ClientTimeouts.put(settings, client, sessionTimeout);
     settings.putAll(client);
     settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
@@ -75,37 +83,33 @@ final class GroupSession implements Runnable {
     // Also the rebalance timeout, which bounds a JoinGroup to a hanging coordinator.
     settings.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, 2 * sessionMs);
     settings.put(RosterAssignor.LISTENER, listener);
+    return settings;
   }
 
-  @Override
-  public void run() {
-    try {
-      long delayMs = RETRY_MS;
-      do {
-        try {
-          participate();
-        } catch (RuntimeException e) {
-          listener.failed(explain(e));
-          delayMs = e instanceof AuthenticationException ? LOGIN_RETRY_MS : RETRY_MS;
-        }
-      } while (!stopped.await(delayMs, TimeUnit.MILLISECONDS));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  void run(BackgroundTask task) throws InterruptedException {
+    long delayMs = RETRY_MS;
+    do {
+      try {
+        participate(task);
+      } catch (RuntimeException e) {
+        listener.failed(explain(e));
+        delayMs = e instanceof AuthenticationException ? LOGIN_RETRY_MS : RETRY_MS;
+      }
+    } while (task.pause(Duration.ofMillis(delayMs)));
   }
 
-  private void participate() {
+  private void participate(BackgroundTask task) {
     var consumer =
-        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        new KafkaConsumer<>(settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
     try {
       consumer.subscribe(NO_TOPICS);
-      poll(consumer);
+      poll(consumer, task);
     } finally {
       consumer.close(CloseOptions.timeout(LEAVE_TIMEOUT));
     }
   }
 
-  private void poll(KafkaConsumer<byte[], byte[]> consumer) {
+  private void poll(KafkaConsumer<byte[], byte[]> consumer, BackgroundTask task) {
     // poll() does not report an unreachable coordinator, but this metric counts its responses.
     var heartbeats =
         consumer.metrics().values().stream()
@@ -115,7 +119,7 @@ final class GroupSession implements Runnable {
     Object seen = heartbeats.metricValue();
     Duration patience = sessionTimeout.multipliedBy(2); // A rebalance can take a whole session.
     Deadline silence = Deadline.in(patience);
-    while (stopped.getCount() > 0) {
+    while (!task.isStopped()) {
       if (rejoin.getAndSet(false)) {
         consumer.enforceRebalance("node is warm");
       }
@@ -154,10 +158,5 @@ final class GroupSession implements Runnable {
   /** Starts a rebalance, which publishes the node's current state. */
   void rejoin() {
     rejoin.set(true);
-  }
-
-  /** Makes {@link #run} leave the group and return. */
-  void stop() {
-    stopped.countDown();
   }
 }
