@@ -56,6 +56,7 @@ class LayersTest {
       kafka.protocol.logend: kafka.client
       kafka.protocol.lookup: kafka.client remote
       kafka.protocol.produce: kafka.client record
+      kafka.protocol.probe: kafka.client
       source.kafka.replica: source kafka.protocol.fetch kafka.protocol.logend log.follower
       source.kafka.index: source.kafka.replica
       source.kafka.membership: cluster kafka log.file
@@ -95,7 +96,7 @@ class LayersTest {
       app: app.server source.embedded source.archive commit.kafka
       launch:
       cli.output: v1
-      cli.serverless: cli.output grpc source.kafka source.archive commit.kafka commit.local
+      cli.serverless: kafka.protocol.probe cli.output grpc source.kafka source.archive commit.kafka commit.local
       cli.options: cli.serverless cli.output time
       cli.csv: cli.output text
       cli.group: cli.options cli.csv

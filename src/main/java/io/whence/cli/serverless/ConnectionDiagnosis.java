@@ -2,6 +2,7 @@ package io.whence.cli.serverless;
 
 import com.google.common.net.HostAndPort;
 import io.whence.cli.output.BrokerUnreachableException;
+import io.whence.kafka.protocol.probe.BootstrapProbe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.Node;
 
 /** Finds out why Kafka's client cannot reach a cluster, which it reports only as a timeout. */
 record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> settings) {
@@ -52,9 +52,9 @@ record ConnectionDiagnosis(BootstrapServers bootstrap, Map<String, Object> setti
   }
 
   private static Optional<BrokerUnreachableException> checkAdvertised(
-      HostAndPort address, List<Node> brokers, boolean timedOut) {
+      HostAndPort address, List<BootstrapProbe.Broker> brokers, boolean timedOut) {
     List<String> failures = new ArrayList<>();
-    for (Node broker : brokers) {
+    for (BootstrapProbe.Broker broker : brokers) {
       HostAndPort advertised = HostAndPort.fromParts(broker.host(), broker.port());
       Optional<String> failure = connect(advertised, timedOut);
       if (failure.isEmpty()) {

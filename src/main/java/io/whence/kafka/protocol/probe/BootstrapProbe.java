@@ -1,6 +1,7 @@
-package io.whence.cli.serverless;
+package io.whence.kafka.protocol.probe;
 
 import io.whence.kafka.ClientSecurity;
+import io.whence.kafka.client.ProtocolVersions;
 import io.whence.model.FailureText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelState;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * wrong security protocol and an unreachable advertised listener alike as a timeout. Used once, by
  * one thread.
  */
-final class BootstrapProbe {
+public final class BootstrapProbe {
   private static final String ID = "0";
 
   /** Also rejects a TLS alert, whose first bytes read as a response size of 336 MiB. */
@@ -46,7 +46,10 @@ final class BootstrapProbe {
    * @param brokers the advertised listeners, if the address returned metadata
    * @param problem what the address did instead, as the predicate of a sentence, and the remedy
    */
-  record Result(List<Node> brokers, Optional<String> problem) {}
+  public record Result(List<Broker> brokers, Optional<String> problem) {}
+
+  /** An advertised listener. */
+  public record Broker(int id, String host, int port) {}
 
   private final Selector selector;
   private final String protocol;
@@ -60,7 +63,7 @@ final class BootstrapProbe {
   }
 
   /** Blocks for at most the timeout, plus the time of a SASL login. */
-  static Result run(Map<String, Object> settings, String host, int port, Duration timeout) {
+  public static Result run(Map<String, Object> settings, String host, int port, Duration timeout) {
     LogContext log = new LogContext();
     try (Metrics metrics = new Metrics();
         Selector selector =
@@ -100,9 +103,15 @@ final class BootstrapProbe {
     if (supported == null) {
       return problem("is a controller listener; use the address of a broker listener");
     }
-    short version = (short) Math.min(supported.maxVersion(), ApiKeys.METADATA.latestVersion(false));
+    short version =
+        (short) Math.min(supported.maxVersion(), ProtocolVersions.newest(ApiKeys.METADATA));
     return call(new MetadataRequest.Builder(List.of(), true).build(version))
-        .map(metadata -> List.copyOf(((MetadataResponse) metadata).brokers()))
+        .map(
+            metadata ->
+                ((MetadataResponse) metadata)
+                    .brokers().stream()
+                        .map(node -> new Broker(node.id(), node.host(), node.port()))
+                        .toList())
         .map(brokers -> new Result(brokers, Optional.empty()))
         .orElseGet(this::failure);
   }
