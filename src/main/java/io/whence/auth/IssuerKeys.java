@@ -1,5 +1,7 @@
 package io.whence.auth;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
@@ -39,10 +41,7 @@ final class IssuerKeys {
 
   /** One download. {@code verified} caches the tokens that these keys signed, by SHA-256. */
   record KeySet(
-      String json,
-      List<JsonWebKey> keys,
-      long fetchedAtMs,
-      BoundedCache<HashCode, Principal> verified) {}
+      String json, List<JsonWebKey> keys, long fetchedAtMs, Cache<HashCode, Principal> verified) {}
 
   private record Download(long startedAtMs, CompletableFuture<KeySet> result) {}
 
@@ -76,7 +75,7 @@ final class IssuerKeys {
 
   boolean hasVerified(HashCode token) {
     KeySet keys = cached;
-    return keys != null && keys.verified().find(token) != null;
+    return keys != null && keys.verified().getIfPresent(token) != null;
   }
 
   boolean isFailing() {
@@ -119,8 +118,10 @@ final class IssuerKeys {
     try {
       String json = file == null ? discover() : KeysFile.read(file);
       KeySet old = cached;
-      BoundedCache<HashCode, Principal> verified =
-          old != null && old.json().equals(json) ? old.verified() : new BoundedCache<>(MAX_TOKENS);
+      Cache<HashCode, Principal> verified =
+          old != null && old.json().equals(json)
+              ? old.verified()
+              : CacheBuilder.newBuilder().maximumSize(MAX_TOKENS).build();
       KeySet keys =
           new KeySet(json, new JsonWebKeySet(json).getJsonWebKeys(), clock.millis(), verified);
       cached = keys;

@@ -60,11 +60,16 @@ final class OidcTokens {
   }
 
   private CompletableFuture<Principal> verify(String token, HashCode hash, IssuerKeys.KeySet keys) {
-    Principal cached = keys.verified().find(hash);
+    Principal cached = keys.verified().getIfPresent(hash);
     return cached != null
         ? CompletableFuture.completedFuture(cached)
         : CompletableFuture.supplyAsync(
-            () -> keys.verified().get(hash, () -> process(token, keys)), executor);
+            () -> {
+              Principal principal = process(token, keys);
+              keys.verified().put(hash, principal);
+              return principal;
+            },
+            executor);
   }
 
   private Principal process(String token, IssuerKeys.KeySet keys) {

@@ -1,5 +1,7 @@
 package io.whence.auth;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +26,12 @@ public final class Policy {
   private final List<Grant> grants;
   private final List<Rate> rates;
   private final List<String> warnings;
-  private final BoundedCache<Principal, Entitlements> byPrincipal =
-      new BoundedCache<>(MAX_PRINCIPALS);
+  private final Cache<Principal, Entitlements> byPrincipal =
+      CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
 
   /** Keyed by name, so that a renewed token keeps its bucket. */
-  private final BoundedCache<Bucket, RateLimit> buckets = new BoundedCache<>(MAX_PRINCIPALS);
+  private final Cache<Bucket, RateLimit> buckets =
+      CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
 
   Policy(Identities identities, List<Grant> grants, List<Rate> rates, List<String> warnings) {
     this.identities = identities;
@@ -47,7 +50,11 @@ public final class Policy {
   }
 
   public Entitlements entitlements(Principal principal, long nowNanos) {
-    return byPrincipal.get(principal, () -> select(principal, nowNanos));
+    // Unlike computeIfAbsent, a hit waits for no lock.
+    Entitlements cached = byPrincipal.getIfPresent(principal);
+    return cached != null
+        ? cached
+        : byPrincipal.asMap().computeIfAbsent(principal, key -> select(key, nowNanos));
   }
 
   private Entitlements select(Principal principal, long nowNanos) {
@@ -57,7 +64,11 @@ public final class Policy {
             .filter(rate -> principal.matches(rate.principals()))
             .findFirst()
             .map(rate -> new Bucket(principal.name(), rate.perSecond()))
-            .map(key -> buckets.get(key, () -> new RateLimit(key.perSecond(), nowNanos)))
+            .map(
+                key ->
+                    buckets
+                        .asMap()
+                        .computeIfAbsent(key, unused -> new RateLimit(key.perSecond(), nowNanos)))
             .orElse(null));
   }
 }

@@ -1,8 +1,9 @@
 package io.whence.service.access;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import io.whence.auth.BoundedCache;
 import io.whence.auth.RateLimit;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,7 +28,8 @@ public final class AuditLog {
   private final Consumer<String> sink;
   private final LongSupplier nanoClock;
   private final Executor denialWriter;
-  private final BoundedCache<String, RateLimit> budgets = new BoundedCache<>(MAX_PRINCIPALS);
+  private final Cache<String, RateLimit> budgets =
+      CacheBuilder.newBuilder().maximumSize(MAX_PRINCIPALS).build();
   private final AtomicLong suppressed = new AtomicLong();
 
   /** Denials occur on event loops, so {@code denialWriter} must reject a task rather than block. */
@@ -40,7 +42,9 @@ public final class AuditLog {
   /** Queues a denial, or counts it as suppressed if it exceeds the budget or the queue is full. */
   void writeDenial(String principal, Supplier<Event> denial) {
     long now = nanoClock.getAsLong();
-    if (budgets.get(principal, () -> new RateLimit(DENIALS_PER_SECOND, now)).tryAcquire(now) > 0) {
+    RateLimit budget =
+        budgets.asMap().computeIfAbsent(principal, key -> new RateLimit(DENIALS_PER_SECOND, now));
+    if (budget.tryAcquire(now) > 0) {
       suppressed.incrementAndGet();
       return;
     }
