@@ -1,0 +1,2 @@
+/** Compares this build with the previous release. */
+package io.whence.bench.release;
