@@ -119,21 +119,34 @@ class ConfigurationDocTest {
   }
 
   private static List<String> settings(Map<String, String> meanings) {
-    List<String> rows = new ArrayList<>();
-    rows.add("| key | type | default | description |");
-    rows.add("| --- | --- | --- | --- |");
+    Map<String, List<String>> tables = new TreeMap<>();
     properties()
         .forEach(
             (key, property) -> {
               String name = written(key);
-              rows.add(
-                  row(
-                      "`" + name + "`",
-                      type(property.getMethod().getGenericReturnType()),
-                      property.hasDefaultValue() ? "`" + property.getDefaultValue() + "`" : "–",
-                      meanings.getOrDefault(name, "")));
+              tables
+                  .computeIfAbsent(heading(name), heading -> new ArrayList<>())
+                  .add(
+                      row(
+                          "`" + name + "`",
+                          type(property.getMethod().getGenericReturnType()),
+                          property.hasDefaultValue() ? "`" + property.getDefaultValue() + "`" : "–",
+                          meanings.getOrDefault(name, "")));
             });
-    return rows;
+    List<String> lines = new ArrayList<>();
+    tables.forEach(
+        (heading, rows) -> {
+          lines.addAll(List.of("", "### " + heading, ""));
+          lines.addAll(
+              List.of("| key | type | default | description |", "| --- | --- | --- | --- |"));
+          lines.addAll(rows);
+        });
+    return lines.subList(1, lines.size());
+  }
+
+  private static String heading(String key) {
+    String[] parts = key.split("[.]", -1);
+    return parts.length == 2 ? "whence" : "whence." + parts[1];
   }
 
   private static String type(Type type) {
