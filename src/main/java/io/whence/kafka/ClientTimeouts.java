@@ -5,9 +5,9 @@ import java.util.Map;
 import org.apache.kafka.clients.CommonClientConfigs;
 
 /**
- * How long Kafka's clients wait for brokers. Invariant: one that has a question has all the time
- * that the question may take, for it may be the only one that can answer; one that does not connect
- * leaves time to ask another. Thread safety: immutable.
+ * Timeouts for Kafka's own clients. A request gets the whole request timeout, because only one
+ * broker may be able to serve it. A connection attempt gets less, which leaves time to try another
+ * broker.
  */
 public final class ClientTimeouts {
   private static final String REQUEST = CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG;
@@ -17,34 +17,28 @@ public final class ClientTimeouts {
       CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG;
   private static final int ATTEMPTS = 3;
 
-  /** A broker that is well may take so long, where a question may. */
-  private static final int LEAST_MS = 1_000;
+  /** The minimum connection timeout, unless the request timeout is shorter. */
+  private static final int MIN_ATTEMPT_MS = 1_000;
 
   private ClientTimeouts() {}
 
   /**
-   * Adds the limits to the settings of a client, to which what the operator has given is added
-   * after this.
-   *
-   * @param given what the operator has given, by Kafka's names
-   * @param limit how long a question may take; at least 1 ms
+   * Adds the timeouts to {@code settings}. The caller then adds {@code configured}, the operator's
+   * settings, which take precedence.
    */
-  public static void put(Map<String, Object> settings, Map<String, Object> given, Duration limit) {
-    settings.put(REQUEST, Math.toIntExact(limit.toMillis()));
-    if (!given.containsKey(CONNECTION) && !given.containsKey(MAX_CONNECTION)) {
-      long attemptMs = attempt(limit).toMillis();
-      settings.put(CONNECTION, attemptMs); // The second must not be below the first.
+  public static void put(
+      Map<String, Object> settings, Map<String, Object> configured, Duration requestTimeout) {
+    settings.put(REQUEST, Math.toIntExact(requestTimeout.toMillis()));
+    if (!configured.containsKey(CONNECTION) && !configured.containsKey(MAX_CONNECTION)) {
+      long attemptMs = attempt(requestTimeout).toMillis();
+      settings.put(CONNECTION, attemptMs);
       settings.put(MAX_CONNECTION, attemptMs);
     }
   }
 
-  /**
-   * Returns after how long another broker is asked.
-   *
-   * @param limit how long a question may take; at least 1 ms
-   */
-  public static Duration attempt(Duration limit) {
-    long limitMs = limit.toMillis();
-    return Duration.ofMillis(Math.min(limitMs, Math.max(limitMs / ATTEMPTS, LEAST_MS)));
+  /** Returns how long to wait for one broker before trying another. */
+  public static Duration attempt(Duration requestTimeout) {
+    long timeoutMs = requestTimeout.toMillis();
+    return Duration.ofMillis(Math.min(timeoutMs, Math.max(timeoutMs / ATTEMPTS, MIN_ATTEMPT_MS)));
   }
 }

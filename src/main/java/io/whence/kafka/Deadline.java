@@ -4,17 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/**
- * Until when a piece of work may wait. Thread safety: immutable.
- *
- * @param endNanos by {@link System#nanoTime}
- */
+/** The {@link System#nanoTime} at which a wait must end. */
 public record Deadline(long endNanos) {
   public static Deadline in(Duration time) {
     return new Deadline(System.nanoTime() + time.toNanos());
   }
 
-  /** Returns the earlier of this and some time from now. */
+  /** Returns this deadline, or an earlier one that is {@code time} from now. */
   public Deadline within(Duration time) {
     Deadline other = in(time);
     return other.endNanos - endNanos < 0 ? other : this;
@@ -24,7 +20,10 @@ public record Deadline(long endNanos) {
     return endNanos - System.nanoTime() <= 0;
   }
 
-  /** Returns what is left, in milliseconds; at least 1, as Kafka's client takes 0 for a mistake. */
+  /**
+   * Returns the remaining milliseconds, but at least 1, because 0 has special meanings for Kafka's
+   * clients.
+   */
   public int remainingMs() {
     long left = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
     return (int) Math.max(1, Math.min(Integer.MAX_VALUE, left));

@@ -4,21 +4,21 @@ import io.whence.model.FailureText;
 import io.whence.model.Failures;
 import java.util.regex.Pattern;
 
-/** Says what a failure of Kafka's client is, the same each time for the same failure. */
+/** Describes Kafka client failures in stable text, so that a repeated failure is logged once. */
 public final class KafkaText {
-  /** How the client for administration names a question whose time has passed (4.4.0). */
+  /** The admin client's message for a call that timed out (4.4.0). */
   private static final Pattern TIMED_OUT =
       Pattern.compile(
           "Call\\(callName=(.*?), deadlineMs=\\d+, tries=\\d+, nextAllowedTryMs=-?\\d+\\)"
               + " timed out at \\d+ after \\d+ attempt\\(s\\)");
 
-  /** The same, where it was not sent yet. */
+  /** Its message for a call that timed out before it was sent. */
   private static final Pattern NOT_SENT =
       Pattern.compile("Timed out waiting (?:for a node assignment|to send the call)\\. Call: (.*)");
 
   private KafkaText() {}
 
-  /** Returns what a failure says, without the moments and numbers of tries of Kafka's client. */
+  /** Returns a failure's message without the admin client's timestamps and attempt counts. */
   public static String of(Throwable failure) {
     Throwable cause = Failures.unwrap(failure);
     String message = cause.getMessage();

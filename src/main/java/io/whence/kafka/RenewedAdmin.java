@@ -13,46 +13,43 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
 
 /**
- * Kafka's client for administration, replaced by a new one after a while in which it was asked and
- * heard nothing. Kafka's own one may stay for ever with a broker that takes a connection and is
- * silent from then on (a process that is paused, a host that hangs): it leaves a broker that
- * doesn't get ready after {@code request.timeout.ms}, but its question for the cluster's nodes ends
- * at the same moment, or just before, and the next one finds that broker as the one that it is
- * connecting to (4.4.0, {@code KafkaAdminClient}). A new client begins with any broker.
+ * An admin client that is replaced when its requests get no response for a while.
  *
- * <p>Invariant: what a replaced client was asked keeps its time limit. Thread safety: thread-safe;
- * nothing waits for a client with the lock held.
+ * <p>Kafka's admin client can stay attached forever to a broker that accepts connections but never
+ * responds, such as a paused process. It abandons that broker after {@code request.timeout.ms}, but
+ * its Metadata call expires at about the same time, and the next call picks the broker that it is
+ * already connecting to (4.4.0, {@code KafkaAdminClient}). A new client starts from any broker.
+ *
+ * <p>Invariant: calls on a replaced client keep their full timeout. Thread-safe; clients are never
+ * created or closed under the lock.
  */
 public final class RenewedAdmin implements AutoCloseable {
-  private static final String HEARD_METRIC = "response-total";
+  private static final String RESPONSES_METRIC = "response-total";
   private static final String METRIC_GROUP = "admin-client-metrics";
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-  /**
-   * What is asked of a replaced client is over; 0 would wait for the end of its thread for ever.
-   */
-  private static final Duration CLOSE_AT_ONCE = Duration.ofMillis(1);
+  /** A replaced client's calls have expired. A timeout of 0 would wait for its thread forever. */
+  private static final Duration CLOSE_IMMEDIATELY = Duration.ofMillis(1);
 
   private final Object lock = new Object();
   private final Supplier<Admin> clients;
   private final long silenceNanos;
-  private final long questionNanos;
+  private final long requestTimeoutNanos;
   private final LongSupplier nanoTime;
   private final Deque<Replaced> replaced = new ArrayDeque<>();
   private Client current;
-  private double heardBefore;
-  private long askedNanos;
-  private boolean unanswered;
+  private double responsesBefore;
+  private long waitingSinceNanos;
+  private boolean waiting;
   private boolean renewing;
   private boolean closed;
 
-  /** A client, and how many responses it has had. */
   private record Client(Admin admin, Metric responses) {
     static Client of(Admin admin) {
       Metric responses =
           admin.metrics().entrySet().stream()
               .filter(metric -> metric.getKey().group().equals(METRIC_GROUP))
-              .filter(metric -> metric.getKey().name().equals(HEARD_METRIC))
+              .filter(metric -> metric.getKey().name().equals(RESPONSES_METRIC))
               .<Metric>map(Map.Entry::getValue)
               .findAny()
               .orElseThrow(
@@ -62,65 +59,63 @@ public final class RenewedAdmin implements AutoCloseable {
       return new Client(admin, responses);
     }
 
-    double heard() {
+    double responseCount() {
       return (double) responses.metricValue();
     }
   }
 
-  /** A client that is not asked any more. */
   private record Replaced(Admin admin, long atNanos) {}
 
   RenewedAdmin(
-      Supplier<Admin> clients, Duration silence, Duration question, LongSupplier nanoTime) {
+      Supplier<Admin> clients, Duration silence, Duration requestTimeout, LongSupplier nanoTime) {
     this.clients = clients;
     this.silenceNanos = silence.toNanos();
-    this.questionNanos = question.toNanos();
+    this.requestTimeoutNanos = requestTimeout.toNanos();
     this.nanoTime = nanoTime;
     this.current = Client.of(clients.get());
-    this.heardBefore = current.heard();
+    this.responsesBefore = current.responseCount();
   }
 
   /**
-   * Makes a client; it connects when it is first asked.
+   * Creates a client, which connects on first use.
    *
-   * @param settings Kafka's settings
-   * @param question how long a question may take; at least 1 ms
-   * @throws IllegalArgumentException if Kafka's client doesn't take the settings
+   * @throws IllegalArgumentException if a setting is invalid
    */
-  public static RenewedAdmin create(Map<String, Object> settings, Duration question) {
-    return create(() -> settings, question);
+  public static RenewedAdmin create(Map<String, Object> settings, Duration requestTimeout) {
+    return create(() -> settings, requestTimeout);
   }
 
   /** Reads the settings again for each replacement, which can then start from the known brokers. */
-  public static RenewedAdmin create(Supplier<Map<String, Object>> settings, Duration question) {
+  public static RenewedAdmin create(
+      Supplier<Map<String, Object>> settings, Duration requestTimeout) {
     try {
       return new RenewedAdmin(
           () -> Admin.create(settings.get()),
-          ClientTimeouts.attempt(question),
-          question,
+          ClientTimeouts.attempt(requestTimeout),
+          requestTimeout,
           System::nanoTime);
     } catch (KafkaException e) {
       Throwable cause = e;
       while (cause.getCause() != null) {
-        cause = cause.getCause(); // What is outside says only that there is no client.
+        cause = cause.getCause(); // The outer exceptions say only that creation failed.
       }
       throw new IllegalArgumentException(cause.getMessage(), e);
     }
   }
 
-  /** Returns the client to ask now. Who calls this asks it something that a broker must answer. */
+  /** Returns the current client. The caller must use it for a call that needs a broker response. */
   public Admin client() {
-    List<Admin> over = new ArrayList<>();
+    List<Admin> expired = new ArrayList<>();
     boolean renew;
     synchronized (lock) {
       long now = nanoTime.getAsLong();
-      while (!replaced.isEmpty() && now - replaced.peek().atNanos() > questionNanos) {
-        over.add(replaced.remove().admin());
+      while (!replaced.isEmpty() && now - replaced.peek().atNanos() > requestTimeoutNanos) {
+        expired.add(replaced.remove().admin());
       }
       renew = isSilent(now) && !renewing && !closed;
       renewing |= renew;
     }
-    over.forEach(admin -> admin.close(CLOSE_AT_ONCE));
+    expired.forEach(admin -> admin.close(CLOSE_IMMEDIATELY));
     if (renew) {
       renew();
     }
@@ -130,20 +125,20 @@ public final class RenewedAdmin implements AutoCloseable {
   }
 
   private boolean isSilent(long now) {
-    double heard = current.heard();
-    if (!unanswered || heard != heardBefore) {
-      heardBefore = heard;
-      askedNanos = now;
-      unanswered = true;
+    double responses = current.responseCount();
+    if (!waiting || responses != responsesBefore) {
+      responsesBefore = responses;
+      waitingSinceNanos = now;
+      waiting = true;
     }
-    return now - askedNanos >= silenceNanos;
+    return now - waitingSinceNanos >= silenceNanos;
   }
 
   private void renew() {
     try {
-      put(Client.of(clients.get()));
+      install(Client.of(clients.get()));
     } catch (KafkaException e) {
-      // No name of a broker leads to an address now: the next question tries again.
+      // No broker name resolves at the moment. The next call tries again.
     } finally {
       synchronized (lock) {
         renewing = false;
@@ -151,30 +146,30 @@ public final class RenewedAdmin implements AutoCloseable {
     }
   }
 
-  private void put(Client fresh) {
+  private void install(Client fresh) {
     synchronized (lock) {
       if (!closed) {
         long now = nanoTime.getAsLong();
         replaced.add(new Replaced(current.admin(), now));
         current = fresh;
-        heardBefore = fresh.heard();
-        askedNanos = now;
+        responsesBefore = fresh.responseCount();
+        waitingSinceNanos = now;
         return;
       }
     }
-    fresh.admin().close(CLOSE_AT_ONCE);
+    fresh.admin().close(CLOSE_IMMEDIATELY);
   }
 
-  /** Closes it; what was asked and not answered fails. */
+  /** Fails the pending calls. */
   @Override
   public void close() {
-    List<Admin> over = new ArrayList<>();
+    List<Admin> expired = new ArrayList<>();
     synchronized (lock) {
       closed = true;
-      replaced.forEach(each -> over.add(each.admin()));
+      replaced.forEach(each -> expired.add(each.admin()));
       replaced.clear();
     }
-    over.forEach(admin -> admin.close(CLOSE_AT_ONCE));
-    current.admin().close(CLOSE_LIMIT);
+    expired.forEach(admin -> admin.close(CLOSE_IMMEDIATELY));
+    current.admin().close(CLOSE_TIMEOUT);
   }
 }

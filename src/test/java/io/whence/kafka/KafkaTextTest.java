@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class KafkaTextTest {
   @Test
-  void aQuestionThatTimedOut_isNamed_withoutItsMoments() {
+  void timedOutCall_isNamedWithoutTimestamps() {
     TimeoutException failure =
         new TimeoutException(
             "Call(callName=listOffsets(api=LIST_OFFSETS), deadlineMs=1796076186435, tries=1,"
@@ -29,7 +29,7 @@ class KafkaTextTest {
   }
 
   @Test
-  void aQuestionOfARealClient_saysTheSameEachTime() {
+  void realAdminTimeout_hasStableText() {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:1"))) {
       String first = timedOut(admin);
       assertThat(first).contains("listTopics").doesNotContainPattern("\\d");
@@ -49,7 +49,7 @@ class KafkaTextTest {
   }
 
   @Test
-  void whatSaysNothing_isNamed() {
+  void failureWithoutAMessage_isNamedByItsClass() {
     assertThat(KafkaText.of(new TimeoutException(""))).isEqualTo("TimeoutException");
     assertThat(KafkaText.of(new ExecutionException(new DisconnectException())))
         .isEqualTo("DisconnectException");

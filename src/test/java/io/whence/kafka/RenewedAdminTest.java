@@ -27,128 +27,128 @@ class RenewedAdminTest {
   private final RenewedAdmin admin = new RenewedAdmin(this::client, SILENCE, QUESTION, nanos::get);
 
   @Test
-  void whatIsHeard_keepsTheClient() {
-    ask();
+  void responses_keepTheClient() {
+    call();
     for (int i = 0; i < 10; i++) {
       clients.get(0).heard++;
-      pass(SILENCE);
-      ask();
+      advance(SILENCE);
+      call();
     }
     assertThat(clients).hasSize(1);
     assertThat(clients.get(0).asked).isEqualTo(11);
   }
 
   @Test
-  void silence_bringsANewClient_fromItsEndOn() {
-    ask();
-    pass(SILENCE.minusNanos(1));
-    ask();
+  void silence_replacesTheClientAtTheLimit() {
+    call();
+    advance(SILENCE.minusNanos(1));
+    call();
     assertThat(clients).hasSize(1);
-    pass(Duration.ofNanos(1));
-    ask();
+    advance(Duration.ofNanos(1));
+    call();
     assertThat(clients).extracting(client -> client.asked).containsExactly(2, 1);
   }
 
   @Test
-  void aTimeWithoutQuestions_isNoSilence() {
-    ask();
+  void idleTime_doesNotCountAsSilence() {
+    call();
     clients.get(0).heard++;
-    pass(Duration.ofDays(1));
-    ask();
-    pass(SILENCE.minusNanos(1));
-    ask();
+    advance(Duration.ofDays(1));
+    call();
+    advance(SILENCE.minusNanos(1));
+    call();
     assertThat(clients).hasSize(1);
   }
 
   @Test
-  void aNewClient_hasAsMuchTime() {
-    ask();
-    pass(SILENCE);
-    ask();
-    pass(SILENCE.minusNanos(1));
-    ask();
+  void replacement_getsTheFullSilenceLimit() {
+    call();
+    advance(SILENCE);
+    call();
+    advance(SILENCE.minusNanos(1));
+    call();
     assertThat(clients).hasSize(2);
-    pass(Duration.ofNanos(1));
-    ask();
+    advance(Duration.ofNanos(1));
+    call();
     assertThat(clients).hasSize(3);
   }
 
   @Test
-  void theReplacedClient_answersWhatItWasAsked_andIsClosedThen() {
-    ask();
-    pass(SILENCE);
-    ask();
+  void replacedClient_isClosedAfterItsCallsExpire() {
+    call();
+    advance(SILENCE);
+    call();
     clients.get(1).heard++;
-    pass(QUESTION);
-    ask();
+    advance(QUESTION);
+    call();
     assertThat(clients.get(0).closed).isZero();
-    pass(Duration.ofNanos(1));
-    ask();
+    advance(Duration.ofNanos(1));
+    call();
     assertThat(clients).extracting(client -> client.closed).containsExactly(1, 0);
   }
 
   @Test
-  void noNewClient_theOldOneIsAsked_andAnotherTriedNextTime() {
-    ask();
-    pass(SILENCE);
+  void failedReplacement_keepsTheOldClientAndIsRetried() {
+    call();
+    advance(SILENCE);
     canConnect = false;
-    ask();
+    call();
     canConnect = true;
-    ask();
+    call();
     assertThat(clients).extracting(client -> client.asked).containsExactly(2, 1);
   }
 
   @Test
-  void close_closesAll_andMakesNoneAfterwards() {
-    ask();
-    pass(SILENCE);
-    ask();
+  void close_closesAllClientsAndCreatesNoMore() {
+    call();
+    advance(SILENCE);
+    call();
     admin.close();
     assertThat(clients).extracting(client -> client.closed).containsExactly(1, 1);
-    pass(SILENCE);
-    ask();
+    advance(SILENCE);
+    call();
     assertThat(clients).hasSize(2);
   }
 
   @Test
-  void anotherMayAsk_whileReplacedOnesAreClosed() throws Exception {
-    ask();
-    pass(SILENCE);
-    ask();
-    clients.get(0).atClose = () -> CompletableFuture.runAsync(this::ask).join();
-    pass(QUESTION.plusNanos(1));
+  void closingReplacedClients_doesNotBlockOtherCallers() throws Exception {
+    call();
+    advance(SILENCE);
+    call();
+    clients.get(0).atClose = () -> CompletableFuture.runAsync(this::call).join();
+    advance(QUESTION.plusNanos(1));
     clients.get(1).heard++;
 
-    CompletableFuture.runAsync(this::ask).get(10, TimeUnit.SECONDS);
+    CompletableFuture.runAsync(this::call).get(10, TimeUnit.SECONDS);
 
     assertThat(clients).extracting(client -> client.asked).containsExactly(1, 3);
   }
 
   @Test
-  void anotherMayAsk_whileANewOneIsMade_andMakesNoneBesides() throws Exception {
-    ask();
-    pass(SILENCE);
-    atMaking = () -> CompletableFuture.runAsync(this::ask).join();
+  void creatingAReplacement_neitherBlocksOtherCallersNorHappensTwice() throws Exception {
+    call();
+    advance(SILENCE);
+    atMaking = () -> CompletableFuture.runAsync(this::call).join();
 
-    CompletableFuture.runAsync(this::ask).get(10, TimeUnit.SECONDS);
+    CompletableFuture.runAsync(this::call).get(10, TimeUnit.SECONDS);
 
     assertThat(clients).extracting(client -> client.asked).containsExactly(2, 1);
   }
 
   @Test
-  void aClientThatIsMadeDuringTheClose_isClosed() {
-    ask();
-    pass(SILENCE);
+  void replacementCreatedDuringClose_isClosed() {
+    call();
+    advance(SILENCE);
     atMaking = admin::close;
-    ask();
+    call();
     assertThat(clients).extracting(client -> client.closed).containsExactly(1, 1);
   }
 
-  private void ask() {
+  private void call() {
     admin.client().listTopics();
   }
 
-  private void pass(Duration time) {
+  private void advance(Duration time) {
     nanos.addAndGet(time.toNanos());
   }
 
@@ -168,7 +168,7 @@ class RenewedAdminTest {
             (proxy, method, arguments) -> client.answer(method.getName()));
   }
 
-  /** What a client was asked, and what it has heard of brokers. */
+  /** A fake admin client's calls and response count. */
   private static final class Client {
     private int asked;
     private int closed;

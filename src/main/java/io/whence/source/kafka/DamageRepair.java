@@ -9,50 +9,45 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Has partitions fetched again from where a reader has found their files damaged: the cluster has
- * what was there. Until that is done, they answer nothing; so it waits while nobody could bring it.
- * Thread safety: single-writer.
+ * Refetches a replica from the first offset at which a reader found corruption. The replica serves
+ * nothing until it has caught up again, so the repair waits while the leader is unreachable. Not
+ * thread-safe.
  */
 final class DamageRepair {
-  /** A leader that was heard of so lately is there. */
-  private static final long LATELY_MS = Duration.ofSeconds(5).toMillis();
+  /** A leader that confirmed the replica this recently counts as reachable. */
+  private static final long RECENT_MS = Duration.ofSeconds(5).toMillis();
 
   private final String source;
   private final Supplier<List<FollowedPartition>> partitions;
-  private final ReplicaFetchers lanes;
+  private final ReplicaFetchers fetchers;
   private final KafkaEvents events;
 
-  /**
-   * Makes one.
-   *
-   * @param source the name of the source
-   * @param lanes fetch the partitions
-   */
   DamageRepair(
       String source,
       Supplier<List<FollowedPartition>> partitions,
-      ReplicaFetchers lanes,
+      ReplicaFetchers fetchers,
       KafkaEvents events) {
     this.source = source;
     this.partitions = partitions;
-    this.lanes = lanes;
+    this.fetchers = fetchers;
     this.events = events;
   }
 
-  /** Looks at all of them once. */
-  void look() {
+  void check() {
     for (FollowedPartition partition : partitions.get()) {
       OptionalLong from = FoundDamage.firstOffset(partition.log().snapshot());
-      if (from.isPresent() && isFetched(partition) && partition.refetchFrom(from.getAsLong())) {
-        lanes.reposition(partition);
+      if (from.isPresent()
+          && isLeaderReachable(partition)
+          && partition.refetchFrom(from.getAsLong())) {
+        fetchers.reposition(partition);
         events.repaired(source, partition.partition(), from.getAsLong());
       }
     }
   }
 
-  private static boolean isFetched(FollowedPartition partition) {
+  private static boolean isLeaderReachable(FollowedPartition partition) {
     return partition.fault().isEmpty()
         && partition.isCaughtUp()
-        && partition.stalenessMs() < LATELY_MS;
+        && partition.stalenessMs() < RECENT_MS;
   }
 }

@@ -4,18 +4,17 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Does all of several things, and fails with the first failure. Thread safety: thread-safe. */
+/** Runs several steps even if some fail, and then throws the first failure. Thread-safe. */
 final class FirstFailure {
   @GuardedBy("this")
   private @Nullable Exception first;
 
-  /** Something that may fail. */
   @FunctionalInterface
   interface Step {
     void run() throws IOException;
   }
 
-  /** Does something, and keeps its failure if it is the first; others hang from that. */
+  /** Runs a step. Failures after the first are added to it as suppressed. */
   void keep(Step step) {
     try {
       step.run();
@@ -32,7 +31,6 @@ final class FirstFailure {
     }
   }
 
-  /** Fails if anything has. */
   synchronized void throwIfAny() throws IOException {
     if (first instanceof IOException failure) {
       throw failure;

@@ -5,20 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Tells how the following of a cluster goes, when that has changed. Thread safety: single-writer.
- */
+/** Reports changes in the progress of replication. Not thread-safe. */
 final class FollowingProgress {
   private final String source;
   private final Supplier<List<FollowedPartition>> partitions;
   private final KafkaEvents events;
-  private State told = new State(0, 0, "");
+  private State reported = new State(0, 0, "");
 
-  /**
-   * Makes one that has told nothing.
-   *
-   * @param source the name of the source
-   */
   FollowingProgress(
       String source, Supplier<List<FollowedPartition>> partitions, KafkaEvents events) {
     this.source = source;
@@ -26,28 +19,23 @@ final class FollowingProgress {
     this.events = events;
   }
 
-  /**
-   * How the following goes.
-   *
-   * @param failing why one of the partitions can't be fetched; empty if all can be
-   */
+  /** {@code failing} describes the fault of one partition, or is empty. */
   private record State(int partitionCount, int caughtUpCount, String failing) {}
 
-  /** Tells it, if it is another than before. */
-  void tell() {
+  void report() {
     List<FollowedPartition> all = partitions.get();
     State now =
         new State(
             all.size(),
             (int) all.stream().filter(FollowedPartition::isCaughtUp).count(),
             all.stream().flatMap(partition -> failing(partition).stream()).findFirst().orElse(""));
-    if (!now.equals(told)) {
-      told = now;
+    if (!now.equals(reported)) {
+      reported = now;
       events.progressed(source, now.partitionCount(), now.caughtUpCount(), now.failing());
     }
   }
 
-  /** Returns which partition can't be fetched, and why; nothing of one that can be. */
+  /** Describes a partition's fault, if it has one. */
   static Optional<String> failing(FollowedPartition partition) {
     return partition.fault().map(fault -> partition.partition() + ": " + fault.message());
   }

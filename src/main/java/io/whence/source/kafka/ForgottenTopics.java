@@ -24,88 +24,85 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * The logs of topics that are followed no longer. Invariant: they are deleted only when the cluster
- * says, several times in a row, that it has no such topic; what it doesn't let be seen, or what is
- * only not to be followed, stays, and so does all from earlier starts while the cluster has none of
- * the topics that were followed then, since it may be another one. Thread safety: single-writer.
+ * Deletes the replicas of topics that no longer exist. Not thread-safe.
+ *
+ * <p>Invariant: files are deleted only after Kafka has reported several times in a row that their
+ * topic does not exist. A topic that is merely excluded or unauthorized keeps them. So do the
+ * topics of earlier runs while the cluster has none of them, because it may be a different cluster.
  */
 final class ForgottenTopics {
-  /** One answer may be from a broker behind. */
-  private static final int DENIALS_UNTIL_DELETED = 2;
+  /** A single response may come from a broker with stale metadata. */
+  private static final int ABSENCES_UNTIL_DELETED = 2;
 
   private final Path directory;
   private final Function<Collection<String>, Map<String, CompletableFuture<TopicId>>> ids;
-  private final Duration limit;
-  private final Map<TopicId, Integer> denials = new HashMap<>();
-  private Set<TopicId> fromEarlierStarts = Set.of();
+  private final Duration timeout;
+  private final Map<TopicId, Integer> absences = new HashMap<>();
+  private Set<TopicId> fromEarlierRuns = Set.of();
   private boolean isSameCluster;
 
-  /**
-   * Makes one that has not looked.
-   *
-   * @param ids asks which ids the topics of some names have
-   * @param limit how long that may take
-   */
+  /** {@code ids} looks up the current IDs of topic names. */
   ForgottenTopics(
       Path directory,
       Function<Collection<String>, Map<String, CompletableFuture<TopicId>>> ids,
-      Duration limit) {
+      Duration timeout) {
     this.directory = directory;
     this.ids = ids;
-    this.limit = limit;
+    this.timeout = timeout;
   }
 
-  /** Notes what is there from earlier starts; to be called before logs are opened. */
+  /** Records the topics of earlier runs. Call it before opening any replica. */
   void begin() throws IOException {
-    fromEarlierStarts = Set.copyOf(onDisk());
+    fromEarlierRuns = Set.copyOf(onDisk());
   }
 
   /**
-   * Deletes what is gone for good.
+   * Deletes the replicas of topics that are confirmed as deleted.
    *
-   * @param followed the topics that the cluster has just told, and those that are followed
-   * @throws IOException if something could not be deleted; it is tried again the next time
+   * @param followed the topics in the latest listing and those that are followed
+   * @throws IOException if a deletion failed; the next call retries it
    */
   void look(Set<TopicId> followed) throws IOException, InterruptedException {
-    isSameCluster |= fromEarlierStarts.stream().anyMatch(followed::contains);
+    isSameCluster |= fromEarlierRuns.stream().anyMatch(followed::contains);
     Map<TopicId, String> names = new HashMap<>();
     for (TopicId id : onDisk()) {
-      if (!followed.contains(id) && (isSameCluster || !fromEarlierStarts.contains(id))) {
+      if (!followed.contains(id) && (isSameCluster || !fromEarlierRuns.contains(id))) {
         name(id).ifPresent(name -> names.put(id, name));
       }
     }
-    Set<TopicId> gone = gone(names);
-    denials.keySet().retainAll(gone);
+    Set<TopicId> deleted = deleted(names);
+    absences.keySet().retainAll(deleted);
     FirstFailure failed = new FirstFailure();
-    for (TopicId id : gone) {
-      if (denials.merge(id, 1, Integer::sum) >= DENIALS_UNTIL_DELETED) {
+    for (TopicId id : deleted) {
+      if (absences.merge(id, 1, Integer::sum) >= ABSENCES_UNTIL_DELETED) {
         failed.keep(() -> ReplicaDirectories.delete(directory, id));
       }
     }
     failed.throwIfAny();
   }
 
-  /** Returns those of which the cluster says that there is none, or another one of the name. */
-  private Set<TopicId> gone(Map<TopicId, String> names) throws InterruptedException {
-    Set<TopicId> gone = new HashSet<>();
+  /** Returns the topics whose name is unknown to Kafka or now has another ID. */
+  private Set<TopicId> deleted(Map<TopicId, String> names) throws InterruptedException {
+    Set<TopicId> deleted = new HashSet<>();
     if (names.isEmpty()) {
-      return gone;
+      return deleted;
     }
-    Map<String, CompletableFuture<TopicId>> answers = ids.apply(new HashSet<>(names.values()));
+    Map<String, CompletableFuture<TopicId>> responses = ids.apply(new HashSet<>(names.values()));
     for (Map.Entry<TopicId, String> each : names.entrySet()) {
-      if (isGone(each.getKey(), Objects.requireNonNull(answers.get(each.getValue()), "an id"))) {
-        gone.add(each.getKey());
+      if (isDeleted(
+          each.getKey(), Objects.requireNonNull(responses.get(each.getValue()), "an id"))) {
+        deleted.add(each.getKey());
       }
     }
-    return gone;
+    return deleted;
   }
 
-  private boolean isGone(TopicId id, CompletableFuture<TopicId> answer)
+  private boolean isDeleted(TopicId id, CompletableFuture<TopicId> response)
       throws InterruptedException {
     try {
-      return !answer.get(limit.toMillis(), TimeUnit.MILLISECONDS).equals(id);
+      return !response.get(timeout.toMillis(), TimeUnit.MILLISECONDS).equals(id);
     } catch (ExecutionException e) {
-      // Who may not describe it is not told whether it is there.
+      // An authorization error does not reveal whether the topic exists.
       return e.getCause() instanceof UnknownTopicOrPartitionException;
     } catch (TimeoutException e) {
       return false;
@@ -130,7 +127,7 @@ final class ForgottenTopics {
     }
   }
 
-  /** Returns the name that the directories of its partitions begin with. */
+  /** Reads a topic's name from its partition directories. */
   private Optional<String> name(TopicId id) throws IOException {
     try (Stream<Path> partitions = Files.list(directory.resolve(id.toString()))) {
       return partitions

@@ -4,43 +4,29 @@ import io.whence.kafka.protocol.fetch.FetchEvents;
 import io.whence.model.TopicPartition;
 import io.whence.source.kafka.membership.MembershipEvents;
 
-/**
- * Is told how the following of a cluster goes, and what its lanes do. Called by threads of the
- * source: returns at once.
- */
+/** Receives the events of a Kafka source on its threads, and must not block. */
 public interface KafkaEvents extends FetchEvents, MembershipEvents {
-  /** Hears nothing. */
   KafkaEvents NOOP = new KafkaEvents() {};
 
-  /** The cluster can't be asked for its topics, or what it says can't be followed. */
+  /** Listing the topics or opening their replicas failed. */
   default void refreshFailed(String source, String problem) {}
 
-  /**
-   * The cluster was asked for its topics, or could not be.
-   *
-   * @param whole whether all of them are followed now
-   */
-  default void refreshed(String source, boolean whole) {}
+  /** A topic refresh has ended. {@code complete} is true if every topic is now followed. */
+  default void refreshed(String source, boolean complete) {}
 
   /**
-   * How many partitions there are has changed, or how many of them are as they should be.
-   *
-   * @param partitionCount how many are followed
-   * @param caughtUpCount how many have had all that the cluster had since the start
-   * @param failing why one of those that can't be fetched now can't be; empty if all can be
+   * The progress of replication has changed. {@code failing} describes the fault of one partition,
+   * or is empty.
    */
   default void progressed(String source, int partitionCount, int caughtUpCount, String failing) {}
 
-  /** Work that is done again and again, or that an answer led to, broke off; it is tried again. */
+  /** A background task threw, and will run again. */
   default void taskFailed(String source, RuntimeException failure) {}
 
-  /** Records went that the log cleaner of the cluster had removed. */
+  /** A compaction check removed records that Kafka's log cleaner had removed. */
   default void removed(String source, TopicPartition partition, long recordCount) {}
 
-  /**
-   * A copy was found damaged: it is fetched again from an offset on, and answers nothing until
-   * then.
-   */
+  /** A corrupt replica is refetched from an offset, and serves nothing until it catches up. */
   default void repaired(String source, TopicPartition partition, long fromOffset) {}
 
   /** Reports once, after startup, what catch-up and backfill still have to fetch. */

@@ -40,35 +40,34 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What only the cluster can be asked. Each question has a time limit. Thread safety: thread-safe.
- */
+/** A source's admin client requests, each with a timeout. Thread-safe. */
 final class KafkaMetadataClient implements Leaders, AutoCloseable {
   private final ClientFactory clients;
   private final RenewedAdmin admin;
-  private final int limitMs;
+  private final int timeoutMs;
 
   /**
-   * Makes a client; it connects when it is first asked.
+   * Connects on first use.
    *
-   * @throws IllegalArgumentException if Kafka's client doesn't take the settings
+   * @throws IllegalArgumentException if a setting is invalid
    */
-  KafkaMetadataClient(ClientFactory clients, Duration requestLimit) {
+  KafkaMetadataClient(ClientFactory clients, Duration requestTimeout) {
     this.clients = clients;
-    limitMs = Math.toIntExact(requestLimit.toMillis());
-    admin = RenewedAdmin.create(() -> settings(clients.settings(), requestLimit), requestLimit);
+    timeoutMs = Math.toIntExact(requestTimeout.toMillis());
+    admin = RenewedAdmin.create(() -> settings(clients.settings(), requestTimeout), requestTimeout);
   }
 
-  /** Returns the settings of a client; those that are given come first. */
-  static Map<String, Object> settings(Map<String, Object> given, Duration requestLimit) {
+  /** Adds default timeouts to the operator's settings. */
+  static Map<String, Object> settings(Map<String, Object> configured, Duration requestTimeout) {
     Map<String, Object> settings = new HashMap<>();
-    ClientTimeouts.put(settings, given, requestLimit);
-    if (!given.containsKey(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG)) { // Not below the other.
+    ClientTimeouts.put(settings, configured, requestTimeout);
+    // Kafka rejects an API timeout below the request timeout.
+    if (!configured.containsKey(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG)) {
       settings.put(
           AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
-          Math.toIntExact(requestLimit.toMillis()));
+          Math.toIntExact(requestTimeout.toMillis()));
     }
-    settings.putAll(given);
+    settings.putAll(configured);
     return settings;
   }
 
@@ -106,10 +105,10 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
                             : CompletableFuture.failedFuture(failure))));
   }
 
-  /** Returns the topics that are followed, by name; those that it may not describe are left out. */
+  /** Lists the topics that the filter selects, omitting those without the DESCRIBE ACL. */
   Map<String, Topic> topics(TopicFilter filter)
       throws InterruptedException, ExecutionException, TimeoutException {
-    ListTopicsOptions options = new ListTopicsOptions().listInternal(true).timeoutMs(limitMs);
+    ListTopicsOptions options = new ListTopicsOptions().listInternal(true).timeoutMs(timeoutMs);
     Set<String> names = filter.select(get(admin.client().listTopics(options).listings()));
     Map<String, Topic> topics = new TreeMap<>();
     if (names.isEmpty()) {
@@ -119,7 +118,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     Map<String, KafkaFuture<TopicDescription>> descriptions =
         admin
             .client()
-            .describeTopics(names, new DescribeTopicsOptions().timeoutMs(limitMs))
+            .describeTopics(names, new DescribeTopicsOptions().timeoutMs(timeoutMs))
             .topicNameValues();
     Set<Node> leaders = new HashSet<>();
     for (Map.Entry<String, KafkaFuture<TopicDescription>> description : descriptions.entrySet()) {
@@ -131,7 +130,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
             .filter(Objects::nonNull)
             .forEach(leaders::add);
       } catch (ExecutionException e) {
-        if (!isGone(e.getCause())) {
+        if (!isInvisible(e.getCause())) {
           throw e;
         }
       }
@@ -142,26 +141,26 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
 
   @Override
   public Map<TopicPartition, CompletableFuture<LeaderOffset>> ask(
-      Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration limit) {
+      Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration timeout) {
     if (positions.isEmpty()) {
       return Map.of();
     }
-    Map<org.apache.kafka.common.TopicPartition, OffsetSpec> asked = new HashMap<>();
-    positions.forEach((partition, position) -> asked.put(kafkas(partition), spec(position)));
+    Map<org.apache.kafka.common.TopicPartition, OffsetSpec> specs = new HashMap<>();
+    positions.forEach((partition, position) -> specs.put(toKafka(partition), spec(position)));
     ListOffsetsOptions options =
-        new ListOffsetsOptions(kafkas(isolation)).timeoutMs(Math.toIntExact(limit.toMillis()));
-    ListOffsetsResult result = admin.client().listOffsets(asked, options);
-    Map<TopicPartition, CompletableFuture<LeaderOffset>> answers = new HashMap<>();
+        new ListOffsetsOptions(toKafka(isolation)).timeoutMs(Math.toIntExact(timeout.toMillis()));
+    ListOffsetsResult result = admin.client().listOffsets(specs, options);
+    Map<TopicPartition, CompletableFuture<LeaderOffset>> responses = new HashMap<>();
     for (TopicPartition partition : positions.keySet()) {
-      answers.put(
+      responses.put(
           partition,
           result
-              .partitionResult(kafkas(partition))
+              .partitionResult(toKafka(partition))
               .toCompletionStage()
               .thenApply(KafkaMetadataClient::leaderOffset)
               .toCompletableFuture());
     }
-    return answers;
+    return responses;
   }
 
   private static OffsetSpec spec(Position position) {
@@ -172,20 +171,19 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     } else if (position instanceof Position.MaxTimestamp) {
       return OffsetSpec.maxTimestamp();
     } else if (position instanceof Position.AtOrAfter p && p.targetTimestampMs() >= 0) {
-      return OffsetSpec.forTimestamp(
-          p.targetTimestampMs()); // Below 0 it would be another question.
+      return OffsetSpec.forTimestamp(p.targetTimestampMs()); // Negative values have other meanings.
     }
     throw new IllegalArgumentException("ListOffsets does not support " + position);
   }
 
-  private static org.apache.kafka.common.IsolationLevel kafkas(IsolationLevel isolation) {
+  private static org.apache.kafka.common.IsolationLevel toKafka(IsolationLevel isolation) {
     return isolation == IsolationLevel.READ_COMMITTED
         ? org.apache.kafka.common.IsolationLevel.READ_COMMITTED
         : org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
   }
 
-  private static LeaderOffset leaderOffset(ListOffsetsResultInfo told) {
-    return new LeaderOffset(told.offset(), told.timestamp(), told.leaderEpoch().orElse(-1));
+  private static LeaderOffset leaderOffset(ListOffsetsResultInfo listed) {
+    return new LeaderOffset(listed.offset(), listed.timestamp(), listed.leaderEpoch().orElse(-1));
   }
 
   @Override
@@ -203,17 +201,17 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     if (topics.isEmpty()) {
       return Map.of();
     }
-    Map<String, CompletableFuture<T>> answers = new HashMap<>();
+    Map<String, CompletableFuture<T>> responses = new HashMap<>();
     admin
         .client()
-        .describeTopics(topics, new DescribeTopicsOptions().timeoutMs(limitMs))
+        .describeTopics(topics, new DescribeTopicsOptions().timeoutMs(timeoutMs))
         .topicNameValues()
         .forEach(
             (topic, description) ->
-                answers.put(
+                responses.put(
                     topic,
                     description.toCompletionStage().thenApply(wanted).toCompletableFuture()));
-    return answers;
+    return responses;
   }
 
   private static Map<Integer, Integer> nodes(TopicDescription topic) {
@@ -227,16 +225,16 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     return nodes;
   }
 
-  private static org.apache.kafka.common.TopicPartition kafkas(TopicPartition partition) {
+  private static org.apache.kafka.common.TopicPartition toKafka(TopicPartition partition) {
     return new org.apache.kafka.common.TopicPartition(partition.topic(), partition.partition());
   }
 
   private <T> T get(KafkaFuture<T> future)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return future.get(2L * limitMs, TimeUnit.MILLISECONDS); // The client ends it itself, before.
+    return future.get(2L * timeoutMs, TimeUnit.MILLISECONDS); // The client times out first.
   }
 
-  private static boolean isGone(@Nullable Throwable failure) {
+  private static boolean isInvisible(@Nullable Throwable failure) {
     return failure instanceof UnknownTopicOrPartitionException
         || failure instanceof AuthorizationException;
   }
@@ -249,9 +247,8 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     return admin;
   }
 
-  /** Returns the questions about the log cleaner. */
   CleanerQueries cleaning() {
-    return new CleanerQueries(admin, Duration.ofMillis(limitMs));
+    return new CleanerQueries(admin, Duration.ofMillis(timeoutMs));
   }
 
   @Override

@@ -13,15 +13,11 @@ import java.util.concurrent.ThreadFactory;
 import java.util.regex.Pattern;
 
 /**
- * What a source that follows a cluster needs. Thread safety: immutable.
+ * The configuration of a Kafka source.
  *
- * @param directory where it keeps its logs; may be wiped between starts
- * @param client settings of Kafka's clients, with {@code bootstrap.servers} among them
- * @param topics which topics to follow
- * @param start where those partitions begin that were there before this server
- * @param timing how often and how long
- * @param lanes how many connections to each broker fetch, with the partitions spread over them
- * @param resources what it shares with others
+ * @param directory holds the replicas; it may be deleted between runs
+ * @param client Kafka client settings, including {@code bootstrap.servers}
+ * @param lanes the number of fetchers, each with its own connection to every broker
  * @param limits index retention and download rate
  * @param writable whether clients may change topics
  */
@@ -47,7 +43,6 @@ public record KafkaOptions(
     this(directory, client, topics, start, timing, lanes, resources, IndexLimits.DEFAULT, false);
   }
 
-  /** Copies the settings. */
   public KafkaOptions {
     client = Map.copyOf(client);
     if (lanes < 1) {
@@ -55,36 +50,21 @@ public record KafkaOptions(
     }
   }
 
-  /**
-   * Which topics to follow.
-   *
-   * @param include whole names that match are followed
-   * @param exclude whole names that match are not followed, whatever {@code include} says
-   */
+  /** Patterns that must match a whole topic name. {@code exclude} takes precedence. */
   public record Topics(Pattern include, Pattern exclude) {}
 
   /**
-   * How often and how long.
+   * Intervals and timeouts.
    *
-   * @param refresh how often the cluster is asked for its topics; zero for only once
-   * @param request how long one question to the cluster may take
-   * @param maxStaleness how old an answer may be; what the cluster has not confirmed for longer is
-   *     refused
-   * @param compactionCheck how often compacted topics are looked at for records that were removed
+   * @param refresh the interval between topic listings, or zero to list them once
+   * @param request the timeout of one Kafka request
+   * @param maxStaleness how long a replica may serve without confirmation from its leader
+   * @param compactionCheck the interval between checks for records removed by compaction
    */
   public record Timing(
       Duration refresh, Duration request, Duration maxStaleness, Duration compactionCheck) {}
 
-  /**
-   * What the source shares with others.
-   *
-   * @param clock the time
-   * @param scheduler runs short tasks
-   * @param threads makes the threads that fetch
-   * @param events is told how it goes
-   * @param logEvents is told what happens to logs
-   * @param memory what all logs share
-   */
+  /** Dependencies that the application supplies. The scheduler runs only short tasks. */
   public record Resources(
       InstantSource clock,
       ScheduledExecutorService scheduler,

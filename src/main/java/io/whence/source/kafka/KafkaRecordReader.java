@@ -30,40 +30,34 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Reads a few records from the cluster itself, which alone has keys and values: by a consumer
- * without a group, made for it. Thread safety: thread-safe.
+ * Reads a few records from the brokers, because replicas have no keys or values. Each read uses a
+ * new groupless consumer. Thread-safe.
  */
 final class KafkaRecordReader {
-  /** What a consumer decompresses at a time is as large as whoever wrote it made it. */
+  /** Bounds memory: a consumer decompresses a whole batch, whose size only the producer limits. */
   private static final int MAX_READERS =
       (int) Math.max(1, Math.min(4, Runtime.getRuntime().maxMemory() >> 28));
 
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final String source;
   private final ClientFactory clients;
-  private final Duration limit;
+  private final Duration timeout;
   private final Semaphore readers = new Semaphore(MAX_READERS, true);
 
-  /**
-   * Makes a reader.
-   *
-   * @param limit how long a read may take
-   */
-  KafkaRecordReader(String source, ClientFactory clients, Duration limit) {
+  KafkaRecordReader(String source, ClientFactory clients, Duration timeout) {
     this.source = source;
     this.clients = clients;
-    this.limit = limit;
+    this.timeout = timeout;
   }
 
   /**
-   * Reads records.
+   * Reads records below {@code endOffset}.
    *
-   * @param endOffset where there are no more, exclusive
-   * @throws WhenceException {@code LEADER_UNAVAILABLE}, {@code NOT_AUTHORIZED}, {@code OVERLOADED};
-   *     {@code OFFSET_OUT_OF_RANGE} if the records were removed, {@code UNSUPPORTED} if the first
-   *     is too large, {@code DRAINING} at the stop
+   * @throws WhenceException {@code LEADER_UNAVAILABLE}, {@code NOT_AUTHORIZED} or {@code
+   *     OVERLOADED}; {@code OFFSET_OUT_OF_RANGE} if the records were deleted, {@code UNSUPPORTED}
+   *     if the first is too large, or {@code DRAINING} during shutdown
    */
   List<StoredRecord> read(ReadRange range, long endOffset, Cancellation cancellation) {
     await(cancellation);
@@ -72,8 +66,7 @@ final class KafkaRecordReader {
       try {
         return read(consumer, range, endOffset, cancellation);
       } finally {
-        consumer.close(
-            CloseOptions.timeout(CLOSE_LIMIT)); // By itself it would wait for half a minute.
+        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT)); // The default is 30 s.
       }
     } catch (InterruptException e) {
       throw failure(ErrorReason.DRAINING, range, "the server is shutting down");
@@ -88,9 +81,9 @@ final class KafkaRecordReader {
   }
 
   private void await(Cancellation cancellation) {
-    long patienceNanos = Math.min(limit.toNanos(), cancellation.remainingNanos());
+    long waitNanos = Math.min(timeout.toNanos(), cancellation.remainingNanos());
     try {
-      if (!readers.tryAcquire(patienceNanos, TimeUnit.NANOSECONDS)) {
+      if (!readers.tryAcquire(waitNanos, TimeUnit.NANOSECONDS)) {
         throw WhenceException.of(
             ErrorReason.OVERLOADED,
             MAX_READERS + " cluster reads are already in progress; retry later");
@@ -104,7 +97,7 @@ final class KafkaRecordReader {
   private KafkaConsumer<byte[], byte[]> consumer(ReadRange range) {
     Map<String, Object> config =
         GrouplessConsumer.settings(
-            clients.settings(), range.isolation(), range.maxRecords(), limit);
+            clients.settings(), range.isolation(), range.maxRecords(), timeout);
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
@@ -119,7 +112,7 @@ final class KafkaRecordReader {
     consumer.seek(partition, range.offset());
     List<StoredRecord> records = new ArrayList<>();
     long bytes = 0;
-    long endNanos = System.nanoTime() + limit.toNanos();
+    long endNanos = System.nanoTime() + timeout.toNanos();
     while (isBelow(consumer, partition, endOffset)) {
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL).records(partition)) {
         long size = sizeOf(record);
@@ -130,8 +123,8 @@ final class KafkaRecordReader {
           return records;
         }
         bytes += size;
-        boolean isTooMuch = !records.isEmpty() && bytes > range.maxBytes();
-        if (isTooMuch || records.size() == range.maxRecords() || record.offset() >= endOffset) {
+        boolean exceedsLimit = !records.isEmpty() && bytes > range.maxBytes();
+        if (exceedsLimit || records.size() == range.maxRecords() || record.offset() >= endOffset) {
           return records;
         }
         records.add(stored(record));
@@ -141,13 +134,13 @@ final class KafkaRecordReader {
         throw failure(
             ErrorReason.LEADER_UNAVAILABLE,
             range,
-            "timed out after " + Durations.format(limit) + "; retry later");
+            "timed out after " + Durations.format(timeout) + "; retry later");
       }
     }
     return records;
   }
 
-  /** Where its epoch is still being asked for, it may be. */
+  /** Also returns true while the position is being validated. */
   private static boolean isBelow(
       KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long endOffset) {
     try {
@@ -157,7 +150,7 @@ final class KafkaRecordReader {
     }
   }
 
-  private WhenceException failure(ErrorReason reason, ReadRange range, String why) {
+  private WhenceException failure(ErrorReason reason, ReadRange range, String problem) {
     return WhenceException.of(
         reason,
         "partition "
@@ -165,7 +158,7 @@ final class KafkaRecordReader {
             + " of topic '"
             + range.partition().topic()
             + "' could not be read from the cluster: "
-            + why,
+            + problem,
         "source",
         source,
         "topic",

@@ -74,20 +74,20 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics of a Kafka cluster, followed: each partition into a log of this server, without keys
- * and values. Invariant: it never holds the only copy of anything. Thread safety: thread-safe.
+ * Serves the topics of a Kafka cluster from local replicas without keys or values. Invariant: it
+ * never holds the only copy of any data. Thread-safe.
  */
 public final class KafkaSource implements LogSource, PreloadSource, AutoCloseable {
   private static final int CHECKPOINT_BYTES = 16 << 20;
 
-  /** Which part of the time that a caller has left is kept for the answer. */
-  private static final int ANSWER_SHARE = 5;
+  /** One fifth of a caller's remaining time is reserved for sending the response. */
+  private static final int RESPONSE_SHARE = 5;
 
-  /** A cluster that is away has as many warnings as partitions: the first say why. */
+  /** An unreachable cluster causes one warning per partition, and the first few are enough. */
   private static final int MAX_WARNINGS = 20;
 
   private static final Duration DELETE_DELAY = Duration.ofMinutes(1);
-  private static final Duration TELL_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
   private static final Duration START_INTERVAL = Duration.ofSeconds(1);
   private static final Duration PROVE_INTERVAL = Duration.ofSeconds(2);
   private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(2);
@@ -100,7 +100,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final LeaderClient leaders;
   private final LogEndClient logEnds;
   private final SourceTasks tasks;
-  private final ReplicaFetchers lanes;
+  private final ReplicaFetchers fetchers;
   private final StartOffsets configured;
   private final StartOffsets earliest;
   private final Starts starts;
@@ -147,15 +147,15 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.demand =
         new IndexDemand(
             options.directory(), options.start(), options.limits(), options.resources().clock());
-    this.lanes = startFetchers(processLock == null ? 0 : options.lanes());
-    this.configured = starting(options.limits().clamp(options.start()));
-    this.earliest = starting(new StartPoint.Earliest());
-    this.starts = new Starts(admin, configured, lanes, tasks);
+    this.fetchers = startFetchers(processLock == null ? 0 : options.lanes());
+    this.configured = startOffsets(options.limits().clamp(options.start()));
+    this.earliest = startOffsets(new StartPoint.Earliest());
+    this.starts = new Starts(admin, configured, fetchers, tasks);
     this.topics =
         new KafkaTopicCache(
             name, options.directory(), environment(), this::partition, starts, demand::includes);
     this.filter = new TopicFilter(name, options.topics());
-    this.topicIds = new TopicIdSupport(name, topics, lanes::fetchesByName);
+    this.topicIds = new TopicIdSupport(name, topics, fetchers::fetchesByName);
     this.refresh = newRefresh();
     this.compactions = new Compactions(name, topics::partitions, admin, options, bandwidth);
     this.indexer = newIndexer();
@@ -171,7 +171,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private ReplicaFetchers startFetchers(int count) {
     return new ReplicaFetchers(
-        IntStream.range(0, count).mapToObj(i -> startLane("-" + i)).toList());
+        IntStream.range(0, count).mapToObj(i -> startFetcher("-" + i)).toList());
   }
 
   private LeaderClient newLeaderClient() {
@@ -217,7 +217,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     return new Indexer(
         demand,
         topics,
-        new Backfills(planner, () -> startLane("-backfill"), lanes, bandwidth),
+        new Backfills(planner, () -> startFetcher("-backfill"), fetchers, bandwidth),
         starts::ask,
         options.resources().threads(),
         failure -> options.resources().events().taskFailed(name, failure));
@@ -227,7 +227,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     return new LogEndClient(clients, options.timing().request(), options.resources().threads());
   }
 
-  private ReplicaFetcher startLane(String suffix) {
+  private ReplicaFetcher startFetcher(String suffix) {
     return ReplicaFetcher.start(
         name + suffix,
         clients,
@@ -236,7 +236,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         options.resources().events());
   }
 
-  private StartOffsets starting(StartPoint point) {
+  private StartOffsets startOffsets(StartPoint point) {
     return new StartOffsets(admin, point, options.resources().clock(), options.timing().request());
   }
 
@@ -251,7 +251,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         options.resources().memory());
   }
 
-  /** Everything is new in what the cluster did not have at first. */
+  /** A partition created after the first listing is always replicated from its start. */
   private FollowedPartition partition(TopicId id, FollowedLog log) {
     boolean isOld =
         !options.start().isEager() || topics.wasThereAtFirst(id, log.partition().partition());
@@ -261,7 +261,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
             name,
             id,
             log,
-            new ResetOffsetLookup(isOld ? configured : earliest, lanes),
+            new ResetOffsetLookup(isOld ? configured : earliest, fetchers),
             options.timing().maxStaleness(),
             hasLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
             !hasLimit);
@@ -270,10 +270,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   /**
-   * Begins to follow a cluster; it need not be there yet.
+   * Opens a source. The cluster need not be reachable yet.
    *
-   * @throws IOException if the directory can't be made, or another process has it
-   * @throws IllegalArgumentException if Kafka's client doesn't take the settings
+   * @throws IOException if the directory cannot be created or another process has locked it
+   * @throws IllegalArgumentException if a client setting is invalid
    */
   public static KafkaSource open(String name, KafkaOptions options) throws IOException {
     return open(name, options, Optional.empty());
@@ -306,16 +306,16 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     HeadProofs proofs =
         new HeadProofs(admin, topics::partitions, tasks, options.timing().request());
     FollowingProgress progress = new FollowingProgress(name, topics::partitions, events);
-    DamageRepair repair = new DamageRepair(name, topics::partitions, lanes, events);
+    DamageRepair repair = new DamageRepair(name, topics::partitions, fetchers, events);
     rebalancer.ifPresent(Rebalancer::start);
     refresh.start();
     checks.start();
-    tasks.every(TELL_INTERVAL, TELL_INTERVAL, progress::tell);
+    tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, progress::report);
     tasks.every(START_INTERVAL, START_INTERVAL, starts::ask);
-    tasks.every(PROVE_INTERVAL, PROVE_INTERVAL, proofs::look);
-    tasks.every(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::look);
-    tasks.every(TELL_INTERVAL, TELL_INTERVAL, this::tellOfLastingFaults);
-    tasks.every(TELL_INTERVAL, TELL_INTERVAL, topicIds::log);
+    tasks.every(PROVE_INTERVAL, PROVE_INTERVAL, proofs::check);
+    tasks.every(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::check);
+    tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, this::notifyOfPermanentFaults);
+    tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, topicIds::log);
     compactions.start();
     indexer.start();
     new DownloadForecast(name, admin.cleaning(), demand, options)
@@ -324,8 +324,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
             topics::partitions);
   }
 
-  private void tellOfLastingFaults() {
-    topics.partitions().forEach(FollowedPartition::tellOfLastingFault);
+  private void notifyOfPermanentFaults() {
+    topics.partitions().forEach(FollowedPartition::notifyOfPermanentFault);
   }
 
   @Override
@@ -380,9 +380,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         refresh.hasTold(), refresh.isListed(), refresh.problem(), topics.partitions());
   }
 
-  /**
-   * Returns whether the cluster has told its topics since the start; their logs may not be open.
-   */
+  /** Returns whether the topics were listed since startup. Their replicas may not be open yet. */
   public boolean hasToldTopics() {
     return refresh.hasTold();
   }
@@ -580,10 +578,10 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         replicas -> catchUp.add(replicas, hosted == null ? partitions : hosted.build().toArray()));
   }
 
-  /** Leaves a caller time for the answer, in which what did not come in time fails alone. */
+  /** Returns a timeout that expires before the caller's, so that only the slow partitions fail. */
   private Duration limit(Cancellation cancellation) {
     Duration remaining = Duration.ofNanos(Math.max(0, cancellation.remainingNanos()));
-    Duration share = remaining.minus(remaining.dividedBy(ANSWER_SHARE));
+    Duration share = remaining.minus(remaining.dividedBy(RESPONSE_SHARE));
     Duration limit = options.timing().request();
     return share.compareTo(limit) < 0 ? share : limit;
   }
@@ -608,17 +606,17 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   /**
-   * Follows no longer, and puts everything on disk.
+   * Stops replication and flushes the replicas.
    *
-   * @throws IOException if that failed; then some is fetched again after the next start
+   * @throws IOException if the flush failed; the next startup refetches what was lost
    */
   @Override
   public void close() throws IOException {
-    refresh.stop(); // It ends while compactions are waited for, and tells of nothing any more.
+    refresh.stop(); // First, so that it does not report the failures caused by closing.
     checks.stop();
     indexer.stop();
     rebalancer.ifPresent(Rebalancer::stop);
-    admin.close(); // What asks the cluster just now fails, and ends.
+    admin.close(); // Fails the pending calls, which unblocks their threads.
     boolean isClosed = true;
     try {
       if (writer != null) {
@@ -632,14 +630,14 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       boolean indexerStopped = indexer.awaitStop();
       boolean rebalancerStopped = rebalancer.map(Rebalancer::awaitStop).orElse(true);
       starts.close();
-      lanes.close();
+      fetchers.close();
       isClosed = topics.close(options.resources().threads()) && indexerStopped && rebalancerStopped;
       // A running thread may be opening a log that is not in the cache yet.
       isClosed &= refresh.hasEnded() && checks.hasEnded();
       deleter.deletePending();
     } finally {
       if (isClosed && processLock != null) {
-        processLock.close(); // Else the end of this process lets go of it.
+        processLock.close(); // Otherwise files are still in use until the process exits.
       }
     }
     if (!isClosed) {

@@ -41,13 +41,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics that are followed, kept as the cluster has them. A topic that was deleted and created
- * again is another one: its id names its directory, so the two never mix. Thread safety: changes
- * are synchronized; readers take no lock.
+ * The followed topics and their replicas, kept in line with Kafka. Directories are named by topic
+ * ID, so a recreated topic never mixes with its predecessor. Changes are synchronized, and readers
+ * take no lock.
  */
 final class KafkaTopicCache implements Indexer.Topics {
-  /** A topic that is missing so often in a row is gone: one answer may be from a broker behind. */
-  private static final int ABSENCES_UNTIL_GONE = 2;
+  /** A single listing may come from a broker with stale metadata. */
+  private static final int ABSENCES_UNTIL_CLOSED = 2;
 
   private static final String OPEN = "open the local replica";
   private static final String DELETE = "delete the local replica";
@@ -56,7 +56,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   /** Longer than a response can be outdated. It expires in case the ID was retired by mistake. */
   private static final Duration RETIREMENT = Duration.ofMinutes(2);
 
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
   private final String source;
   private final Path directory;
@@ -76,8 +76,8 @@ final class KafkaTopicCache implements Indexer.Topics {
   private final Map<String, FollowedTopic> topics = new ConcurrentSkipListMap<>();
   private volatile Map<String, WhenceException> failures = Map.of();
 
-  /** How many partitions the topics had that the cluster had at first; null before. */
-  private volatile @Nullable Map<TopicId, Integer> atFirst;
+  /** The partition counts in the first listing, or null before it. */
+  private volatile @Nullable Map<TopicId, Integer> initialCounts;
 
   /** Decides which partitions this node hosts. */
   @FunctionalInterface
@@ -85,7 +85,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     Role of(TopicId topic, int partition);
   }
 
-  /** Makes the partition of a log. */
+  /** Wraps an opened log in a replica. */
   @FunctionalInterface
   interface PartitionMaker {
     FollowedPartition make(TopicId id, FollowedLog log);
@@ -176,32 +176,32 @@ final class KafkaTopicCache implements Indexer.Topics {
     return topics.values().stream().flatMap(topic -> topic.partitions().stream()).toList();
   }
 
-  /** Returns whether a partition was there when the cluster was first asked. */
+  /** Returns whether a partition was in the first listing. */
   boolean wasThereAtFirst(TopicId topic, int partition) {
-    Map<TopicId, Integer> counts = atFirst;
+    Map<TopicId, Integer> counts = initialCounts;
     return counts == null || partition < counts.getOrDefault(topic, 0);
   }
 
   /**
-   * Follows what the cluster has, and no longer what it had. A topic that can't be followed keeps
-   * no other one from it; {@link #failures} tells of it, and the next time it is tried again.
+   * Applies a listing of all topics. A topic that fails does not affect the others; it appears in
+   * {@link #failures} and is retried with the next listing.
    *
-   * @param closed whether nobody wants it any more; looked at before each log is opened
+   * @param closed checked before each log is opened, to abort at shutdown
    */
-  synchronized void update(Map<String, KafkaMetadataClient.Topic> cluster, BooleanSupplier closed) {
-    if (atFirst == null) {
+  synchronized void update(Map<String, KafkaMetadataClient.Topic> listing, BooleanSupplier closed) {
+    if (initialCounts == null) {
       Map<TopicId, Integer> counts = new HashMap<>();
-      cluster.values().forEach(topic -> counts.put(topic.id(), topic.partitionCount()));
-      atFirst = Map.copyOf(counts);
+      listing.values().forEach(topic -> counts.put(topic.id(), topic.partitionCount()));
+      initialCounts = Map.copyOf(counts);
     }
     Map<String, WhenceException> now = new TreeMap<>();
     for (FollowedTopic topic : topics.values()) {
-      if (!cluster.containsKey(topic.name()) && isGone(topic.name())) {
+      if (!listing.containsKey(topic.name()) && isGone(topic.name())) {
         publish(topic.name(), null);
         keep(now, topic.name(), topic.id(), DELETE, () -> end(topic));
       }
     }
-    cluster.forEach((name, seen) -> update(now, name, seen, closed));
+    listing.forEach((name, seen) -> update(now, name, seen, closed));
     failures = Collections.unmodifiableMap(now);
   }
 
@@ -239,7 +239,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     }
   }
 
-  /** Another topic of the name takes its place at once: who waits for the old one sees it then. */
+  /** Replaces a recreated topic atomically, so that watchers of the old one find its successor. */
   private void update(
       Map<String, WhenceException> failed,
       String name,
@@ -270,7 +270,7 @@ final class KafkaTopicCache implements Indexer.Topics {
       Map<String, WhenceException> failed,
       String topic,
       TopicId id,
-      String what,
+      String action,
       FirstFailure.Step step) {
     try {
       step.run();
@@ -278,11 +278,11 @@ final class KafkaTopicCache implements Indexer.Topics {
       failed.putIfAbsent(topic, e);
     } catch (IOException | RuntimeException e) {
       Path path = directory.resolve(id.toString());
-      failed.putIfAbsent(topic, StorageFailures.of(e, what + " (topic '" + topic + "')", path));
+      failed.putIfAbsent(topic, StorageFailures.of(e, action + " (topic '" + topic + "')", path));
     }
   }
 
-  /** Returns, by name, why topics can't be followed, or what was followed of one not be deleted. */
+  /** Returns the failures to open or delete replicas, by topic name. */
   Map<String, WhenceException> failures() {
     return failures;
   }
@@ -296,7 +296,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   private boolean isGone(String name) {
-    boolean gone = absences.merge(name, 1, Integer::sum) >= ABSENCES_UNTIL_GONE;
+    boolean gone = absences.merge(name, 1, Integer::sum) >= ABSENCES_UNTIL_CLOSED;
     if (gone) {
       absences.remove(name);
     }
@@ -381,7 +381,8 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   /**
-   * One that is only missing may be there, but not to be seen: {@link ForgottenTopics} finds out.
+   * Closes an unlisted topic but keeps its files, because it may only be unauthorized. {@link
+   * ForgottenTopics} decides whether to delete them.
    */
   private void end(FollowedTopic topic) throws IOException {
     FirstFailure failures = new FirstFailure();
@@ -408,18 +409,17 @@ final class KafkaTopicCache implements Indexer.Topics {
     end.of(partition.log());
   }
 
-  /** How a log ends. */
+  /** Closes or abandons a log. */
   @FunctionalInterface
   private interface LogEnd {
     void of(FollowedLog log) throws IOException;
   }
 
   /**
-   * Puts everything on disk; the first failure of several. Several at a time: each waits for the
-   * disk again and again, and thousands of them have seconds before a stop has to be over.
+   * Flushes and closes all replicas, and throws the first failure. It uses several threads, because
+   * thousands of logs need several fsyncs each within the shutdown timeout.
    *
-   * @param threads makes the threads for it
-   * @return whether all is closed; else a disk takes too long, and files are still written
+   * @return false if it timed out, in which case files are still being written
    */
   boolean close(ThreadFactory threads) throws IOException {
     Queue<FollowedPartition> left = new ConcurrentLinkedQueue<>(partitions());
@@ -430,9 +430,9 @@ final class KafkaTopicCache implements Indexer.Topics {
             .limit(CLOSING_THREADS)
             .toList();
     closers.forEach(BackgroundTask::start);
-    Deadline deadline = Deadline.in(CLOSE_LIMIT);
+    Deadline deadline = Deadline.in(CLOSE_TIMEOUT);
     boolean isClosed = closers.stream().allMatch(closer -> closer.awaitStop(deadline));
-    if (isClosed) { // Else what failed is not all that may.
+    if (isClosed) { // Otherwise more failures may follow.
       failures.throwIfAny();
     }
     return isClosed;

@@ -7,33 +7,21 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs what a source does again and again, and what answers lead to. Invariant: a task that fails
- * is told of, and done again the next time; a scheduler alone would silently never run it again.
- * Thread safety: thread-safe.
+ * Runs a source's periodic tasks and response handlers. It reports their exceptions, because a
+ * scheduler would silently stop repeating a task that throws. Thread-safe.
  */
 final class SourceTasks implements Executor {
   private final String source;
   private final ScheduledExecutorService scheduler;
   private final KafkaEvents events;
 
-  /**
-   * Makes one that runs nothing yet.
-   *
-   * @param source the name of the source
-   * @param scheduler runs all of it
-   */
   SourceTasks(String source, ScheduledExecutorService scheduler, KafkaEvents events) {
     this.source = source;
     this.scheduler = scheduler;
     this.events = events;
   }
 
-  /**
-   * Runs a task until the scheduler ends.
-   *
-   * @param interval how long after its end it begins again
-   * @param delay when it begins first
-   */
+  /** Runs a task first after {@code delay}, and then {@code interval} after each run ends. */
   void every(Duration interval, Duration delay, Runnable task) {
     ScheduledFuture<?> unused =
         scheduler.scheduleWithFixedDelay(

@@ -23,8 +23,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a cluster again and again for its topics, and has them followed. Invariant: whatever fails
- * is told of once, and tried again the next time. Thread safety: thread-safe.
+ * Lists the cluster's topics periodically and applies them to the topic cache. Each distinct
+ * failure is reported once, and retried with the next listing. Thread-safe.
  */
 final class TopicRefresh implements AutoCloseable {
 
@@ -32,23 +32,23 @@ final class TopicRefresh implements AutoCloseable {
 
   private final String source;
   private final KafkaOptions options;
-  private final Question question;
+  private final Question lister;
   private final KafkaTopicCache topics;
   private final Starts starts;
   private final ForgottenTopics forgotten;
 
   private final BackgroundTask task;
 
-  /** Whether the cluster has told its topics since the start; their logs may not be open yet. */
-  private volatile boolean told;
+  /** Whether the topics were listed since startup. Their replicas may not be open yet. */
+  private volatile boolean hasMetadata;
 
-  /** Whether all topics that the cluster has told at first can be asked about. */
+  /** Whether the topics of the first listing can be queried. */
   private volatile boolean listed;
 
-  /** Whether it was noted what is there from earlier starts; of the thread alone. */
-  private boolean begun;
+  /** Whether the replicas of earlier runs were recorded. Confined to the task. */
+  private boolean scannedDirectory;
 
-  /** Whether the cluster could not be asked for want of rights, or for a wrong password. */
+  /** Whether the last failure was an authentication or authorization error. */
   private volatile boolean denied;
 
   private volatile boolean reachable;
@@ -56,37 +56,30 @@ final class TopicRefresh implements AutoCloseable {
 
   private volatile @Nullable String problem;
 
-  /**
-   * Makes one that has not asked yet.
-   *
-   * @param source the name of the source
-   * @param question asks the cluster
-   */
   TopicRefresh(
       String source,
       KafkaOptions options,
-      Question question,
+      Question lister,
       KafkaTopicCache topics,
       Starts starts,
       ForgottenTopics forgotten) {
     this.source = source;
     this.options = options;
-    this.question = question;
+    this.lister = lister;
     this.topics = topics;
     this.starts = starts;
     this.forgotten = forgotten;
     this.task = new BackgroundTask(options.resources().threads(), this::run);
   }
 
-  /** Asks a cluster which topics it has that are to be followed. */
+  /** Lists the topics to follow. */
   @FunctionalInterface
   interface Question {
-    /** Returns the topics, by name. */
     Map<String, KafkaMetadataClient.Topic> ask()
         throws InterruptedException, ExecutionException, TimeoutException;
   }
 
-  /** Asks now, and after each interval, by a thread of its own: opening logs may take minutes. */
+  /** Starts its own thread, because opening the replicas can take minutes. */
   void start() {
     task.start();
   }
@@ -102,7 +95,7 @@ final class TopicRefresh implements AutoCloseable {
     return options.timing().refresh().isZero();
   }
 
-  /** As long as nothing is known, sooner than usual; but not where the cluster refuses. */
+  /** Retries sooner until the first listing succeeds, unless access was denied. */
   private Duration pause() {
     Duration refresh = options.timing().refresh();
     return listed || denied || refresh.compareTo(FIRST_PAUSE) < 0 ? refresh : FIRST_PAUSE;
@@ -110,36 +103,36 @@ final class TopicRefresh implements AutoCloseable {
 
   private void refresh() throws InterruptedException {
     try {
-      Map<String, KafkaMetadataClient.Topic> cluster = question.ask();
+      Map<String, KafkaMetadataClient.Topic> listing = lister.ask();
       reachable = true;
-      if (!told) {
-        problem = null; // It was that the cluster had not told them.
-        told = true;
+      if (!hasMetadata) {
+        problem = null; // Any earlier problem was the failure to list.
+        hasMetadata = true;
       }
       boolean hasFiles = !(options.start() instanceof StartPoint.Never);
-      if (hasFiles && !begun) {
+      if (hasFiles && !scannedDirectory) {
         forgotten.begin();
-        begun = true;
+        scannedDirectory = true;
       }
-      topics.update(cluster, task::isStopped);
+      topics.update(listing, task::isStopped);
       if (task.isStopped()) {
         return;
       }
       starts.ask();
-      String undeleted = hasFiles && listed ? deleteForgotten(cluster) : null;
+      String undeleted = hasFiles && listed ? deleteForgotten(listing) : null;
       listed = true;
       firstListing.complete(null);
-      tell(
+      report(
           topics.failures().values().stream()
               .findFirst()
               .map(Throwable::getMessage)
               .orElse(undeleted));
     } catch (IOException e) {
-      tell("cannot read the data directory: " + e);
+      report("cannot read the data directory: " + e);
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
       reachable = false;
       denied = isDenied(e.getCause());
-      tell(
+      report(
           "cannot list the cluster's topics: "
               + KafkaText.of(e)
               + "; check the connection and security settings for "
@@ -147,23 +140,23 @@ final class TopicRefresh implements AutoCloseable {
     }
   }
 
-  /** Returns what could not be deleted, and why; null if nothing. */
-  private @Nullable String deleteForgotten(Map<String, KafkaMetadataClient.Topic> cluster)
+  /** Returns why a deletion failed, or null. */
+  private @Nullable String deleteForgotten(Map<String, KafkaMetadataClient.Topic> listing)
       throws InterruptedException {
     Set<TopicId> followed = new HashSet<>();
-    cluster.values().forEach(topic -> followed.add(topic.id()));
+    listing.values().forEach(topic -> followed.add(topic.id()));
     topics.all().values().forEach(topic -> followed.add(topic.id()));
     try {
       forgotten.look(followed);
       return null;
     } catch (IOException e) {
-      return "cannot remove the local replicas of deleted topics: " + e; // They only take room.
+      return "cannot remove the local replicas of deleted topics: " + e;
     }
   }
 
-  private void tell(@Nullable String now) {
+  private void report(@Nullable String now) {
     if (task.isStopped()) {
-      return; // What was under way fails of that.
+      return; // Shutdown itself causes failures.
     }
     options.resources().events().refreshed(source, now == null);
     if (now != null && !now.equals(problem)) {
@@ -176,9 +169,9 @@ final class TopicRefresh implements AutoCloseable {
     return cause instanceof AuthenticationException || cause instanceof AuthorizationException;
   }
 
-  /** Returns whether the cluster has told its topics since the start. */
+  /** Returns whether the topics were listed since startup. */
   boolean hasTold() {
-    return told;
+    return hasMetadata;
   }
 
   /** Returns whether the last attempt to list the topics succeeded. */
@@ -191,19 +184,17 @@ final class TopicRefresh implements AutoCloseable {
     return firstListing;
   }
 
-  /** Returns whether, since then, the logs of its topics were opened, which may take minutes. */
+  /** Returns whether the replicas of the first listing were opened, which can take minutes. */
   boolean isListed() {
     return listed;
   }
 
-  /**
-   * Returns why not all topics are followed that the cluster has, in a sentence; null if all are.
-   */
+  /** Returns why some topic is not followed, or null. */
   @Nullable String problem() {
     return problem;
   }
 
-  /** Returns all such problems, and that there is nothing to follow where there isn't. */
+  /** Returns all such problems, or a warning if no topic is followed. */
   List<String> warnings() {
     List<String> all = new ArrayList<>();
     topics.failures().values().forEach(failure -> all.add(failure.getMessage()));
@@ -220,7 +211,7 @@ final class TopicRefresh implements AutoCloseable {
     return all;
   }
 
-  /** Returns why a topic is not there. */
+  /** Returns the error for a topic that is not in the cache. */
   WhenceException unknown(String topic) {
     requireListed();
     WhenceException failure = topics.failures().get(topic);
@@ -249,9 +240,10 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /**
-   * Requires that the cluster has told its topics, and that their logs are open.
+   * Requires {@link #isListed}.
    *
-   * @throws WhenceException {@code NOT_READY}, or {@code NOT_AUTHORIZED} if it let nobody ask
+   * @throws WhenceException {@code NOT_READY}, or {@code NOT_AUTHORIZED} if Kafka denied the
+   *     listing
    */
   void requireListed() {
     if (!listed) {
@@ -260,24 +252,26 @@ final class TopicRefresh implements AutoCloseable {
           now != null && denied ? ErrorReason.NOT_AUTHORIZED : ErrorReason.NOT_READY,
           "source '"
               + source
-              + (told ? "' is still opening its local replicas" : "' has no topic metadata yet")
+              + (hasMetadata
+                  ? "' is still opening its local replicas"
+                  : "' has no topic metadata yet")
               + (now == null ? "; retry shortly" : ": " + now),
           "source",
           source);
     }
   }
 
-  /** Begins to end, and returns at once. */
+  /** Begins to stop without waiting. */
   void stop() {
     task.interrupt();
   }
 
-  /** Returns whether it changes nothing any more, and never will. */
+  /** Returns whether the thread has ended, so that it opens no more logs. */
   boolean hasEnded() {
     return task.hasEnded();
   }
 
-  /** Changes topics no longer. Logs that are just being opened are waited for, for a while. */
+  /** Stops, and waits briefly for a log that is being opened. */
   @Override
   public void close() {
     stop();

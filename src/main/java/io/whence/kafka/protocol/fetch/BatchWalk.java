@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Goes through the headers of fetched batches, to see where the next fetch begins without reading a
- * record. Invariant: the position never goes back. Thread safety: single-writer.
+ * Scans the headers of fetched batches to find the next fetch position, without decoding records.
+ * The position never moves backwards. Not thread-safe.
  */
 final class BatchWalk {
   private static final int NO_OFFSET = -1;
@@ -23,10 +23,10 @@ final class BatchWalk {
   private boolean oldFormat;
 
   /**
-   * Walks to the last whole batch, or to one with a broken header.
+   * Advances past the last complete batch, or up to the first corrupt header.
    *
-   * @param buffer batches from position 0 to its limit; the last one may be cut off
-   * @param from what was asked for
+   * @param buffer batches from position 0 to its limit; the last may be incomplete
+   * @param from the position that was fetched
    */
   void walk(ByteBuffer buffer, FetchPosition from) {
     end = 0;
@@ -36,7 +36,7 @@ final class BatchWalk {
     fault = Optional.empty();
     oldFormat = false;
     long previous = NO_OFFSET;
-    while (isWhole(buffer)) {
+    while (isComplete(buffer)) {
       int remaining = buffer.limit() - end;
       fault = BatchValidator.headerFault(batch, remaining, previous);
       if (fault.isPresent()) {
@@ -51,8 +51,8 @@ final class BatchWalk {
     }
   }
 
-  /** Brokers fill an answer to its limit, in the middle of a batch if it has to be. */
-  private boolean isWhole(ByteBuffer buffer) {
+  /** Brokers fill a response to its size limit, even in the middle of a batch. */
+  private boolean isComplete(ByteBuffer buffer) {
     int remaining = buffer.limit() - end;
     if (remaining < BatchFormat.UNCOUNTED_BYTES) {
       return false;
@@ -61,7 +61,7 @@ final class BatchWalk {
     return batch.sizeInBytes() <= remaining;
   }
 
-  /** Returns where the last whole batch ends. */
+  /** Returns the buffer position after the last complete batch. */
   int end() {
     return end;
   }
@@ -70,17 +70,16 @@ final class BatchWalk {
     return records;
   }
 
-  /** Returns from where to go on. */
   FetchPosition next() {
     return new FetchPosition(nextOffset, lastEpoch);
   }
 
-  /** Returns what is wrong with the batch at {@link #end}, if anything. */
+  /** Returns the fault of the batch at {@link #end}, if it has one. */
   Optional<BatchFault> fault() {
     return fault;
   }
 
-  /** Returns whether that batch is of a format older than the one that is read here. */
+  /** Returns whether that batch predates message format v2. */
   boolean isOldFormat() {
     return oldFormat;
   }

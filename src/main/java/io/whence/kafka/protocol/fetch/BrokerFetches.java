@@ -23,16 +23,16 @@ import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetches from one broker, in one session, of the partitions that it leads or serves as a
- * {@link ReadReplica}. Invariant: one question is with the broker at most, and none is sent while
- * two answers of it are not handed over yet. Thread safety: single-writer, the I/O thread.
+ * One broker's Fetch session, for the partitions that it leads or serves as a {@link ReadReplica}.
+ * At most one request is in flight, and none is sent while two responses await delivery. Confined
+ * to the I/O thread.
  */
 final class BrokerFetches {
   private static final long FOREVER = Long.MAX_VALUE;
   private static final long CONNECTING_MS = 20;
   private static final long RACK_SUSPENSION_MS = 30_000;
 
-  private final FetcherContext parts;
+  private final FetcherContext context;
   private final BrokerClient client;
   private final FetchSessionHandler session;
   private final FetchBudget budget;
@@ -43,51 +43,53 @@ final class BrokerFetches {
   private Node node;
   private long rackSuspendedUntilMs;
   private @Nullable Sent inFlight;
-  private int handOvers;
+  private int pendingDeliveries;
   private int rotation;
   private long notBeforeMs;
   private int failures;
-  private int refusals;
-  private boolean connectionFailureNoted;
+  private int loginFailures;
+  private boolean connectionFailureHandled;
   private boolean sessionClosed;
 
-  /** A question that was sent. */
   private record Sent(Map<TopicPartition, Ticket> tickets, long nanos) {}
 
   BrokerFetches(
-      FetcherContext parts, BrokerClient client, Node node, Function<Node, BrokerFetches> brokers) {
+      FetcherContext context,
+      BrokerClient client,
+      Node node,
+      Function<Node, BrokerFetches> brokers) {
     this.brokers = brokers;
-    this.parts = parts;
+    this.context = context;
     this.client = client;
     this.node = node;
-    budget = new FetchBudget(parts.limits());
+    budget = new FetchBudget(context.limits());
     session =
         new FetchSessionHandler(
-            new LogContext("[" + parts.name() + ", broker " + node.id() + "] "), node.id());
+            new LogContext("[" + context.name() + ", broker " + node.id() + "] "), node.id());
   }
 
-  void add(PartitionFetchState followed) {
-    partitions.add(followed);
+  void add(PartitionFetchState state) {
+    partitions.add(state);
   }
 
-  void remove(PartitionFetchState followed) {
-    partitions.remove(followed);
+  void remove(PartitionFetchState state) {
+    partitions.remove(state);
   }
 
-  /** Takes the address that the cluster gives for the broker. */
+  /** Updates the broker's address from new metadata. */
   void moveTo(Node address) {
     node = address;
   }
 
-  /** Asks for what is next if it is time to. Returns in how many ms to look again. */
+  /** Sends a Fetch if one is due, and returns the milliseconds until the next check. */
   long fetch(long nowMs) {
-    if (inFlight != null || handOvers > 1) {
+    if (inFlight != null || pendingDeliveries > 1) {
       return FOREVER;
     }
     if (nowMs < notBeforeMs) {
       return notBeforeMs - nowMs;
     }
-    long wait = soonest(nowMs);
+    long wait = nextDueMs(nowMs);
     if (wait > 0) {
       return wait;
     }
@@ -95,26 +97,26 @@ final class BrokerFetches {
       send(nowMs);
       return FOREVER;
     }
-    // It may also be that the client wants to ask for leaders first, and that takes long.
+    // The client may also be waiting for metadata, which can take long.
     long delay = Math.min(CONNECTING_MS, client.delayMs(node));
     return Math.max(delay, notBeforeMs - nowMs);
   }
 
-  private long soonest(long nowMs) {
+  private long nextDueMs(long nowMs) {
     long wait = FOREVER;
-    for (PartitionFetchState followed : partitions) {
-      wait = Math.min(wait, dueInMs(followed, nowMs));
+    for (PartitionFetchState state : partitions) {
+      wait = Math.min(wait, dueInMs(state, nowMs));
     }
     return wait;
   }
 
-  private long dueInMs(PartitionFetchState followed, long nowMs) {
-    long pauseMs = Math.max(pacer.pauseMs(followed, nowMs), followed.pollInMs(this, nowMs));
-    return Math.max(followed.fetchableIn(nowMs), pauseMs);
+  private long dueInMs(PartitionFetchState state, long nowMs) {
+    long pauseMs = Math.max(pacer.pauseMs(state, nowMs), state.pollInMs(this, nowMs));
+    return Math.max(state.fetchableIn(nowMs), pauseMs);
   }
 
-  boolean isPaused(PartitionFetchState followed, long nowMs) {
-    return pacer.pauseMs(followed, nowMs) > 0;
+  boolean isPaused(PartitionFetchState state, long nowMs) {
+    return pacer.pauseMs(state, nowMs) > 0;
   }
 
   /**
@@ -135,45 +137,45 @@ final class BrokerFetches {
   }
 
   private boolean connect(long nowMs) {
-    if (client.hasFailed(node) && !connectionFailureNoted) {
-      connectionFailureNoted = true;
-      noteConnectionFailure(nowMs);
+    if (client.hasFailed(node) && !connectionFailureHandled) {
+      connectionFailureHandled = true;
+      handleConnectionFailure(nowMs);
       if (nowMs < notBeforeMs) {
         return false;
       }
     }
     boolean ready = client.ready(node);
     if (!client.hasFailed(node)) {
-      connectionFailureNoted = false;
+      connectionFailureHandled = false;
     }
     return ready;
   }
 
-  private void noteConnectionFailure(long nowMs) {
-    Optional<AuthenticationException> refusal = client.loginFailure(node);
-    if (refusal.isPresent()) {
-      refused(refusal.get(), nowMs);
+  private void handleConnectionFailure(long nowMs) {
+    Optional<AuthenticationException> rejection = client.loginFailure(node);
+    if (rejection.isPresent()) {
+      loginRejected(rejection.get(), nowMs);
     } else {
       fail(ErrorReason.LEADER_UNAVAILABLE, name() + " is unreachable");
     }
   }
 
-  private void refused(AuthenticationException refusal, long nowMs) {
-    notBeforeMs = nowMs + parts.limits().backoff().loginMillis(++refusals);
+  private void loginRejected(AuthenticationException rejection, long nowMs) {
+    notBeforeMs = nowMs + context.limits().backoff().loginMillis(++loginFailures);
     fail(
         ErrorReason.NOT_AUTHORIZED,
-        name() + " failed to authenticate this server: " + refusal.getMessage());
+        name() + " failed to authenticate this server: " + rejection.getMessage());
   }
 
   private void fail(ErrorReason reason, String message) {
-    parts.events().brokerFailed(parts.name(), node.id(), message);
+    context.events().brokerFailed(context.name(), node.id(), message);
     KafkaFault fault = new KafkaFault(reason, message);
-    for (PartitionFetchState followed : List.copyOf(partitions)) {
-      if (followed.isLedBy(this)) {
-        followed.useLeader();
-        followed.report(fault);
+    for (PartitionFetchState state : List.copyOf(partitions)) {
+      if (state.isLedBy(this)) {
+        state.useLeader();
+        state.report(fault);
       } else {
-        followed.rejectReplica(parts.nowMs());
+        state.rejectReplica(context.nowMs());
       }
     }
   }
@@ -181,55 +183,54 @@ final class BrokerFetches {
   private void send(long nowMs) {
     var builder = session.newBuilder(partitions.size(), false);
     Map<TopicPartition, Ticket> tickets = new LinkedHashMap<>();
-    // Without a session, whoever comes first in an answer would always be the same.
+    // Without a session, the first partition could otherwise fill every response.
     rotation = (rotation + 1) % partitions.size();
     for (int i = 0; i < partitions.size(); i++) {
-      PartitionFetchState followed = partitions.get((rotation + i) % partitions.size());
-      if (dueInMs(followed, nowMs) == 0) {
-        Ticket ticket = followed.ticket(this);
-        tickets.put(followed.partition(), ticket);
-        builder.add(
-            followed.partition(), followed.question(ticket, parts.limits().partitionMaxBytes()));
+      PartitionFetchState state = partitions.get((rotation + i) % partitions.size());
+      if (dueInMs(state, nowMs) == 0) {
+        Ticket ticket = state.ticket(this);
+        tickets.put(state.partition(), ticket);
+        builder.add(state.partition(), state.request(ticket, context.limits().partitionMaxBytes()));
       }
     }
-    // What is not asked for leaves the session.
+    // Partitions that are not requested leave the session.
     sessionBounds.keySet().retainAll(tickets.keySet());
 
-    Sent sent = new Sent(tickets, parts.nanos());
+    Sent sent = new Sent(tickets, context.nanos());
     inFlight = sent;
-    parts.events().fetchSent(parts.name(), node.id());
+    context.events().fetchSent(context.name(), node.id());
     client.send(
         node,
         FetchRequests.of(
                 builder.build(),
                 FetchPacer.maxBytes(tickets.values(), budget.maxBytes()),
                 waitMs(tickets))
-            .rackId(nowMs < rackSuspendedUntilMs ? "" : parts.rack()),
+            .rackId(nowMs < rackSuspendedUntilMs ? "" : context.rack()),
         budget.timeoutMs(),
-        response -> answered(response, sent));
+        response -> onResponse(response, sent));
   }
 
   private int waitMs(Map<TopicPartition, Ticket> tickets) {
-    if (tickets.values().stream().anyMatch(ticket -> ticket.followed().isStalled())) {
-      return parts.limits().stalledWaitMillis();
+    if (tickets.values().stream().anyMatch(ticket -> ticket.state().isStalled())) {
+      return context.limits().stalledWaitMillis();
     }
     // The bounds of a new partition are needed immediately, even without records.
     return sessionBounds.keySet().containsAll(tickets.keySet())
-        ? parts.limits().maxWaitMillis()
+        ? context.limits().maxWaitMillis()
         : 0;
   }
 
-  private void answered(ClientResponse response, Sent sent) {
+  private void onResponse(ClientResponse response, Sent sent) {
     inFlight = null;
-    long nowMs = parts.nowMs();
-    // A connection that was lost with the question is no further failure.
-    connectionFailureNoted = response.wasDisconnected();
+    long nowMs = context.nowMs();
+    // Do not count this disconnect again as a failed connection.
+    connectionFailureHandled = response.wasDisconnected();
     if (response.authenticationException() != null) {
       session.handleError(response.authenticationException());
-      refused(response.authenticationException(), nowMs);
+      loginRejected(response.authenticationException(), nowMs);
     } else if (response.versionMismatch() != null) {
       session.handleError(response.versionMismatch());
-      notBeforeMs = nowMs + parts.limits().backoff().access().toMillis();
+      notBeforeMs = nowMs + context.limits().backoff().access().toMillis();
       fail(
           ErrorReason.UNSUPPORTED,
           name() + " is too old: Whence requires Fetch v12; upgrade to Kafka 2.8 or later");
@@ -243,7 +244,7 @@ final class BrokerFetches {
   private void disconnected(ClientResponse response, long nowMs) {
     session.handleError(new DisconnectException());
     retryLater(nowMs);
-    // A broker that restarts says nothing either, and its partitions have moved meanwhile.
+    // A single disconnect is normal for a restart, after which the partitions have new leaders.
     if (response.wasTimedOut()) {
       fail(
           ErrorReason.LEADER_UNAVAILABLE,
@@ -255,75 +256,74 @@ final class BrokerFetches {
     } else if (failures > 1) {
       fail(ErrorReason.LEADER_UNAVAILABLE, name() + " disconnected");
     } else {
-      parts.events().brokerFailed(parts.name(), node.id(), name() + " disconnected");
+      context.events().brokerFailed(context.name(), node.id(), name() + " disconnected");
     }
   }
 
   private void retryLater(long nowMs) {
     failures++;
-    notBeforeMs = nowMs + parts.limits().backoff().millis(failures - 1);
+    notBeforeMs = nowMs + context.limits().backoff().millis(failures - 1);
   }
 
-  private void read(FetchResponse answer, ClientResponse response, Sent sent, long nowMs) {
-    long answeredNanos = parts.nanos();
+  private void read(FetchResponse body, ClientResponse response, Sent sent, long nowMs) {
+    long receivedNanos = context.nanos();
     short version = response.requestHeader().apiVersion();
-    if (answer.throttleTimeMs() > 0) {
-      parts.events().throttled(parts.name(), node.id(), answer.throttleTimeMs());
+    if (body.throttleTimeMs() > 0) {
+      context.events().throttled(context.name(), node.id(), body.throttleTimeMs());
       FetchPacer.throttled(sent.tickets().values());
     }
     // Over a byte or request quota, the broker omits all partitions, changed or not. It keeps the
     // session and its cached bounds, so the next unthrottled response reports the changes.
-    boolean withheld = answer.throttleTimeMs() > 0 && answer.data().responses().isEmpty();
-    if (!session.handleResponse(answer, version) && !(withheld && answer.error() == Errors.NONE)) {
-      // The session is gone or unusable; the handler begins another one with the next question.
+    boolean withheld = body.throttleTimeMs() > 0 && body.data().responses().isEmpty();
+    if (!session.handleResponse(body, version) && !(withheld && body.error() == Errors.NONE)) {
+      // The session expired or is invalid. The next request starts a new one.
       retryLater(nowMs);
       return;
     }
     failures = 0;
-    refusals = 0;
+    loginFailures = 0;
     FetchResponseReader reader =
         new FetchResponseReader(name(), sessionBounds, sent.nanos(), nowMs);
-    answer
-        .responseData(session.sessionTopicNames(), version)
+    body.responseData(session.sessionTopicNames(), version)
         .forEach(
             (partition, data) -> {
               Ticket ticket = sent.tickets().remove(partition);
               if (ticket != null) {
-                pacer.received(ticket.followed(), FetchResponse.recordsSize(data), nowMs);
+                pacer.received(ticket.state(), FetchResponse.recordsSize(data), nowMs);
                 reader.read(ticket, data);
               }
             });
     sent.tickets().values().forEach(withheld ? reader::throttled : reader::unchanged);
     budget.received(reader.bytes(), response.requestLatencyMs());
-    publish(reader, answer, answeredNanos - sent.nanos(), nowMs);
+    publish(reader, body, receivedNanos - sent.nanos(), nowMs);
   }
 
   private void publish(
-      FetchResponseReader reader, FetchResponse answer, long latencyNanos, long nowMs) {
-    handOver(reader.deliveries()); // First: the positions have moved already.
-    notBeforeMs = nowMs + parts.limits().pauseMillis(reader.bytes());
-    parts
+      FetchResponseReader reader, FetchResponse body, long latencyNanos, long nowMs) {
+    deliver(reader.deliveries()); // First, because the positions have already advanced.
+    notBeforeMs = nowMs + context.limits().pauseMillis(reader.bytes());
+    context
         .events()
-        .fetchCompleted(parts.name(), node.id(), reader.records(), reader.bytes(), latencyNanos);
+        .fetchCompleted(context.name(), node.id(), reader.records(), reader.bytes(), latencyNanos);
     reader.redirects().forEach(redirect -> redirect(redirect, nowMs));
-    client.metadata().applyHints(reader.movedLeaders(), answer.data().nodeEndpoints());
-    if (reader.isLeaderWanted()) {
+    client.metadata().applyHints(reader.movedLeaders(), body.data().nodeEndpoints());
+    if (reader.needsMetadata()) {
       client.metadata().requestUpdate(false);
     }
   }
 
-  private void handOver(List<Runnable> deliveries) {
-    handOvers++;
-    parts
+  private void deliver(List<Runnable> deliveries) {
+    pendingDeliveries++;
+    context
         .worker()
         .submit(
             () -> {
               deliveries.forEach(Runnable::run);
-              parts.inbox().post(() -> handOvers--);
+              context.inbox().post(() -> pendingDeliveries--);
             });
   }
 
-  /** Ends the session, so that the broker has room for others. Returns whether that is done. */
+  /** Frees the broker's session slot. Call it until it returns true. */
   boolean closeSession() {
     if (inFlight != null) {
       return false;
@@ -333,7 +333,7 @@ final class BrokerFetches {
     }
     sessionClosed = true;
     session.notifyClose();
-    Sent sent = new Sent(Map.of(), parts.nanos());
+    Sent sent = new Sent(Map.of(), context.nanos());
     inFlight = sent;
     client.send(
         node,
@@ -343,8 +343,7 @@ final class BrokerFetches {
     return false;
   }
 
-  /** Returns whether the broker has a question. */
-  boolean isAsked() {
+  boolean hasRequestInFlight() {
     return inFlight != null;
   }
 

@@ -12,13 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from the I/O thread to a feed: everything goes through the worker. Invariant: after the
- * removal nothing is called; after a call that threw, nothing is called that belongs to the same
- * generation of the position; between two other tasks of the feed, one fault waits at most. Thread
- * safety: the I/O thread alone calls it, but for {@link #remove}; the worker does what it submits.
+ * Passes the I/O thread's calls to a feed through the worker. Only the I/O thread uses it, except
+ * for {@link #remove}.
+ *
+ * <p>Invariants: the feed is not called after its removal. After a call throws, the remaining calls
+ * of that position generation are skipped. At most one fault is queued between two other calls.
  */
 final class FeedHandle {
-  /** No generation of a position: nothing is refused for a fault that could not be told. */
+  /** Matches no generation, so a failure to report a fault skips no delivery. */
   private static final int NO_GENERATION = -1;
 
   private final PartitionFeed feed;
@@ -26,20 +27,19 @@ final class FeedHandle {
   private final Listener listener;
   private volatile boolean removed;
 
-  /** The last generation that is refused; of the worker alone, as the next. */
-  private int refused = -1;
+  /** The newest generation that is skipped. Confined to the worker, like the next field. */
+  private int skippedGeneration = -1;
 
   private int failuresInRow;
 
-  /** The fault behind which nothing was submitted; of the I/O thread alone. */
-  private @Nullable Telling last;
+  /** The queued fault, if nothing was queued after it. Confined to the I/O thread. */
+  private @Nullable QueuedFault lastFault;
 
-  /** Is told by the worker what came of it. */
+  /** Receives the outcomes of calls, on the worker. */
   interface Listener {
-    /** The feed says where it is. */
     void positioned(FeedHandle feed, int generation, FetchPosition position);
 
-    /** The feed has thrown, for which time in a row. */
+    /** {@code inRow} counts the consecutive calls that threw. */
     void failed(FeedHandle feed, int generation, int inRow, RuntimeException failure);
   }
 
@@ -73,25 +73,25 @@ final class FeedHandle {
     return removed;
   }
 
-  /** Ends all calls. Completes when none is running any more. */
+  /** Prevents further calls. Completes when none is running. */
   CompletionStage<Void> remove() {
     removed = true;
     return worker.barrier();
   }
 
-  void askPosition(int generation) {
+  void requestPosition(int generation) {
     worker.submit(position(generation)::run);
   }
 
-  /** Returns what asks for the position, to be submitted at once. */
+  /** Returns a task that reads the feed's position. The caller must submit it immediately. */
   Runnable position(int generation) {
-    last = null;
+    lastFault = null;
     return () -> call(generation, f -> listener.positioned(this, generation, f.position()));
   }
 
-  /** Returns what gives the feed something that was fetched, to be submitted at once. */
+  /** Returns a task that delivers a fetch result. The caller must submit it immediately. */
   Runnable delivery(int generation, Consumer<PartitionFeed> call) {
-    last = null;
+    lastFault = null;
     return () -> {
       if (call(generation, call)) {
         failuresInRow = 0;
@@ -99,37 +99,36 @@ final class FeedHandle {
     };
   }
 
-  /** Tells of a fault, in turn with what was fetched: that ends it. */
+  /** Reports a fault in order with the deliveries, because a later delivery clears it. */
   void failed(KafkaFault fault) {
-    if (last == null || !last.replace(fault)) {
-      last = new Telling(fault);
-      worker.submit(last);
+    if (lastFault == null || !lastFault.replace(fault)) {
+      lastFault = new QueuedFault(fault);
+      worker.submit(lastFault);
     }
   }
 
-  /** Returns whether it was called, and has not thrown. */
+  /** Returns whether the feed was called and did not throw. */
   private boolean call(int generation, Consumer<PartitionFeed> call) {
-    if (isEnded() || generation <= refused) {
+    if (isEnded() || generation <= skippedGeneration) {
       return false;
     }
     try {
       call.accept(feed);
       return true;
     } catch (WhenceException e) {
-      refuse(generation, e); // The feed knows.
+      skip(generation, e); // The feed has recorded this fault itself.
     } catch (RuntimeException e) {
-      refuse(generation, e);
-      tell(fault(e));
+      skip(generation, e);
+      report(fault(e));
     } catch (LinkageError e) {
-      refuse(
-          generation, new IllegalStateException("cannot load a class or native library: " + e, e));
-      tell(fault(e));
+      skip(generation, new IllegalStateException("cannot load a class or native library: " + e, e));
+      report(fault(e));
     }
     return false;
   }
 
-  private void refuse(int generation, RuntimeException failure) {
-    refused = generation;
+  private void skip(int generation, RuntimeException failure) {
+    skippedGeneration = generation;
     failuresInRow++;
     listener.failed(this, generation, failuresInRow, failure);
   }
@@ -139,7 +138,7 @@ final class FeedHandle {
     return new KafkaFault(reason, "cannot store fetched records: " + failure);
   }
 
-  private void tell(KafkaFault fault) {
+  private void report(KafkaFault fault) {
     if (isEnded()) {
       return;
     }
@@ -154,24 +153,24 @@ final class FeedHandle {
     return removed || worker.isStopped();
   }
 
-  /** A fault that waits for its turn. */
-  private final class Telling implements FeedWorker.Task {
+  /** A queued fault, which a newer one can replace. */
+  private final class QueuedFault implements FeedWorker.Task {
     private final AtomicReference<@Nullable KafkaFault> fault;
 
-    Telling(KafkaFault fault) {
+    QueuedFault(KafkaFault fault) {
       this.fault = new AtomicReference<>(fault);
     }
 
-    /** Puts another one in its place, unless it was told already; returns whether it did. */
+    /** Returns false if the fault was already reported. */
     boolean replace(KafkaFault next) {
       return fault.getAndUpdate(now -> now == null ? null : next) != null;
     }
 
     @Override
     public void run() {
-      KafkaFault told = fault.getAndSet(null);
-      if (told != null) {
-        tell(told);
+      KafkaFault taken = fault.getAndSet(null);
+      if (taken != null) {
+        report(taken);
       }
     }
   }

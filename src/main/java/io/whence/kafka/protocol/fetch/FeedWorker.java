@@ -6,21 +6,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Hands to feeds what the I/O thread has got, so that fetching goes on meanwhile. Invariant: tasks
- * run in order, one at a time, and none begins after {@link #stop}. Its queue is bounded by those
- * who submit: two answers of each broker, a question of each partition, and a fault of each between
- * these. Thread safety: thread-safe.
+ * Calls the feeds on its own thread, so that fetching continues meanwhile. Tasks run in order, and
+ * none starts after {@link #stop}. The submitters bound the queue: two responses per broker, one
+ * position request per partition, and one fault per partition between those. Thread-safe.
  */
 final class FeedWorker implements Runnable {
   private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
   private volatile boolean stopped;
   private volatile boolean ended;
 
-  /** Something to do. */
   interface Task {
     void run();
 
-    /** Is called instead where the worker was stopped before. */
+    /** Runs instead of {@link #run} if the worker has stopped. */
     default void dropped() {}
   }
 
@@ -49,13 +47,12 @@ final class FeedWorker implements Runnable {
     return reached;
   }
 
-  /** Lets the task that runs be the last one. */
+  /** Stops after the current task. */
   void stop() {
     stopped = true;
     tasks.add(() -> {});
   }
 
-  /** Returns whether there is to be no further call into a feed. */
   boolean isStopped() {
     return stopped;
   }

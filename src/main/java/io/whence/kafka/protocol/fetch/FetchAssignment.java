@@ -19,19 +19,18 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Which partitions a lane follows, and which broker it asks for each. Invariant: a partition is
- * asked for at the one broker that led it when the cluster was last asked, and at its {@link
- * ReadReplica}. Thread safety: single-writer, the I/O thread.
+ * Assigns a fetcher's partitions to brokers. Each is fetched only from its leader in the latest
+ * metadata, and from its {@link ReadReplica}. Confined to the I/O thread.
  */
 final class FetchAssignment {
   private static final long SESSION_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
   private static final long SESSION_CLOSE_POLL_MS = 50;
 
-  private static final KafkaFault NO_ANSWER =
+  private static final KafkaFault NO_RESPONSE =
       KafkaFault.unavailable("the cluster is not responding");
 
-  private final FetcherContext parts;
-  private final Map<TopicPartition, PartitionFetchState> followed = new LinkedHashMap<>();
+  private final FetcherContext context;
+  private final Map<TopicPartition, PartitionFetchState> partitions = new LinkedHashMap<>();
   private final Map<Integer, BrokerFetches> brokers = new HashMap<>();
   private final List<PartitionFetchState> unknown = new ArrayList<>();
 
@@ -39,59 +38,58 @@ final class FetchAssignment {
   private final Set<PartitionFetchState> recent = new HashSet<>();
 
   private boolean changed;
-  private long placedVersion = -1;
+  private long assignedVersion = -1;
   private long unknownSinceMs;
 
-  FetchAssignment(FetcherContext parts) {
-    this.parts = parts;
+  FetchAssignment(FetcherContext context) {
+    this.context = context;
   }
 
-  /** Adds a partition that is not there. */
   void follow(FeedHandle feed) {
-    PartitionFetchState added = new PartitionFetchState(feed, parts);
-    followed.put(added.partition(), added);
+    PartitionFetchState added = new PartitionFetchState(feed, context);
+    partitions.put(added.partition(), added);
     recent.add(added);
-    added.askPosition();
+    added.requestPosition();
     changed = true;
   }
 
   void unfollow(FeedHandle feed) {
     find(feed)
         .ifPresent(
-            one -> {
-              one.leave();
-              followed.remove(one.partition());
+            state -> {
+              state.leave();
+              partitions.remove(state.partition());
               changed = true;
             });
   }
 
-  /** Asks a feed where it is; what is under way for it doesn't count. */
+  /** Reads a feed's position again, and discards the responses in flight for it. */
   void reposition(FeedHandle feed) {
     find(feed)
         .ifPresent(
-            one -> {
-              one.forgetPosition();
-              one.askPosition();
+            state -> {
+              state.forgetPosition();
+              state.requestPosition();
             });
   }
 
   void positioned(FeedHandle feed, int generation, FetchPosition position) {
-    find(feed).ifPresent(one -> one.positioned(generation, position));
+    find(feed).ifPresent(state -> state.positioned(generation, position));
   }
 
-  /** A feed has thrown, for which time in a row. */
   void failed(FeedHandle feed, int generation, int inRow, RuntimeException failure) {
-    long nowMs = parts.nowMs();
-    find(feed).ifPresent(one -> one.feedFailed(generation, inRow, failure, nowMs));
+    long nowMs = context.nowMs();
+    find(feed).ifPresent(state -> state.feedFailed(generation, inRow, failure, nowMs));
   }
 
-  /** Gives each partition its broker, if anything may have changed. */
-  void place(BrokerClient client, long nowMs) {
+  /** Reassigns the partitions if they or the metadata have changed. */
+  void assign(BrokerClient client, long nowMs) {
     LeaderMetadata metadata = client.metadata();
     if (changed) {
-      metadata.track(followed.keySet().stream().map(TopicPartition::topic).distinct().toList());
+      metadata.track(partitions.keySet().stream().map(TopicPartition::topic).distinct().toList());
       if (recent.stream()
-          .anyMatch(one -> metadata.locate(one.partition(), one.topicId()) instanceof Missing)) {
+          .anyMatch(
+              state -> metadata.locate(state.partition(), state.topicId()) instanceof Missing)) {
         metadata.refreshNow();
       }
     }
@@ -99,31 +97,31 @@ final class FetchAssignment {
       recent.clear();
     }
     long version = metadata.version();
-    if (changed || version != placedVersion) {
+    if (changed || version != assignedVersion) {
       unknown.clear();
       unknownSinceMs = nowMs;
-      followed.values().forEach(one -> place(one, client, nowMs));
+      partitions.values().forEach(state -> assign(state, client, nowMs));
       changed = false;
-      placedVersion = version;
+      assignedVersion = version;
     }
-    if (!unknown.isEmpty() && nowMs - unknownSinceMs > parts.limits().requestTimeoutMillis()) {
-      unknown.forEach(one -> one.reportUnlessFailing(NO_ANSWER));
+    if (!unknown.isEmpty() && nowMs - unknownSinceMs > context.limits().requestTimeoutMillis()) {
+      unknown.forEach(state -> state.reportUnlessFailing(NO_RESPONSE));
       unknown.clear();
     }
   }
 
-  private void place(PartitionFetchState one, BrokerClient client, long nowMs) {
-    Location location = client.metadata().locate(one.partition(), one.topicId());
+  private void assign(PartitionFetchState state, BrokerClient client, long nowMs) {
+    Location location = client.metadata().locate(state.partition(), state.topicId());
     if (location instanceof Leader leader) {
-      one.moveTo(broker(client, leader.node()), leader.epoch(), nowMs);
+      state.moveTo(broker(client, leader.node()), leader.epoch(), nowMs);
     } else {
-      one.leave();
-      if (location instanceof Missing missing && !recent.contains(one)) {
-        one.report(missing.fault());
+      state.leave();
+      if (location instanceof Missing missing && !recent.contains(state)) {
+        state.report(missing.fault());
       } else if (location instanceof LeaderMetadata.Disconnected) {
-        one.reportUnlessFailing(NO_ANSWER);
+        state.reportUnlessFailing(NO_RESPONSE);
       } else {
-        unknown.add(one);
+        unknown.add(state);
       }
     }
   }
@@ -132,12 +130,12 @@ final class FetchAssignment {
     BrokerFetches broker =
         brokers.computeIfAbsent(
             node.id(),
-            id -> new BrokerFetches(parts, client, node, other -> broker(client, other)));
+            id -> new BrokerFetches(context, client, node, other -> broker(client, other)));
     broker.moveTo(node);
     return broker;
   }
 
-  /** Asks all brokers that it is time to ask. Returns in how many ms to look again. */
+  /** Sends the fetches that are due, and returns the milliseconds until the next check. */
   long fetch(long nowMs) {
     long wait = Long.MAX_VALUE;
     for (BrokerFetches broker : brokers.values()) {
@@ -146,35 +144,34 @@ final class FetchAssignment {
     return Math.max(0, wait);
   }
 
-  /** Returns whether a broker has a question of ours. */
+  /** Returns whether any request is in flight. */
   boolean isWorking() {
-    return brokers.values().stream().anyMatch(BrokerFetches::isAsked);
+    return brokers.values().stream().anyMatch(BrokerFetches::hasRequestInFlight);
   }
 
-  /** Tells all feeds why nothing comes. */
   void report(KafkaFault fault) {
-    followed.values().forEach(one -> one.report(fault));
+    partitions.values().forEach(state -> state.report(fault));
   }
 
   /**
-   * Leaves all brokers, since the connections to them are given up. What of their answers got to
-   * the feeds, only these know then.
+   * Unassigns everything when the client is replaced. Only the feeds know which responses they
+   * received, so their positions are read again.
    */
   void leaveAll() {
-    for (PartitionFetchState one : followed.values()) {
-      one.leave();
-      one.forgetPosition();
+    for (PartitionFetchState state : partitions.values()) {
+      state.leave();
+      state.forgetPosition();
     }
     brokers.clear();
     changed = true;
   }
 
-  /** Ends the sessions with the brokers as far as that takes no long time. */
+  /** Closes the Fetch sessions, but waits only briefly. */
   void closeSessions(BrokerClient client) {
-    long deadline = parts.nanos() + SESSION_CLOSE_NANOS;
+    long deadline = context.nanos() + SESSION_CLOSE_NANOS;
     List<BrokerFetches> open = new ArrayList<>(brokers.values());
     open.removeIf(broker -> broker.closeSession());
-    while (!open.isEmpty() && parts.nanos() < deadline) {
+    while (!open.isEmpty() && context.nanos() < deadline) {
       client.poll(SESSION_CLOSE_POLL_MS);
       open.removeIf(broker -> broker.closeSession());
     }
@@ -182,6 +179,6 @@ final class FetchAssignment {
 
   private Optional<PartitionFetchState> find(FeedHandle feed) {
     TopicPartition key = new TopicPartition(feed.partition().topic(), feed.partition().partition());
-    return Optional.ofNullable(followed.get(key)).filter(one -> one.feed().equals(feed));
+    return Optional.ofNullable(partitions.get(key)).filter(state -> state.feed().equals(feed));
   }
 }

@@ -3,42 +3,42 @@ package io.whence.kafka.protocol.fetch;
 import io.whence.kafka.KafkaFault;
 import io.whence.model.TopicPartition;
 
-/** Is told what happens in lanes. Called by their threads: returns at once. */
+/**
+ * Receives the events of fetchers on their threads, and must not block. The fetcher's name is the
+ * {@code fetcher} label of the metrics.
+ */
 public interface FetchEvents {
-  /** Hears nothing. */
   FetchEvents NOOP = new FetchEvents() {};
 
-  /** A broker is asked for records. */
-  default void fetchSent(String lane, int broker) {}
+  default void fetchSent(String fetcher, int broker) {}
 
-  /** The cluster is asked for leaders. */
-  default void metadataRequested(String lane) {}
+  default void metadataRequested(String fetcher) {}
 
   /**
-   * A broker has answered.
+   * Reports a Fetch response.
    *
-   * @param records how many records came, those of batches that reach below the position included
-   * @param bytes how many bytes of batches came
-   * @param nanos how long that took
+   * @param records the records in it, including any that precede the fetch offset in the first
+   *     batch
+   * @param bytes the size of its batches
+   * @param nanos its latency
    */
-  default void fetchCompleted(String lane, int broker, long records, long bytes, long nanos) {}
+  default void fetchCompleted(String fetcher, int broker, long records, long bytes, long nanos) {}
 
-  /** A broker wants to be left alone for so many milliseconds, because of a quota. */
-  default void throttled(String lane, int broker, long millis) {}
+  /** A broker imposed a throttle time because of a quota. */
+  default void throttled(String fetcher, int broker, long millis) {}
 
-  /** A broker can't be reached, does not answer or refuses a whole question. */
-  default void brokerFailed(String lane, int broker, String failure) {}
+  /** A broker is unreachable, timed out or rejected a whole request. */
+  default void brokerFailed(String fetcher, int broker, String failure) {}
 
-  default void partitionFailed(String lane, TopicPartition partition, KafkaFault fault) {}
+  default void partitionFailed(String fetcher, TopicPartition partition, KafkaFault fault) {}
 
   /**
-   * A feed has thrown; it is asked for its position after a while.
-   *
-   * @param inRow for which time in a row, from 1 on
+   * A feed threw, for the {@code inRow}th consecutive time. Fetching resumes from its position
+   * after a backoff.
    */
   default void feedFailed(
-      String lane, TopicPartition partition, int inRow, RuntimeException failure) {}
+      String fetcher, TopicPartition partition, int inRow, RuntimeException failure) {}
 
-  /** All connections of a lane were given up; they are made again after a while. */
-  default void fetcherFailed(String lane, RuntimeException failure) {}
+  /** A fetcher's client failed, and is replaced after a backoff. */
+  default void fetcherFailed(String fetcher, RuntimeException failure) {}
 }

@@ -25,7 +25,7 @@ public record FetchLimits(
     Duration timeout,
     FetchBackoff backoff) {
 
-  /** Suits a lane of up to a thousand partitions. */
+  /** Suits a fetcher with up to a thousand partitions. */
   public static final FetchLimits DEFAULT =
       new FetchLimits(
           8 << 20,
@@ -39,7 +39,6 @@ public record FetchLimits(
   private static final long MAX_METADATA_AGE_MS = 30_000;
   private static final int MAX_STALLED_WAIT_MS = 5_000;
 
-  /** Rejects sizes below 1 and out of order, and negative times. */
   public FetchLimits {
     if (partitionMaxBytes < 1 || maxBytes < partitionMaxBytes) {
       throw new IllegalArgumentException(
@@ -51,9 +50,9 @@ public record FetchLimits(
     }
   }
 
-  /** Returns how long after an answer with so many bytes of records to ask again. */
-  long pauseMillis(long answerBytes) {
-    return answerBytes < SMALL_BYTES ? pause.toMillis() : 0;
+  /** Returns the pause before the next fetch. */
+  long pauseMillis(long responseBytes) {
+    return responseBytes < SMALL_BYTES ? pause.toMillis() : 0;
   }
 
   int maxWaitMillis() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Other threads may call only {@link #stop} and {@link #fetchesByName}.
  */
 final class FetchLoop implements Runnable {
-  private final FetcherContext parts;
+  private final FetcherContext context;
   private final FetchAssignment assignment;
   private final Object signal = new Object();
   private volatile boolean stopped;
@@ -27,11 +27,11 @@ final class FetchLoop implements Runnable {
   private int failures;
   private int loginFailures;
 
-  FetchLoop(FetcherContext parts) {
-    this.parts = parts;
-    assignment = new FetchAssignment(parts);
-    resumeNanos = parts.nanos();
-    parts.inbox().onTask(this::wakeup);
+  FetchLoop(FetcherContext context) {
+    this.context = context;
+    assignment = new FetchAssignment(context);
+    resumeNanos = context.nanos();
+    context.inbox().onTask(this::wakeup);
   }
 
   FetchAssignment assignment() {
@@ -72,7 +72,7 @@ final class FetchLoop implements Runnable {
         runOnce();
       }
     } finally {
-      parts.inbox().close();
+      context.inbox().close();
       shutDown();
     }
   }
@@ -80,13 +80,13 @@ final class FetchLoop implements Runnable {
   private void runOnce() {
     try {
       signalled = false;
-      parts.inbox().run();
-      long pauseNanos = resumeNanos - parts.nanos();
+      context.inbox().run();
+      long pauseNanos = resumeNanos - context.nanos();
       BrokerClient current = client;
       if (pauseNanos > 0) {
         sleep(Math.max(1, TimeUnit.NANOSECONDS.toMillis(pauseNanos)));
       } else if (current == null) {
-        client = parts.connector().open(() -> parts.events().metadataRequested(parts.name()));
+        client = context.connector().open(() -> context.events().metadataRequested(context.name()));
       } else {
         fetch(current);
       }
@@ -98,10 +98,10 @@ final class FetchLoop implements Runnable {
   /** Waits without polling the client, which would try to log in again. */
   private void sleep(long millis) {
     try {
-      parts
+      context
           .connector()
           .time()
-          .waitObject(signal, () -> signalled || stopped, parts.nowMs() + millis);
+          .waitObject(signal, () -> signalled || stopped, context.nowMs() + millis);
     } catch (TimeoutException elapsed) {
       // The pause is over.
     } catch (InterruptedException e) {
@@ -110,8 +110,8 @@ final class FetchLoop implements Runnable {
   }
 
   private void fetch(BrokerClient current) {
-    long nowMs = parts.nowMs();
-    assignment.place(current, nowMs);
+    long nowMs = context.nowMs();
+    assignment.assign(current, nowMs);
     current.poll(assignment.fetch(nowMs));
     Optional<AuthenticationException> rejection = current.takeLoginFailure();
     if (assignment.isWorking()) {
@@ -119,19 +119,19 @@ final class FetchLoop implements Runnable {
       loginFailures = 0;
     } else if (rejection.isPresent()) {
       // Repeated attempts can lock an account.
-      pause(parts.limits().backoff().loginMillis(++loginFailures));
+      pause(context.limits().backoff().loginMillis(++loginFailures));
       String message = "authentication with the cluster failed: " + rejection.get().getMessage();
       assignment.report(new KafkaFault(ErrorReason.NOT_AUTHORIZED, message));
     }
   }
 
   private void pause(long millis) {
-    resumeNanos = parts.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+    resumeNanos = context.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   private void restart(RuntimeException failure) {
-    parts.events().fetcherFailed(parts.name(), failure);
-    pause(parts.limits().backoff().millis(++failures));
+    context.events().fetcherFailed(context.name(), failure);
+    pause(context.limits().backoff().millis(++failures));
     assignment.report(KafkaFault.unavailable("cannot connect: " + failure.getMessage()));
     assignment.leaveAll();
     closeClient();
@@ -144,7 +144,7 @@ final class FetchLoop implements Runnable {
         assignment.closeSessions(current);
       }
     } catch (RuntimeException e) {
-      parts.events().fetcherFailed(parts.name(), e);
+      context.events().fetcherFailed(context.name(), e);
     } finally {
       closeClient();
     }
@@ -157,7 +157,7 @@ final class FetchLoop implements Runnable {
       try {
         current.close();
       } catch (RuntimeException e) {
-        parts.events().fetcherFailed(parts.name(), e);
+        context.events().fetcherFailed(context.name(), e);
       }
     }
   }

@@ -19,7 +19,7 @@ final class FetchPacer {
   static int maxBytes(Collection<PartitionFetchState.Ticket> requested, int maxBytes) {
     long bytes = maxBytes;
     for (PartitionFetchState.Ticket ticket : requested) {
-      bytes = Math.min(bytes, ticket.followed().feed().bandwidth().bytesPerSecond());
+      bytes = Math.min(bytes, ticket.state().feed().bandwidth().bytesPerSecond());
     }
     return (int) bytes;
   }
@@ -29,6 +29,6 @@ final class FetchPacer {
   }
 
   static void throttled(Collection<PartitionFetchState.Ticket> requested) {
-    requested.forEach(ticket -> ticket.followed().feed().bandwidth().throttled());
+    requested.forEach(ticket -> ticket.state().feed().bandwidth().throttled());
   }
 }

@@ -1,14 +1,12 @@
 package io.whence.kafka.protocol.fetch;
 
 /**
- * Where a partition is to be fetched from.
+ * Where to fetch a partition from.
  *
- * @param nextOffset the offset of the next record that is wanted
- * @param lastEpoch the leader epoch of the last batch that is there already, from which the leader
- *     sees whether its own log has the same history; -1 for none
+ * @param lastEpoch the leader epoch of the last stored batch, or -1; the leader uses it to detect
+ *     divergence
  */
 public record FetchPosition(long nextOffset, int lastEpoch) {
-  /** Rejects negative offsets, and epochs below -1. */
   public FetchPosition {
     if (nextOffset < 0) {
       throw new IllegalArgumentException("next offset " + nextOffset + " is negative");

@@ -6,7 +6,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FetchRequest;
 
-/** Makes the questions to brokers. Thread safety: thread-safe. */
+/** Builds the Fetch requests of a session. */
 final class FetchRequests {
 
   private static final int NO_REPLICA = -1;
@@ -14,11 +14,7 @@ final class FetchRequests {
 
   private FetchRequests() {}
 
-  /**
-   * Makes a question for records up to the high watermark, whatever becomes of transactions.
-   *
-   * @param waitMs how long the broker may wait for new records, in milliseconds
-   */
+  /** Builds a read uncommitted request, which the broker may hold for {@code waitMs}. */
   static FetchRequest.Builder of(FetchRequestData data, int maxBytes, int waitMs) {
     boolean byName = !data.canUseTopicIds();
     return new FetchRequest.Builder(

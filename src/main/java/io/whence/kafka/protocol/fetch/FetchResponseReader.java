@@ -23,8 +23,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Reads one answer of a broker: moves the positions of its partitions on, and gathers what their
- * feeds get. Thread safety: single-writer.
+ * Reads one Fetch response. It advances the positions of its partitions and collects the deliveries
+ * for their feeds. Not thread-safe.
  */
 final class FetchResponseReader {
   private final String broker;
@@ -35,7 +35,7 @@ final class FetchResponseReader {
   private final List<Runnable> deliveries = new ArrayList<>();
   private final Map<TopicPartition, LeaderIdAndEpoch> movedLeaders = new HashMap<>();
   private final List<Redirect> redirects = new ArrayList<>();
-  private boolean leaderWanted;
+  private boolean needsMetadata;
   private long bytes;
   private long records;
 
@@ -43,13 +43,12 @@ final class FetchResponseReader {
   record Redirect(PartitionFetchState partition, int brokerId, FetchedBounds bounds) {}
 
   /**
-   * Makes a reader.
+   * Creates a reader.
    *
-   * @param broker who answers, for people
-   * @param sessionBounds the bounds that the broker has told in this session, which it takes to be
-   *     known; whatever it tells is added
-   * @param sentNanos when the question was sent
-   * @param nowMs the time, for delays
+   * @param broker the broker's name in error messages
+   * @param sessionBounds the bounds that the broker has sent in this session and will not repeat;
+   *     the reader updates them
+   * @param sentNanos when the request was sent
    */
   FetchResponseReader(
       String broker, Map<TopicPartition, FetchedBounds> sessionBounds, long sentNanos, long nowMs) {
@@ -59,19 +58,18 @@ final class FetchResponseReader {
     this.nowMs = nowMs;
   }
 
-  /** Reads what is said of a partition. */
   void read(Ticket ticket, PartitionData data) {
     Errors error = Errors.forCode(data.errorCode());
     if (ticket.replica() != null
         && (error != Errors.NONE || FetchResponse.isDivergingEpoch(data))) {
       if (ticket.isCurrent()) {
-        ticket.followed().rejectReplica(nowMs); // Only the leader may truncate or move a replica.
+        ticket.state().rejectReplica(nowMs); // Only the leader may truncate or move a replica.
       }
       return;
     }
     if (error != Errors.NONE) {
       if (ticket.isCurrent()) {
-        failed(ticket.followed(), error, data);
+        failed(ticket.state(), error, data);
       }
       return;
     }
@@ -85,17 +83,17 @@ final class FetchResponseReader {
             sentNanos);
     // The broker caches these even with a divergence, and does not repeat them after the
     // truncation.
-    sessionBounds.put(ticket.followed().partition(), bounds);
+    sessionBounds.put(ticket.state().partition(), bounds);
     if (FetchResponse.isDivergingEpoch(data)) {
       if (ticket.isCurrent()) {
-        diverged(ticket.followed(), data);
+        diverged(ticket.state(), data);
       }
     } else if (FetchResponse.isPreferredReplica(data)) {
-      redirects.add(new Redirect(ticket.followed(), data.preferredReadReplica(), bounds));
+      redirects.add(new Redirect(ticket.state(), data.preferredReadReplica(), bounds));
     } else if (ticket.isCurrent()) {
       fetched(ticket, buffer(data), leaderBounds(ticket, bounds));
     } else if (ticket.replica() == null) {
-      ticket.followed().useLeader();
+      ticket.state().useLeader();
     }
   }
 
@@ -107,7 +105,7 @@ final class FetchResponseReader {
     if (replica != null) {
       return replica.responded(reported.highWatermark(), nowMs);
     }
-    ticket.followed().useLeader();
+    ticket.state().useLeader();
     return reported;
   }
 
@@ -115,28 +113,28 @@ final class FetchResponseReader {
     return redirects;
   }
 
-  /** Nothing is said of a partition, so that nothing has changed. */
+  /** Confirms a partition that an incremental response omitted because it has not changed. */
   void unchanged(Ticket ticket) {
-    FetchedBounds known = sessionBounds.get(ticket.followed().partition());
+    FetchedBounds known = sessionBounds.get(ticket.state().partition());
     if (known == null || !ticket.isCurrent()) {
       return;
     }
     FetchedBounds confirmed =
         leaderBounds(
             ticket, known.asOf(Math.max(known.leaderEpoch(), ticket.leaderEpoch()), sentNanos));
-    ticket.followed().advance(ticket.position(), confirmed.highWatermark());
-    deliver(ticket.followed(), feed -> feed.unchanged(confirmed));
+    ticket.state().advance(ticket.position(), confirmed.highWatermark());
+    deliver(ticket.state(), feed -> feed.unchanged(confirmed));
   }
 
   /** Handles a partition that the broker omitted because of a quota. */
   void throttled(Ticket ticket) {
     if (ticket.isCurrent()) {
-      deliver(ticket.followed(), PartitionFeed::throttled);
+      deliver(ticket.state(), PartitionFeed::throttled);
     }
   }
 
   private static ByteBuffer buffer(PartitionData data) {
-    // Ours from here on: no record class of Kafka's leaves this line.
+
     return ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer().slice();
   }
 
@@ -146,84 +144,84 @@ final class FetchResponseReader {
     records += walk.records();
     if (walk.end() == 0 && buffer.hasRemaining()) {
       if (ticket.replica() != null && walk.fault().isPresent()) {
-        ticket.followed().rejectReplica(nowMs);
+        ticket.state().rejectReplica(nowMs);
       } else {
-        unreadable(ticket.followed());
+        unreadable(ticket.state());
       }
       return;
     }
     ByteBuffer batches = buffer.slice(0, walk.end());
-    ticket.followed().advance(walk.next(), bounds.highWatermark());
-    deliver(ticket.followed(), feed -> feed.fetched(batches, bounds));
+    ticket.state().advance(walk.next(), bounds.highWatermark());
+    deliver(ticket.state(), feed -> feed.fetched(batches, bounds));
   }
 
-  private void unreadable(PartitionFetchState followed) {
+  private void unreadable(PartitionFetchState state) {
     ErrorReason reason =
         walk.isOldFormat() ? ErrorReason.UNSUPPORTED_FORMAT : ErrorReason.DAMAGED_LOG;
     String what = walk.fault().map(BatchFault::toString).orElse("incomplete batch");
     KafkaFault fault = new KafkaFault(reason, "fetched from " + broker + ": " + what);
-    // Without a fault it was the last of a full answer, and is the first of the next one.
-    followed.fail(fault, walk.fault().isPresent() ? Pace.SLOWEST : Pace.QUICK, nowMs);
+    // An incomplete batch ended a full response, and will start the next one.
+    state.fail(fault, walk.fault().isPresent() ? Pace.SLOWEST : Pace.QUICK, nowMs);
   }
 
-  private void diverged(PartitionFetchState followed, PartitionData data) {
+  private void diverged(PartitionFetchState state, PartitionData data) {
     int epoch = data.divergingEpoch().epoch();
     long end = data.divergingEpoch().endOffset();
-    followed.forgetPosition();
-    // Ends by itself, but for feeds that don't cut.
-    followed.delay(Pace.QUICK, nowMs);
-    deliver(followed, feed -> feed.diverged(epoch, end));
-    askPosition(followed);
+    state.forgetPosition();
+    // Backs off in case the feed does not truncate and diverges again.
+    state.delay(Pace.QUICK, nowMs);
+    deliver(state, feed -> feed.diverged(epoch, end));
+    requestPosition(state);
   }
 
-  private void failed(PartitionFetchState followed, Errors error, PartitionData data) {
+  private void failed(PartitionFetchState state, Errors error, PartitionData data) {
     Reaction reaction = PartitionErrors.reactionTo(error);
-    followed.fail(LeaderMetadata.fault(broker, error), reaction.pace(), nowMs);
+    state.fail(LeaderMetadata.fault(broker, error), reaction.pace(), nowMs);
     if (reaction.step() == Step.RESET_OFFSET) {
-      followed.forgetPosition();
-      deliver(followed, PartitionFeed::outOfRange);
-      askPosition(followed);
+      state.forgetPosition();
+      deliver(state, PartitionFeed::outOfRange);
+      requestPosition(state);
     } else if (reaction.step() == Step.FIND_LEADER) {
-      findLeader(followed, data);
+      findLeader(state, data);
     }
   }
 
-  private void findLeader(PartitionFetchState followed, PartitionData data) {
+  private void findLeader(PartitionFetchState state, PartitionData data) {
     int leader = data.currentLeader().leaderId();
     if (leader < 0) {
-      leaderWanted = true;
+      needsMetadata = true;
     } else {
       int epoch = data.currentLeader().leaderEpoch();
       movedLeaders.put(
-          followed.partition(), new LeaderIdAndEpoch(Optional.of(leader), Optional.of(epoch)));
+          state.partition(), new LeaderIdAndEpoch(Optional.of(leader), Optional.of(epoch)));
     }
   }
 
-  private void askPosition(PartitionFetchState followed) {
-    int generation = followed.expectPosition();
-    deliveries.add(followed.feed().position(generation));
+  private void requestPosition(PartitionFetchState state) {
+    int generation = state.expectPosition();
+    deliveries.add(state.feed().position(generation));
   }
 
-  private void deliver(PartitionFetchState followed, Consumer<PartitionFeed> call) {
-    deliveries.add(followed.feed().delivery(followed.generation(), call));
+  private void deliver(PartitionFetchState state, Consumer<PartitionFeed> call) {
+    deliveries.add(state.feed().delivery(state.generation(), call));
   }
 
-  /** Returns what the worker has to do, in order. */
+  /** Returns the worker's tasks, in order. */
   List<Runnable> deliveries() {
     return deliveries;
   }
 
-  /** Returns leaders that the broker knows to be others. */
+  /** Returns the leader hints in the response. */
   Map<TopicPartition, LeaderIdAndEpoch> movedLeaders() {
     return movedLeaders;
   }
 
-  /** Returns whether the cluster has to be asked who leads. */
-  boolean isLeaderWanted() {
-    return leaderWanted;
+  /** Returns whether a leader changed and the response did not name the new one. */
+  boolean needsMetadata() {
+    return needsMetadata;
   }
 
-  /** Returns how many records there were, markers of transactions included. */
+  /** Returns the number of records, including transaction markers. */
   long records() {
     return records;
   }

@@ -1,17 +1,15 @@
 package io.whence.kafka.protocol.fetch;
 
 /**
- * What the leader of a partition has said of its log. The bounds are read before the records that
- * come with them, so that these may reach beyond the high watermark.
+ * A leader's bounds for its log. The broker reads them before the records in the same response, so
+ * those records can extend beyond the high watermark.
  *
- * @param logStartOffset the first offset that clients may read
- * @param highWatermark the offset below which records are replicated; may step back when the leader
- *     changes
- * @param lastStableOffset the offset below which no transaction is open. On a topic without new
- *     records it may be an old one, since the leader does not tell when only this changes
- * @param leaderEpoch the epoch in which the leader was asked; -1 if the cluster has none
- * @param asOfNanos when the question was sent, by {@link System#nanoTime}: what was in the log
- *     before that is below these bounds
+ * @param highWatermark can decrease when the leader changes
+ * @param lastStableOffset can be outdated on an idle partition, because an incremental response
+ *     omits a partition if only this changed
+ * @param leaderEpoch the epoch in the request, or -1 if the cluster has none
+ * @param asOfNanos the {@link System#nanoTime} at which the request was sent; the bounds cover all
+ *     records committed before it
  */
 public record FetchedBounds(
     long logStartOffset,

@@ -6,8 +6,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What other threads have for the I/O thread of a lane to do. Invariant: what was taken is run, in
- * order, or refused. Thread safety: thread-safe; one thread runs.
+ * Tasks from other threads for a fetcher's I/O thread. Every accepted task runs, in order.
+ * Thread-safe, with one consumer.
  */
 final class FetcherInbox {
   private final Object lock = new Object();
@@ -19,16 +19,12 @@ final class FetcherInbox {
   @GuardedBy("lock")
   private boolean closed;
 
-  /**
-   * Says how the thread that runs is told.
-   *
-   * @param action ends the wait of the thread, or its next one
-   */
+  /** Sets the action that ends the current or next wait of the I/O thread. */
   void onTask(Runnable action) {
     wakeup = action;
   }
 
-  /** Adds a task. Returns whether it will be run. */
+  /** Returns false if the inbox is closed. */
   boolean post(Runnable task) {
     synchronized (lock) {
       if (closed) {
@@ -40,7 +36,7 @@ final class FetcherInbox {
     return true;
   }
 
-  /** Runs what is there. */
+  /** Runs the queued tasks. */
   void run() {
     Runnable task = next();
     while (task != null) {
@@ -49,7 +45,7 @@ final class FetcherInbox {
     }
   }
 
-  /** Runs what is there, and takes nothing more. */
+  /** Runs the queued tasks and rejects later ones. */
   void close() {
     synchronized (lock) {
       closed = true;

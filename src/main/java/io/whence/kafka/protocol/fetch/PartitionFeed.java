@@ -7,67 +7,59 @@ import io.whence.model.TopicPartition;
 import java.nio.ByteBuffer;
 
 /**
- * One followed partition, as a lane sees it. All but {@link #partition} and {@link #topicId} is
- * called by one thread, the hand-over thread of the lane, one call after the other; a call that
- * takes long holds back the whole lane, and so the brokers, but never loses anything.
+ * Receives one partition's records from a {@link ReplicaFetcher}. Unless noted, the fetcher's
+ * worker thread makes the calls, one at a time. A slow call delays the whole fetcher but loses
+ * nothing.
  *
- * <p>A call that throws is told to {@link FetchEvents#feedFailed}, and as a fault to the feed
- * unless it is a {@link io.whence.model.WhenceException}, which the feed knows; after a while the
- * lane asks for the {@link #position} and goes on there.
+ * <p>An exception goes to {@link FetchEvents#feedFailed}, and also to {@link #failed} unless it is
+ * a {@link io.whence.model.WhenceException}. After a backoff, fetching resumes from {@link
+ * #position}.
  */
 public interface PartitionFeed {
-  /** Returns the partition; always the same. */
+  /** Constant, and called from any thread. */
   TopicPartition partition();
 
   /**
-   * Returns the id of its topic; always the same. A topic of the same name with another id is never
-   * read.
+   * Constant, and called from any thread. A topic with the same name and another ID is never read.
    */
   TopicId topicId();
 
   /**
-   * Returns what to fetch next. Asked at first, and after everything but {@link #fetched} and
-   * {@link #unchanged}; in between the lane knows by itself where it is.
+   * Returns where to fetch from. The fetcher calls it at first and after a divergence, reset or
+   * exception; otherwise it tracks the position itself.
    */
   FetchPosition position();
 
   /**
-   * Takes what came next.
+   * Receives the next records.
    *
-   * @param batches whole record batches, format version 2, ascending, from position 0 to the limit;
-   *     none if only the bounds have changed. The first may begin below the position. Not checked
-   *     but for the sizes and offsets in their headers. Valid during the call only, to be read only
-   * @param bounds the bounds that came with them
+   * @param batches complete v2 batches in offset order, from position 0 to the limit, or none if
+   *     only the bounds changed. The first may start before the fetch position. Only their sizes
+   *     and offsets were validated. The buffer must not be modified or used after the call
    */
   void fetched(ByteBuffer batches, FetchedBounds bounds);
 
-  /**
-   * Nothing is new: start and high watermark are still the last known ones.
-   *
-   * @param bounds these, with a fresh time
-   */
+  /** Confirms that the log start and high watermark were unchanged at a later time. */
   void unchanged(FetchedBounds bounds);
 
   /**
-   * The leader's history is another one than this partition's: cut the log to the lower of the
-   * offset and the end of the largest own epoch that is not above the given one. The position is
-   * asked next; this may come again then.
+   * Reports that the leader's log has diverged. Truncate to the lower of {@code endOffset} and the
+   * local end of {@code leaderEpoch}. The fetcher then reads the position again, and may report
+   * another divergence.
    *
-   * @param leaderEpoch the largest epoch of the leader that is not above the last one fetched
-   * @param endOffset where it ends in the leader's log, exclusive
+   * @param leaderEpoch the leader's largest epoch that is not above the last fetched one
+   * @param endOffset the exclusive end of that epoch in the leader's log
    */
   void diverged(int leaderEpoch, long endOffset);
 
   /**
-   * The position is below the start or beyond the end of the leader's log. To ask for the bounds of
-   * that log and move is the feed's; when it moves later than within this call, {@link
-   * ReplicaFetcher#reposition} tells the lane.
+   * Reports that the position is outside the leader's log. The feed must choose a new one, and call
+   * {@link ReplicaFetcher#reposition} if it does so after returning.
    */
   void outOfRange();
 
   /**
-   * Nothing can be fetched at the moment. Said once for each reason; over with the next {@link
-   * #fetched} or {@link #unchanged}.
+   * Reports each distinct fault once. The next {@link #fetched} or {@link #unchanged} clears it.
    */
   void failed(KafkaFault fault);
 

@@ -7,29 +7,31 @@ import io.whence.model.WhenceException;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchRequest.PartitionData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a lane knows of one followed partition. Invariant: an answer counts only if it is to the
- * position that is current when it comes; each move of the position other than by an answer begins
- * a new generation, and nothing of an older one gets to the feed behind the move. Thread safety:
- * single-writer, the I/O thread.
+ * A fetcher's state for one partition. Confined to the I/O thread.
+ *
+ * <p>Invariant: a response is used only if it is for the current position. Any change of position
+ * other than by a response starts a new generation, after which nothing from an older one reaches
+ * the feed.
  */
 final class PartitionFetchState {
-  /** So often a leader may be wrong, or away for a moment, before anybody is told. */
+  /** The consecutive transient errors that are tolerated before a fault is reported. */
   private static final int QUIET_FAILURES = 3;
 
   private final FeedHandle feed;
   private final TopicPartition partition;
   private final Uuid topicId;
-  private final FetcherContext parts;
+  private final FetcherContext context;
 
   private int generation;
   private @Nullable FetchPosition position;
   private @Nullable BrokerFetches broker;
   private Optional<Integer> epoch = Optional.empty();
-  private boolean positionAsked;
+  private boolean positionRequested;
   private long notBeforeMs;
   private int failures;
   private @Nullable KafkaFault fault;
@@ -38,24 +40,24 @@ final class PartitionFetchState {
 
   /** This partition's part of a Fetch request; {@code replica} is null if it went to the leader. */
   record Ticket(
-      PartitionFetchState followed,
+      PartitionFetchState state,
       int generation,
       FetchPosition position,
       int leaderEpoch,
       @Nullable ReadReplica replica) {
 
-    /** Returns whether an answer still counts. */
+    /** Returns whether the response may still be used. */
     boolean isCurrent() {
-      return !followed.feed.isRemoved()
-          && generation == followed.generation
-          && (replica == null || replica == followed.replica)
-          && position.equals(followed.position);
+      return !state.feed.isRemoved()
+          && generation == state.generation
+          && (replica == null || replica == state.replica)
+          && position.equals(state.position);
     }
   }
 
-  PartitionFetchState(FeedHandle feed, FetcherContext parts) {
+  PartitionFetchState(FeedHandle feed, FetcherContext context) {
     this.feed = feed;
-    this.parts = parts;
+    this.context = context;
     partition = new TopicPartition(feed.partition().topic(), feed.partition().partition());
     topicId = TopicIds.toKafka(feed.topicId());
   }
@@ -84,7 +86,7 @@ final class PartitionFetchState {
     leader.add(this);
     broker = leader;
     epoch = leaderEpoch;
-    // What a former leader has refused says nothing of this one.
+    // The former leader's errors do not apply to this one.
     notBeforeMs = Math.min(notBeforeMs, nowMs);
   }
 
@@ -105,7 +107,7 @@ final class PartitionFetchState {
       follower.add(this);
     }
     current.redirected(leader, follower.isPaused(this, nowMs), nowMs);
-    if (current.lagMs(nowMs) > parts.limits().requestTimeoutMillis()) {
+    if (current.lagMs(nowMs) > context.limits().requestTimeoutMillis()) {
       rejectReplica(nowMs);
     }
   }
@@ -148,47 +150,42 @@ final class PartitionFetchState {
     }
   }
 
-  void askPosition() {
-    feed.askPosition(expectPosition());
+  void requestPosition() {
+    feed.requestPosition(expectPosition());
   }
 
-  /** Expects that the feed is asked; returns for which generation. */
+  /** Marks the position as requested, and returns the generation of that request. */
   int expectPosition() {
-    positionAsked = true;
+    positionRequested = true;
     return generation;
   }
 
-  void positioned(int asked, FetchPosition answer) {
-    if (asked == generation) {
-      positionAsked = false;
-      position = answer;
+  void positioned(int requestedGeneration, FetchPosition reported) {
+    if (requestedGeneration == generation) {
+      positionRequested = false;
+      position = reported;
     }
   }
 
-  /** Forgets the position, so that the feed is asked for it. Answers under way don't count. */
+  /** Starts a new generation, whose position must be read from the feed. */
   void forgetPosition() {
     generation++;
     position = null;
-    positionAsked = false;
+    positionRequested = false;
   }
 
-  /**
-   * The feed has thrown when it was given something of a generation.
-   *
-   * @param inRow for which time in a row
-   * @param failure what it has thrown; nothing is won by haste if that doesn't pass by itself
-   */
+  /** Backs off after the feed threw. Non-retriable errors use the maximum backoff. */
   void feedFailed(int failed, int inRow, RuntimeException failure, long nowMs) {
     if (failed == generation) {
       forgetPosition();
-      boolean lasts = failure instanceof WhenceException known && !known.reason().isRetriable();
-      FetchBackoff backoff = parts.limits().backoff();
-      long millis = lasts ? backoff.longest().toMillis() : backoff.millis(inRow);
+      boolean permanent = failure instanceof WhenceException known && !known.reason().isRetriable();
+      FetchBackoff backoff = context.limits().backoff();
+      long millis = permanent ? backoff.longest().toMillis() : backoff.millis(inRow);
       notBeforeMs = nowMs + millis;
     }
   }
 
-  /** Returns in how many ms it may be fetched; 0 for now. Asks for the position if that is due. */
+  /** Returns the milliseconds until the next fetch, and requests the position if that is due. */
   long fetchableIn(long nowMs) {
     if (feed.isFinished()) {
       return Long.MAX_VALUE;
@@ -197,13 +194,13 @@ final class PartitionFetchState {
     if (position != null) {
       return wait;
     }
-    if (wait == 0 && !positionAsked) {
-      askPosition();
+    if (wait == 0 && !positionRequested) {
+      requestPosition();
     }
-    return positionAsked ? Long.MAX_VALUE : wait;
+    return positionRequested ? Long.MAX_VALUE : wait;
   }
 
-  /** Makes a ticket for a question that is sent now. */
+  /** Returns the ticket for a request to the leader. */
   Ticket ticket() {
     return ticket(broker);
   }
@@ -216,18 +213,18 @@ final class PartitionFetchState {
         this, generation, position, epoch.orElse(-1), target == broker ? null : replica);
   }
 
-  PartitionData question(Ticket ticket, int maxBytes) {
+  PartitionData request(Ticket ticket, int maxBytes) {
     int last = ticket.position().lastEpoch();
     return new PartitionData(
         topicId,
         ticket.position().nextOffset(),
-        -1, // Only replicas have a start to tell of.
+        FetchRequest.INVALID_LOG_START_OFFSET,
         maxBytes,
         epoch,
         last < 0 ? Optional.empty() : Optional.of(last));
   }
 
-  /** All is well, and fetching goes on from there. */
+  /** Records a successful fetch and clears any fault. */
   void advance(FetchPosition next, long highWatermark) {
     stalled = next.nextOffset() < highWatermark && (stalled || next.equals(position));
     position = next;
@@ -236,7 +233,7 @@ final class PartitionFetchState {
     fault = null;
   }
 
-  /** Delays the next fetch after a failure, which is told unless it is the first of a quick one. */
+  /** Backs off and reports the fault, except for the first few transient ones. */
   void fail(KafkaFault failure, Pace pace, long nowMs) {
     delay(pace, nowMs);
     if (pace != Pace.QUICK || failures > QUIET_FAILURES) {
@@ -244,12 +241,12 @@ final class PartitionFetchState {
     }
   }
 
-  /** Delays the next fetch, or the next question for the position. */
+  /** Delays the next fetch or position request. */
   void delay(Pace pace, long nowMs) {
     useLeader();
     failures++;
 
-    FetchBackoff backoff = parts.limits().backoff();
+    FetchBackoff backoff = context.limits().backoff();
     long millis =
         switch (pace) {
           case QUICK -> backoff.millis(failures - 1);
@@ -260,11 +257,11 @@ final class PartitionFetchState {
     notBeforeMs = nowMs + millis;
   }
 
-  /** Tells the feed why nothing comes, unless it knows. */
+  /** Reports a fault to the feed, unless it is the current one. */
   void report(KafkaFault failure) {
     if (!failure.equals(fault)) {
       fault = failure;
-      parts.events().partitionFailed(parts.name(), feed.partition(), failure);
+      context.events().partitionFailed(context.name(), feed.partition(), failure);
       feed.failed(failure);
     }
   }

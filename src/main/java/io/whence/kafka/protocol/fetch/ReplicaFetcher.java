@@ -26,17 +26,17 @@ public final class ReplicaFetcher implements AutoCloseable {
 
   private final Map<TopicPartition, FeedHandle> feeds = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final FetcherContext parts;
+  private final FetcherContext context;
   private final FetchLoop loop;
   private final BackgroundTask io;
   private final BackgroundTask worker;
   private volatile Deadline closeDeadline = Deadline.in(Duration.ZERO);
 
-  private ReplicaFetcher(FetcherContext parts, ThreadFactory threads) {
-    this.parts = parts;
-    loop = new FetchLoop(parts);
+  private ReplicaFetcher(FetcherContext context, ThreadFactory threads) {
+    this.context = context;
+    loop = new FetchLoop(context);
     io = new BackgroundTask(threads, loop::run);
-    worker = new BackgroundTask(threads, parts.worker()::run);
+    worker = new BackgroundTask(threads, context.worker()::run);
   }
 
   /**
@@ -52,52 +52,48 @@ public final class ReplicaFetcher implements AutoCloseable {
       ThreadFactory threads,
       FetchEvents events) {
     Connector connector = clients.connector(name, limits.timeout(), limits.clientDefaults());
-    var parts =
+    var context =
         new FetcherContext(name, connector, limits, events, new FeedWorker(), new FetcherInbox());
-    ReplicaFetcher fetcher = new ReplicaFetcher(parts, threads);
+    ReplicaFetcher fetcher = new ReplicaFetcher(context, threads);
     fetcher.io.start();
     fetcher.worker.start();
     return fetcher;
   }
 
   /**
-   * Begins to follow a partition, from where its feed says.
+   * Starts fetching a partition from its feed's position.
    *
-   * @throws IllegalStateException if the lane is closed, or follows the partition already
+   * @throws IllegalStateException if the fetcher is closed or already has the partition
    */
   public void follow(PartitionFeed feed) {
-    FeedHandle handle = new FeedHandle(feed, parts.worker(), new Answers());
+    FeedHandle handle = new FeedHandle(feed, context.worker(), new FeedOutcomes());
     if (closed.get()) {
-      throw new IllegalStateException("lane '" + parts.name() + "' is closed");
+      throw new IllegalStateException("fetcher '" + context.name() + "' is closed");
     }
     if (feeds.putIfAbsent(feed.partition(), handle) != null) {
       throw new IllegalStateException(feed.partition() + " is already followed");
     }
-    parts.inbox().post(() -> loop.assignment().follow(handle));
+    context.inbox().post(() -> loop.assignment().follow(handle));
   }
 
-  /**
-   * Ends to follow a partition. Does nothing if it is not followed.
-   *
-   * @return completes when no call into the feed is running, nor comes any more
-   */
+  /** Stops fetching a partition, if it was fetched. Completes after the last call to the feed. */
   public CompletionStage<Void> unfollow(PartitionFeed feed) {
     FeedHandle handle = feeds.get(feed.partition());
     if (handle == null || !handle.isFor(feed) || !feeds.remove(feed.partition(), handle)) {
       return CompletableFuture.completedFuture(null);
     }
-    parts.inbox().post(() -> loop.assignment().unfollow(handle));
+    context.inbox().post(() -> loop.assignment().unfollow(handle));
     return handle.remove();
   }
 
   /**
-   * Lets the lane ask a feed for its position, which has changed without the lane. What is under
-   * way for the old position is not handed over any more. Does nothing if it is not followed.
+   * Reads a feed's position again after the feed changed it. Responses for the old position are
+   * discarded.
    */
   public void reposition(PartitionFeed feed) {
     FeedHandle handle = feeds.get(feed.partition());
     if (handle != null && handle.isFor(feed)) {
-      parts.inbox().post(() -> loop.assignment().reposition(handle));
+      context.inbox().post(() -> loop.assignment().reposition(handle));
     }
   }
 
@@ -108,21 +104,21 @@ public final class ReplicaFetcher implements AutoCloseable {
 
   /** Completes when the worker has delivered everything that was fetched before this call. */
   CompletionStage<Void> delivered() {
-    return parts.worker().barrier();
+    return context.worker().barrier();
   }
 
-  /** Begins to end everything, and returns at once: several lanes end side by side. */
+  /** Begins to close without waiting, so that several fetchers can close in parallel. */
   public void stop() {
     if (closed.compareAndSet(false, true)) {
       closeDeadline = Deadline.in(CLOSE_TIMEOUT);
-      parts.worker().stop();
+      context.worker().stop();
       loop.stop();
     }
   }
 
   /**
-   * Ends everything, within two seconds after the stop. A feed that is in the middle of a call then
-   * ends it alone; nothing else is called afterwards.
+   * Waits up to two seconds from {@link #stop}. A feed call that is still running then finishes in
+   * the background, and no other starts.
    */
   @Override
   public void close() {
@@ -131,17 +127,17 @@ public final class ReplicaFetcher implements AutoCloseable {
     io.awaitStop(closeDeadline);
   }
 
-  /** Takes what feeds say back to the I/O thread. */
-  private final class Answers implements FeedHandle.Listener {
+  /** Passes the outcomes of feed calls back to the I/O thread. */
+  private final class FeedOutcomes implements FeedHandle.Listener {
     @Override
     public void positioned(FeedHandle feed, int generation, FetchPosition position) {
-      parts.inbox().post(() -> loop.assignment().positioned(feed, generation, position));
+      context.inbox().post(() -> loop.assignment().positioned(feed, generation, position));
     }
 
     @Override
     public void failed(FeedHandle feed, int generation, int inRow, RuntimeException failure) {
-      parts.events().feedFailed(parts.name(), feed.partition(), inRow, failure);
-      parts.inbox().post(() -> loop.assignment().failed(feed, generation, inRow, failure));
+      context.events().feedFailed(context.name(), feed.partition(), inRow, failure);
+      context.inbox().post(() -> loop.assignment().failed(feed, generation, inRow, failure));
     }
   }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * those offsets. It never blocks. Thread safety: one thread at a time.
  */
 public final class CatchUp {
-  static final String NOT_NOW = "cannot be fetched: ";
+  static final String FETCH_FAILING = "cannot be fetched: ";
 
   private final Deadline deadline;
   private final BrokerWait wait;
@@ -107,7 +107,7 @@ public final class CatchUp {
   private void add(Pending pending, ReplicaState state, int partition) {
     KafkaFault fault = state.fault;
     if (fault != null) {
-      fail(pending.replicas.apply(partition), fault.reason(), NOT_NOW + fault.message());
+      fail(pending.replicas.apply(partition), fault.reason(), FETCH_FAILING + fault.message());
     } else if (state.isCaughtUp()) {
       FetchedBounds bounds = Objects.requireNonNull(state.bounds(), "a Fetch response");
       int entry = pending.batch.add(partition, bounds.leaderEpoch());
@@ -218,7 +218,7 @@ public final class CatchUp {
         partition.log().tellWatchers();
       }
     } else if (fault != null) {
-      fail(partition, fault.reason(), NOT_NOW + fault.message());
+      fail(partition, fault.reason(), FETCH_FAILING + fault.message());
     } else {
       fail(
           partition,

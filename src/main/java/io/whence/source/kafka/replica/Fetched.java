@@ -1,9 +1,8 @@
 package io.whence.source.kafka.replica;
 
 /**
- * What was fetched of a partition since the start of the server. Thread safety: immutable.
+ * What was fetched of a partition since startup.
  *
- * @param endOffset up to where, exclusive
- * @param bytes how much, as the leader has it; some of it twice where the log was cut
+ * @param bytes the batches' size on the leader; those refetched after a truncation count twice
  */
 public record Fetched(long endOffset, long bytes) {}

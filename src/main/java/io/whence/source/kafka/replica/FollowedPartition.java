@@ -27,9 +27,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition of a cluster and the log that follows it. Answers only while the cluster has lately
- * confirmed that nothing is missing. Thread safety: thread-safe for readers; its lane, one thread
- * at a time, writes.
+ * The local replica of a Kafka partition. It serves lookups only if the leader recently confirmed
+ * that it is complete. Reads are thread-safe, and only its fetcher writes.
  */
 public final class FollowedPartition implements PartitionFeed {
 
@@ -45,8 +44,8 @@ public final class FollowedPartition implements PartitionFeed {
 
   private final Map<CompletableFuture<Void>, LeaderOffset> awaitedEnds = new ConcurrentHashMap<>();
 
-  /** What the lane does to the log before it asks where to go on. */
-  private final AtomicReference<@Nullable LogChange> due = new AtomicReference<>();
+  /** A change that the fetcher applies before it next reads the position. */
+  private final AtomicReference<@Nullable LogChange> pendingChange = new AtomicReference<>();
 
   private volatile long failingSinceNanos;
   private volatile boolean throttled;
@@ -56,12 +55,7 @@ public final class FollowedPartition implements PartitionFeed {
 
   private volatile Fetched fetchedSoFar = new Fetched(0, 0);
 
-  /**
-   * Makes a partition that is not followed yet.
-   *
-   * @param source the name of the source
-   * @param maxStaleness how old an answer may be
-   */
+  /** Creates a replica without a bandwidth limit. */
   public FollowedPartition(
       String source,
       TopicId topicId,
@@ -120,22 +114,24 @@ public final class FollowedPartition implements PartitionFeed {
     return log;
   }
 
-  /** Returns whether it has had all that the cluster had, at some moment since the start. */
+  /** Returns whether it has reached the leader's end since startup. */
   public boolean isCaughtUp() {
     return state.isCaughtUp();
   }
 
-  /** Returns why it can't be followed now, if that is so. */
+  /** Returns why replication is failing, if it is. */
   public Optional<KafkaFault> fault() {
     return Optional.ofNullable(state.fault);
   }
 
-  /** Returns since when it fails, by {@link System#nanoTime}; says nothing while it doesn't. */
+  /**
+   * Returns the {@link System#nanoTime} at which the current fault began. Undefined without one.
+   */
   public long failingSinceNanos() {
     return failingSinceNanos;
   }
 
-  /** Returns what its leader has told last; empty if it has told nothing since the start. */
+  /** Returns the leader's last reported bounds, if any arrived since startup. */
   public Optional<FetchedBounds> bounds() {
     return Optional.ofNullable(state.bounds());
   }
@@ -148,7 +144,7 @@ public final class FollowedPartition implements PartitionFeed {
     return fetchedSoFar;
   }
 
-  /** Returns for how long the cluster may have gone on without this being seen. */
+  /** Returns the time since the replica was last known to be complete. */
   public long stalenessMs() {
     return state.stalenessMs(System.nanoTime());
   }
@@ -158,10 +154,10 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /**
-   * Returns the log as it is at this moment.
+   * Returns the current snapshot.
    *
-   * @throws WhenceException before all was fetched once, and when it is not followed for too long:
-   *     the reason of that; before it was fetched, {@code NOT_READY} where it may pass
+   * @throws WhenceException if the replica has not caught up or is too stale. The reason is that of
+   *     its fault, except that a retriable fault before catching up becomes {@code NOT_READY}
    */
   LogSnapshot snapshot() {
     return snapshot(System.nanoTime());
@@ -197,7 +193,7 @@ public final class FollowedPartition implements PartitionFeed {
     }
   }
 
-  /** Returns how often the log was begun anew or cut, or is about to be. */
+  /** Counts the truncations and restarts of the log, including one that is about to happen. */
   public int cuts() {
     return state.truncations();
   }
@@ -216,24 +212,23 @@ public final class FollowedPartition implements PartitionFeed {
         : ": at offset " + log.snapshot().highWatermark() + " of " + known.highWatermark();
   }
 
-  /** Returns a failure of this partition. */
   public WhenceException failure(ErrorReason reason, String what) {
     return id.failure(reason, what);
   }
 
-  /** Returns whether it has nothing yet and does not begin at the first record that there is. */
-  boolean isToBePlaced() {
+  /** Returns whether the replica is empty and does not start at the leader's log start. */
+  boolean needsStartOffset() {
     return !start.rule().isEarliest() && log.firstOffset() == 0 && log.position().nextOffset() == 0;
   }
 
-  /** Lets it begin somewhere, before it is fetched; returns whether that could be written. */
+  /** Sets the start offset before the first fetch, and returns whether it could be stored. */
   boolean beginAt(Begin begin) {
     try {
       moveTo(begin);
       state.fault = null;
       return true;
     } catch (WhenceException e) {
-      return false; // That is the fault now.
+      return false; // The failure was recorded as the fault.
     }
   }
 
@@ -247,9 +242,9 @@ public final class FollowedPartition implements PartitionFeed {
 
   @Override
   public FetchPosition position() {
-    LogChange change = due.getAndSet(null);
+    LogChange change = pendingChange.getAndSet(null);
     if (change != null) {
-      // What was confirmed since this was asked for says nothing of what is left.
+      // Confirmations since the change was scheduled do not apply to the truncated log.
       state.lost();
       state.countTruncation();
       run(change);
@@ -315,7 +310,7 @@ public final class FollowedPartition implements PartitionFeed {
     }
   }
 
-  /** Returns up to where all is in the log; waits for no disk. */
+  /** Does not wait for a write in progress. */
   private long endOffset() {
     return log.snapshot().highWatermark();
   }
@@ -326,13 +321,13 @@ public final class FollowedPartition implements PartitionFeed {
     throttled = false;
     state.fault = null;
     if (endOffset() >= seen.highWatermark() && state.reached(seen.asOfNanos())) {
-      log.tellWatchers(); // They were told of records when nothing was answered.
+      log.tellWatchers(); // Their earlier lookups were rejected as stale.
     }
     awaitedEnds.forEach(this::completeIfReached);
   }
 
-  /** Lets those who watch look, if it fails for a reason that doesn't pass: they may give up. */
-  public void tellOfLastingFault() {
+  /** Wakes the watchers if the fault is not retriable, so that they can fail. */
+  public void notifyOfPermanentFault() {
     KafkaFault now = state.fault;
     if (now != null && !now.reason().isRetriable()) {
       log.tellWatchers();
@@ -355,16 +350,17 @@ public final class FollowedPartition implements PartitionFeed {
     run(() -> log.truncateTo(Math.min(endOffset, log.endOffset(leaderEpoch))));
   }
 
-  /** The cluster's log begins above, or ends below: it is followed from where it begins now. */
+  /** Restarts the replica, because the leader's log now starts after it or ends before it. */
   @Override
   public void outOfRange() {
     state.lost();
-    start.ask(this, begin -> due.set(() -> moveTo(begin)));
+    start.lookUp(this, begin -> pendingChange.set(() -> moveTo(begin)));
   }
 
-  /** Lets the lane cut the log and fetch the rest again; returns false while it is busy. */
+  /** Schedules a truncation and refetch. Returns false if another change is pending. */
   public boolean refetchFrom(long offset) {
-    return due.compareAndSet(null, () -> log.truncateTo(Math.max(offset, log.firstOffset())));
+    return pendingChange.compareAndSet(
+        null, () -> log.truncateTo(Math.max(offset, log.firstOffset())));
   }
 
   @Override
@@ -378,7 +374,7 @@ public final class FollowedPartition implements PartitionFeed {
     state.fault = newFault;
   }
 
-  /** A log that can't be written is why nothing is followed; the lane tries again after a while. */
+  /** Records a write failure as the fault and rethrows it, so that the fetcher backs off. */
   private void run(LogChange change) {
     try {
       change.apply();
@@ -395,7 +391,6 @@ public final class FollowedPartition implements PartitionFeed {
     return failure;
   }
 
-  /** A change that touches files. */
   @FunctionalInterface
   private interface LogChange {
     void apply() throws IOException;

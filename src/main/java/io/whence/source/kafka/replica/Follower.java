@@ -1,8 +1,8 @@
 package io.whence.source.kafka.replica;
 
-/** Lets partitions be followed, and no longer. Thread safety: thread-safe. */
+/** Starts and stops the replication of partitions. Thread-safe. */
 public interface Follower {
-  /** Begins to follow a partition, now or when it is known where it begins. */
+  /** Starts fetching a partition once its start offset is known. */
   void follow(FollowedPartition partition);
 
   /** Returns once the partition is no longer written to. */

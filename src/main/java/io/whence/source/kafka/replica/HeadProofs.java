@@ -24,92 +24,83 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Finds out, for all partitions that are not followed from their beginning, which times lie behind
- * what is not followed: one question to each leader a round, for all its partitions. Thread safety:
- * single-writer, the executor's one thread.
+ * Runs the {@link HeadSearch} of every partial replica. Each round sends one ListOffsets request
+ * per leader for all its partitions. Confined to the executor's single thread.
  */
 public final class HeadProofs {
-  /** More than any search needs, as long as what is followed reaches no further. */
+  /** More than any search needs while the replica does not grow. */
   private static final int MAX_ROUNDS = 150;
 
   private final Leaders leaders;
   private final Supplier<List<FollowedPartition>> partitions;
   private final Executor executor;
-  private final Duration limit;
+  private final Duration timeout;
 
-  /** What was found out so far, of those that have a head. */
-  private Map<FollowedPartition, Looked> searches = new IdentityHashMap<>();
+  /** The searches of the replicas that have an unfollowed head. */
+  private Map<FollowedPartition, Pass> searches = new IdentityHashMap<>();
 
-  /** Those whose leader has just failed: not before the next look. */
+  /** The partitions whose request failed, which wait for the next pass. */
   private final Set<FollowedPartition> failed = new HashSet<>();
 
-  private boolean asking;
+  private boolean inFlight;
 
-  /** How many questions this look may still ask each leader. */
   private int roundsLeft;
 
-  /**
-   * Makes one that knows nothing yet.
-   *
-   * @param partitions returns all partitions
-   * @param executor runs what answers lead to; the thread that calls {@link #look}
-   * @param limit how long a round may take
-   */
+  /** {@code executor} handles the responses, on the same thread that calls {@link #check}. */
   public HeadProofs(
       Leaders leaders,
       Supplier<List<FollowedPartition>> partitions,
       Executor executor,
-      Duration limit) {
+      Duration timeout) {
     this.leaders = leaders;
     this.partitions = partitions;
     this.executor = executor;
-    this.limit = limit;
+    this.timeout = timeout;
   }
 
   /**
-   * What is looked for during one look. What comes meanwhile is left to the next: on a topic that
-   * is written to all the time, one look would never end.
+   * A search during one pass. Records that arrive meanwhile wait for the next pass, or a pass over
+   * a busy topic would never end.
    *
-   * @param largestMs no record that was followed when it began is after that
-   * @param cuts how often the log had been cut or begun anew: what was found out of another one
-   *     doesn't count
+   * @param largestMs the replica's largest timestamp when the pass began
+   * @param truncations the replica's truncation count; results are discarded if it changes
    */
-  private record Looked(HeadSearch search, long largestMs, int cuts) {}
+  private record Pass(HeadSearch search, long largestMs, int truncations) {}
 
-  /** What one partition is asked in a round. */
-  private record Probe(FollowedPartition partition, Looked looked, long ms) {}
+  /** One partition's timestamp in a round. */
+  private record Probe(FollowedPartition partition, Pass pass, long ms) {}
 
-  /** Looks for heads of which too little is known, and begins to ask; never waits. */
-  public void look() {
-    if (asking) {
+  /** Starts a pass over the incomplete searches, unless one is running. Does not block. */
+  public void check() {
+    if (inFlight) {
       return;
     }
     failed.clear();
     roundsLeft = MAX_ROUNDS;
-    Map<FollowedPartition, Looked> now = new IdentityHashMap<>();
+    Map<FollowedPartition, Pass> now = new IdentityHashMap<>();
     for (FollowedPartition partition : partitions.get()) {
-      int cuts = partition.cuts();
+      int truncations = partition.cuts();
       LogSnapshot log = partition.log().snapshot();
       UnfollowedHead head = log.head();
       if (head != null && partition.isCaughtUp()) {
         long largestMs = log.largestTimestampMs(head.endOffset());
         searchOf(partition, log, head, largestMs)
-            .ifPresent(search -> now.put(partition, new Looked(search, largestMs, cuts)));
+            .ifPresent(search -> now.put(partition, new Pass(search, largestMs, truncations)));
       }
     }
     searches = now;
-    ask();
+    sendRound();
   }
 
-  /** Nothing is known to look for before there is a record that is followed. */
+  /** A search needs at least one replicated record. */
   private Optional<HeadSearch> searchOf(
       FollowedPartition partition, LogSnapshot log, UnfollowedHead head, long largestMs) {
-    Looked before = searches.get(partition);
+    Pass before = searches.get(partition);
     if (before != null
-        && before.cuts() == partition.cuts()
+        && before.truncations() == partition.cuts()
         && before.search().endOffset() == head.endOffset()) {
       HeadSearch known = before.search();
-      known.look();
+      known.nextPass();
       known.proven(head.belowMs());
       if (known.provenMs() < head.belowMs()) {
         partition.log().proveHead(known.endOffset(), known.provenMs());
@@ -121,7 +112,9 @@ public final class HeadProofs {
         : Optional.of(new HeadSearch(head.endOffset(), head.belowMs(), firstMs(log, largestMs)));
   }
 
-  /** Returns the time of the first record that is followed; another one if it can't be read. */
+  /**
+   * Returns the timestamp of the replica's first record, or {@code otherMs} if it is unreadable.
+   */
   private static long firstMs(LogSnapshot log, long otherMs) {
     try {
       List<StoredRecord> first =
@@ -132,7 +125,7 @@ public final class HeadProofs {
     }
   }
 
-  private void ask() {
+  private void sendRound() {
     List<Probe> probes = probes();
     if (probes.isEmpty() || roundsLeft == 0) {
       return;
@@ -141,47 +134,47 @@ public final class HeadProofs {
     Map<TopicPartition, Position> positions = new HashMap<>();
     probes.forEach(
         probe -> positions.put(probe.partition().partition(), new Position.AtOrAfter(probe.ms())));
-    Map<TopicPartition, CompletableFuture<LeaderOffset>> answers =
-        leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, limit);
-    asking = true;
-    StartOffsets.ended(answers.values())
-        .thenRun(() -> executor.execute(() -> take(probes, answers)));
+    Map<TopicPartition, CompletableFuture<LeaderOffset>> responses =
+        leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, timeout);
+    inFlight = true;
+    StartOffsets.ended(responses.values())
+        .thenRun(() -> executor.execute(() -> apply(probes, responses)));
   }
 
   private List<Probe> probes() {
     List<Probe> probes = new ArrayList<>();
     searches.forEach(
-        (partition, looked) -> {
-          HeadSearch search = looked.search();
+        (partition, pass) -> {
+          HeadSearch search = pass.search();
           if (partition.fault().isEmpty() && !search.isExact() && !failed.contains(partition)) {
-            OptionalLong next = search.next(looked.largestMs());
-            next.ifPresent(ms -> probes.add(new Probe(partition, looked, ms)));
+            OptionalLong next = search.next(pass.largestMs());
+            next.ifPresent(ms -> probes.add(new Probe(partition, pass, ms)));
           }
         });
     return probes;
   }
 
-  private void take(
-      List<Probe> probes, Map<TopicPartition, CompletableFuture<LeaderOffset>> answers) {
-    asking = false;
+  private void apply(
+      List<Probe> probes, Map<TopicPartition, CompletableFuture<LeaderOffset>> responses) {
+    inFlight = false;
     for (Probe probe : probes) {
-      CompletableFuture<LeaderOffset> answer =
-          Objects.requireNonNull(answers.get(probe.partition().partition()), "an answer");
-      if (answer.isCompletedExceptionally()) {
+      CompletableFuture<LeaderOffset> response =
+          Objects.requireNonNull(responses.get(probe.partition().partition()), "a response");
+      if (response.isCompletedExceptionally()) {
         failed.add(probe.partition());
       } else {
-        take(probe, answer.join());
+        apply(probe, response.join());
       }
     }
-    ask();
+    sendRound();
   }
 
-  private static void take(Probe probe, LeaderOffset answer) {
-    HeadSearch search = probe.looked().search();
-    search.answered(probe.ms(), answer, probe.looked().largestMs());
+  private static void apply(Probe probe, LeaderOffset response) {
+    HeadSearch search = probe.pass().search();
+    search.record(probe.ms(), response, probe.pass().largestMs());
     UnfollowedHead head = probe.partition().log().snapshot().head();
     if (head != null
-        && probe.looked().cuts() == probe.partition().cuts()
+        && probe.pass().truncations() == probe.partition().cuts()
         && head.endOffset() == search.endOffset()
         && search.provenMs() < head.belowMs()) {
       probe.partition().log().proveHead(search.endOffset(), search.provenMs());

@@ -3,54 +3,57 @@ package io.whence.source.kafka.replica;
 import java.util.OptionalLong;
 
 /**
- * Looks for the lowest time at or after which no record of an unfollowed head is, by asking for the
- * offset of one time after the other. Only an offset that was found, and at or above the end of the
- * head, proves: a leader searches the first segment that could have the time, and one with a record
- * of the head comes no later than those behind it. Nothing found proves nothing, for that segment
- * may yield nothing. So no time is asked for that what is followed does not reach.
+ * Finds the lowest timestamp that is later than every record in a partial replica's unfollowed
+ * head, by probing the leader with ListOffsets.
  *
- * <p>At first it takes few rounds to prove any time; then it takes as many as halving needs, to the
- * lowest. Where nothing is found, lower times are tried, and later ones once more is followed: at
- * the next look, and then after twice as many looks each time. Invariant: what is proven stays
- * true, whatever is asked next. Thread safety: single-writer.
+ * <p>A timestamp is proven only if the leader returns an offset at or after the end of the head.
+ * The leader searches the first segment that could contain the timestamp, so it would have found a
+ * matching record in the head first. An empty result proves nothing, because that one segment may
+ * have no visible match. The search therefore never probes beyond the replica's largest timestamp.
+ *
+ * <p>The first few rounds prove a loose bound, and a binary search then tightens it. After an empty
+ * result it tries lower timestamps. It tries later ones again when the replica has grown, with a
+ * pause that starts at one pass and doubles. Invariant: a proven bound stays true. Not thread-safe.
  */
 final class HeadSearch {
   private static final long LOOSE_STEP_MS = 15_000;
   private static final int LOOSE_STEPS = 2;
   private static final long FIRST_STEP_MS = 1_000;
   private static final int GALLOP = 4;
-  private static final int MAX_PAUSE_LOOKS = 128;
+  private static final int MAX_PAUSE_PASSES = 128;
 
   private final long endOffset;
   private final long firstMs;
 
-  /** No lower time can be proven. */
+  /** No timestamp below this can be proven. */
   private long lowMs;
 
-  /** The lowest that is proven; the largest long if none is. */
+  /** The lowest proven timestamp, or {@link Long#MAX_VALUE}. */
   private long provenMs;
 
-  /** Nothing was found at or after that, when what is followed reached up to there. */
-  private long nothingMs = Long.MAX_VALUE;
+  /**
+   * The last probe with an empty result. The next field is the replica's largest timestamp then.
+   */
+  private long emptyMs = Long.MAX_VALUE;
 
-  private long nothingUpToMs = Long.MIN_VALUE;
+  private long largestAtEmptyMs = Long.MIN_VALUE;
   private int rounds;
 
-  /** After how many looks a leader that found nothing is asked for the largest time again. */
-  private int pauseLooks;
+  /** The passes to wait before probing the largest timestamp again after an empty result. */
+  private int pausePasses;
 
-  private int looksToWait;
+  private int passesToWait;
   private long stepMs = FIRST_STEP_MS;
 
-  /** Whether the lowest time is known to lie not far below. */
+  /** Whether a probe was too low, so that galloping has ended. */
   private boolean bracketed;
 
   /**
-   * Begins.
+   * Starts a search.
    *
-   * @param endOffset the end of the head, exclusive
-   * @param provenMs what is proven already; the largest long if nothing is
-   * @param firstMs the time of the first record that is followed, in epoch milliseconds
+   * @param endOffset the exclusive end of the head
+   * @param provenMs the bound that is already proven, or {@link Long#MAX_VALUE}
+   * @param firstMs the timestamp of the replica's first record
    */
   HeadSearch(long endOffset, long provenMs, long firstMs) {
     this.endOffset = endOffset;
@@ -62,7 +65,7 @@ final class HeadSearch {
     return endOffset;
   }
 
-  /** Returns the lowest time that is proven; the largest long if none is. */
+  /** Returns the lowest proven timestamp, or {@link Long#MAX_VALUE}. */
   long provenMs() {
     return provenMs;
   }
@@ -76,27 +79,27 @@ final class HeadSearch {
     return isProven() && lowMs >= provenMs;
   }
 
-  /** Takes what somebody else has proven. */
+  /** Adopts a bound that was proven elsewhere. */
   void proven(long ms) {
     provenMs = Math.min(provenMs, ms);
   }
 
-  /** Begins another look, long after the one before: what is followed may reach further now. */
-  void look() {
-    looksToWait = Math.max(0, looksToWait - 1);
+  /** Starts another pass, by which time the replica may have grown. */
+  void nextPass() {
+    passesToWait = Math.max(0, passesToWait - 1);
   }
 
   /**
-   * Returns the time to ask for next, 0 or above; empty if there is none, at least as long as no
-   * later record is followed, or before the next {@link #look}.
+   * Returns the next timestamp to probe, which is never negative. It is empty if the search is
+   * complete, or must wait for later records or {@link #nextPass}.
    *
-   * @param largestMs no record that is followed is after that
+   * @param largestMs the replica's largest timestamp
    */
   OptionalLong next(long largestMs) {
-    if (largestMs > nothingUpToMs && looksToWait == 0) {
-      nothingMs = Long.MAX_VALUE;
+    if (largestMs > largestAtEmptyMs && passesToWait == 0) {
+      emptyMs = Long.MAX_VALUE;
     }
-    long topMs = isProven() ? provenMs - 1 : Math.min(largestMs, nothingMs - 1);
+    long topMs = isProven() ? provenMs - 1 : Math.min(largestMs, emptyMs - 1);
     if (topMs < lowMs) {
       return OptionalLong.empty();
     }
@@ -108,7 +111,7 @@ final class HeadSearch {
     if (rounds < LOOSE_STEPS) {
       return firstMs + (rounds + 1) * LOOSE_STEP_MS;
     }
-    return nothingMs == Long.MAX_VALUE ? topMs : middle(topMs + 1);
+    return emptyMs == Long.MAX_VALUE ? topMs : middle(topMs + 1);
   }
 
   private long tighterMs() {
@@ -120,30 +123,28 @@ final class HeadSearch {
   }
 
   /**
-   * Takes an answer.
+   * Records the leader's result for the timestamp {@code ms}.
    *
-   * @param ms the time that was asked for
-   * @param answer the first record at or after that, as the leader says
-   * @param largestMs what was followed up to then
+   * @param largestMs the replica's largest timestamp at the time of the probe
    */
-  void answered(long ms, LeaderOffset answer, long largestMs) {
+  void record(long ms, LeaderOffset result, long largestMs) {
     rounds++;
-    if (answer.isFound() && answer.offset() >= endOffset) {
+    if (result.isFound() && result.offset() >= endOffset) {
       provenMs = Math.min(provenMs, ms);
       stepMs *= GALLOP;
-    } else if (answer.isFound()) {
-      lowMs = Math.max(lowMs, Math.max(ms, answer.timestampMs()) + 1);
+    } else if (result.isFound()) {
+      lowMs = Math.max(lowMs, Math.max(ms, result.timestampMs()) + 1);
       bracketed = true;
     } else if (isProven()) {
       lowMs = Math.max(lowMs, ms + 1);
       bracketed = true;
     } else {
-      if (nothingMs == Long.MAX_VALUE) {
-        pauseLooks = Math.min(MAX_PAUSE_LOOKS, Math.max(1, 2 * pauseLooks));
-        looksToWait = pauseLooks;
+      if (emptyMs == Long.MAX_VALUE) {
+        pausePasses = Math.min(MAX_PAUSE_PASSES, Math.max(1, 2 * pausePasses));
+        passesToWait = pausePasses;
       }
-      nothingMs = ms;
-      nothingUpToMs = largestMs;
+      emptyMs = ms;
+      largestAtEmptyMs = largestMs;
     }
   }
 }

@@ -10,31 +10,24 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Who is asked for offsets: the leaders of partitions. Nothing waits here, and each partition has
- * its own future: one leader that is away keeps no other from answering. Thread safety:
- * thread-safe.
+ * Non-blocking requests about partition leaders and their offsets. Each partition has its own
+ * future, so an unreachable leader does not delay the others. Thread-safe.
  *
- * <p>A partition without leader must not be asked about: Kafka's client looks for one without any
- * pause, thousands of times a second.
+ * <p>Do not list the offsets of a partition without a leader: the admin client then requests
+ * metadata thousands of times a second.
  */
 public interface Leaders {
   /**
-   * Asks for one position of each partition; each leader gets one question.
+   * Sends one ListOffsets request per leader. The futures fail after the timeout.
    *
-   * @param positions earliest, latest, at or after a time of 0 or above, or the largest timestamp
-   * @param limit how long it may take; then the futures fail
+   * @param positions earliest, latest, the largest timestamp, or at or after a non-negative time
    */
   Map<TopicPartition, CompletableFuture<LeaderOffset>> ask(
-      Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration limit);
+      Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration timeout);
 
-  /**
-   * Asks who leads.
-   *
-   * @return the node ids of leaders by partition number, for each topic; nothing of partitions that
-   *     have none
-   */
+  /** Returns each topic's leader IDs by partition number, omitting partitions without a leader. */
   Map<String, CompletableFuture<Map<Integer, Integer>>> nodes(Collection<String> topics);
 
-  /** Asks which ids the topics of these names have now; one question for all. */
+  /** Returns the current IDs of topics, using one request. */
   Map<String, CompletableFuture<TopicId>> ids(Collection<String> topics);
 }

@@ -4,14 +4,12 @@ import io.whence.kafka.protocol.fetch.ReplicaFetcher;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * The connections that fetch, and which partition is fetched by which. Thread safety: thread-safe.
- */
+/** Spreads a source's partitions over its fetchers. Thread-safe. */
 public final class ReplicaFetchers implements Follower, AutoCloseable {
-  private final List<ReplicaFetcher> lanes;
+  private final List<ReplicaFetcher> fetchers;
 
-  public ReplicaFetchers(List<ReplicaFetcher> lanes) {
-    this.lanes = List.copyOf(lanes);
+  public ReplicaFetchers(List<ReplicaFetcher> fetchers) {
+    this.fetchers = List.copyOf(fetchers);
   }
 
   @Override
@@ -19,7 +17,7 @@ public final class ReplicaFetchers implements Follower, AutoCloseable {
     of(partition).follow(partition);
   }
 
-  /** Lets the lane ask where to go on. */
+  /** See {@link ReplicaFetcher#reposition}. */
   public void reposition(FollowedPartition partition) {
     of(partition).reposition(partition);
   }
@@ -31,19 +29,19 @@ public final class ReplicaFetchers implements Follower, AutoCloseable {
 
   /** Returns whether a connected broker cannot fetch by topic ID. */
   public boolean fetchesByName() {
-    return lanes.stream().anyMatch(ReplicaFetcher::fetchesByName);
+    return fetchers.stream().anyMatch(ReplicaFetcher::fetchesByName);
   }
 
-  /** Always the same one, so that a partition is never fetched by two. */
+  /** The choice is stable, so two fetchers never have the same partition. */
   private ReplicaFetcher of(FollowedPartition partition) {
     int hash = Objects.hash(partition.topicId(), partition.partition().partition());
-    return lanes.get(Math.floorMod(hash, lanes.size()));
+    return fetchers.get(Math.floorMod(hash, fetchers.size()));
   }
 
-  /** Ends all of them, side by side: within two seconds. */
+  /** Closes the fetchers in parallel, within two seconds. */
   @Override
   public void close() {
-    lanes.forEach(ReplicaFetcher::stop);
-    lanes.forEach(ReplicaFetcher::close);
+    fetchers.forEach(ReplicaFetcher::stop);
+    fetchers.forEach(ReplicaFetcher::close);
   }
 }

@@ -8,43 +8,41 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Asks where to go on with one partition, after it was out of range of its leader: where it would
- * begin now. One question at a time. Thread safety: thread-safe.
+ * Finds where a partition restarts after its position fell outside the leader's log, by the rule
+ * for a new replica. It has at most one request in flight. Thread-safe.
  */
 public final class ResetOffsetLookup {
   private final StartOffsets rule;
-  private final ReplicaFetchers lanes;
-  private final AtomicBoolean asking = new AtomicBoolean();
+  private final ReplicaFetchers fetchers;
+  private final AtomicBoolean inFlight = new AtomicBoolean();
 
-  public ResetOffsetLookup(StartOffsets rule, ReplicaFetchers lanes) {
+  public ResetOffsetLookup(StartOffsets rule, ReplicaFetchers fetchers) {
     this.rule = rule;
-    this.lanes = lanes;
+    this.fetchers = fetchers;
   }
 
-  /** Returns where the partition begins. */
   StartOffsets rule() {
     return rule;
   }
 
   /**
-   * Asks; without an answer the lane comes back with the same, and it is asked again.
+   * Looks up the reset offset. On failure, the next out-of-range fetch retries.
    *
-   * @param moveTo gets where to begin, before the lane asks for the position
+   * @param moveTo receives the offset before the fetcher reads the position again
    */
-  void ask(FollowedPartition partition, Consumer<Begin> moveTo) {
-    if (!asking.compareAndSet(false, true)) {
+  void lookUp(FollowedPartition partition, Consumer<Begin> moveTo) {
+    if (!inFlight.compareAndSet(false, true)) {
       return;
     }
-    CompletionStage<Begin> asked =
-        Objects.requireNonNull(
-            rule.of(List.of(partition.partition())).get(partition.partition()), "an answer");
-    asked.whenComplete(
+    CompletionStage<Begin> response =
+        Objects.requireNonNull(rule.of(List.of(partition.partition())).get(partition.partition()));
+    response.whenComplete(
         (begin, failure) -> {
-          asking.set(false);
+          inFlight.set(false);
           if (failure == null) {
             moveTo.accept(begin);
           }
-          lanes.reposition(partition);
+          fetchers.reposition(partition);
         });
   }
 }

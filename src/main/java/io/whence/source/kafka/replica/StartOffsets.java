@@ -14,65 +14,58 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** At which offsets partitions begin by a {@link StartPoint}. Thread safety: thread-safe. */
+/** Resolves a {@link StartPoint} to offsets. Thread-safe. */
 public final class StartOffsets {
   private final Leaders leaders;
   private final StartPoint point;
   private final InstantSource clock;
-  private final Duration limit;
+  private final Duration timeout;
 
-  /**
-   * Makes a rule.
-   *
-   * @param limit how long one question may take
-   */
-  public StartOffsets(Leaders leaders, StartPoint point, InstantSource clock, Duration limit) {
+  public StartOffsets(Leaders leaders, StartPoint point, InstantSource clock, Duration timeout) {
     this.leaders = leaders;
     this.point = point;
     this.clock = clock;
-    this.limit = limit;
+    this.timeout = timeout;
   }
 
   /**
-   * Where a partition begins.
+   * The first offset of a replica.
    *
-   * @param offset the first offset to follow, inclusive
-   * @param provenMs no record below is at or after this, in epoch milliseconds; empty if none such
-   *     is known
+   * @param provenMs a timestamp that is later than every earlier record, if one is known
    */
   record Begin(long offset, OptionalLong provenMs) {}
 
-  /** Returns whether all that the cluster has is followed. */
   boolean isEarliest() {
     return point instanceof StartPoint.Earliest;
   }
 
-  /** Asks the leaders, all partitions of each at once. */
+  /** Lists the start offsets, with the partitions of each leader in one request. */
   Map<TopicPartition, CompletableFuture<Begin>> of(Collection<TopicPartition> partitions) {
     if (point instanceof StartPoint.Ago ago) {
       return since(partitions, Math.max(0, clock.instant().minus(ago.span()).toEpochMilli()));
     }
     Position position = isEarliest() ? new Position.Earliest() : new Position.Latest();
     Map<TopicPartition, CompletableFuture<Begin>> begins = new HashMap<>();
-    ask(partitions, position)
+    list(partitions, position)
         .forEach(
-            (partition, answer) ->
+            (partition, response) ->
                 begins.put(
                     partition,
-                    answer.thenApply(told -> new Begin(told.offset(), OptionalLong.empty()))));
+                    response.thenApply(
+                        listed -> new Begin(listed.offset(), OptionalLong.empty()))));
     return begins;
   }
 
-  /** The ends come first: what is written behind them meanwhile is found by its time. */
+  /** Lists the ends first, so that the timestamp search covers any record written in between. */
   private Map<TopicPartition, CompletableFuture<Begin>> since(
       Collection<TopicPartition> partitions, long sinceMs) {
     Map<TopicPartition, CompletableFuture<LeaderOffset>> ends =
-        ask(partitions, new Position.Latest());
+        list(partitions, new Position.Latest());
     CompletionStage<Map<TopicPartition, CompletableFuture<LeaderOffset>>> hits =
         ended(ends.values())
             .thenApply(
                 done ->
-                    ask(
+                    list(
                         partitions.stream()
                             .filter(partition -> !of(partition, ends).isCompletedExceptionally())
                             .toList(),
@@ -83,9 +76,9 @@ public final class StartOffsets {
             begins.put(
                 partition,
                 end.thenCompose(
-                    told ->
+                    logEnd ->
                         hits.thenCompose(all -> of(partition, all))
-                            .thenApply(hit -> begin(hit, told, sinceMs)))));
+                            .thenApply(hit -> begin(hit, logEnd, sinceMs)))));
     return begins;
   }
 
@@ -95,21 +88,21 @@ public final class StartOffsets {
         : new Begin(end.offset(), OptionalLong.empty());
   }
 
-  private Map<TopicPartition, CompletableFuture<LeaderOffset>> ask(
+  private Map<TopicPartition, CompletableFuture<LeaderOffset>> list(
       Collection<TopicPartition> partitions, Position position) {
     return leaders.ask(
         partitions.stream()
             .collect(Collectors.toMap(partition -> partition, partition -> position)),
         IsolationLevel.READ_UNCOMMITTED,
-        limit);
+        timeout);
   }
 
   private static CompletableFuture<LeaderOffset> of(
-      TopicPartition partition, Map<TopicPartition, CompletableFuture<LeaderOffset>> answers) {
-    return Objects.requireNonNull(answers.get(partition), "an answer for each that was asked");
+      TopicPartition partition, Map<TopicPartition, CompletableFuture<LeaderOffset>> responses) {
+    return Objects.requireNonNull(responses.get(partition));
   }
 
-  /** Completes when all have, in whatever way. */
+  /** Completes when all futures have succeeded or failed. */
   static CompletionStage<Void> ended(Collection<? extends CompletableFuture<?>> all) {
     return CompletableFuture.allOf(
         all.stream()

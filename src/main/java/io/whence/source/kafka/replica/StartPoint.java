@@ -3,14 +3,13 @@ package io.whence.source.kafka.replica;
 import java.time.Duration;
 
 /**
- * Where the following of a partition begins that was there before this server first saw it. Thread
- * safety: immutable.
+ * Where to start replicating a partition that existed before this server first listed the topics.
  */
 public sealed interface StartPoint {
-  /** At the first record that the cluster has. */
+  /** At the log start. */
   record Earliest() implements StartPoint {}
 
-  /** At the end: only what comes from then on. */
+  /** At the log end. */
   record Latest() implements StartPoint {}
 
   /** At the end once the topic is queried, and then backwards to the times that are queried. */
@@ -25,12 +24,10 @@ public sealed interface StartPoint {
   }
 
   /**
-   * At the first record that is no older than a span of time; at the end if there is none.
-   *
-   * @param span how long ago, above 0, by the clock of the source
+   * At the first record that is at most {@code span} old by the source's clock, or else at the log
+   * end.
    */
   record Ago(Duration span) implements StartPoint {
-    /** Rejects spans that are not positive. */
     public Ago {
       if (span.isNegative() || span.isZero()) {
         throw new IllegalArgumentException("span " + span + " is not positive");

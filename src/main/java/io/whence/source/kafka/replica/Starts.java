@@ -19,47 +19,42 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets partitions be fetched once it is known where they begin: at once where something is there
- * already or all is wanted, else when the leader has told. Invariant: a partition without leader is
- * not asked about, each one by one question at a time, and what fails waits for the next {@link
- * #ask}. Thread safety: thread-safe.
+ * Passes partitions to the fetchers once their start offset is known. That is immediate for an
+ * existing replica or an earliest start, and otherwise needs ListOffsets. Thread-safe.
+ *
+ * <p>Invariants: a partition without a leader is not listed, each partition has at most one lookup
+ * in flight, and a failed lookup waits for the next {@link #ask}.
  */
 public final class Starts implements Follower {
   private final Leaders leaders;
   private final StartOffsets rule;
-  private final Follower lanes;
+  private final Follower fetchers;
   private final Executor executor;
 
-  /** Those that do not begin yet. */
+  /** The partitions without a start offset. */
   @GuardedBy("this")
   private final Set<FollowedPartition> waiting = new HashSet<>();
 
-  /** Those of them that are asked about just now. */
+  /** The waiting partitions whose lookup is in flight. */
   @GuardedBy("this")
-  private final Set<FollowedPartition> asked = new HashSet<>();
+  private final Set<FollowedPartition> inFlight = new HashSet<>();
 
-  /**
-   * Makes one.
-   *
-   * @param rule where partitions begin that are to begin at the configured point
-   * @param lanes fetch
-   * @param executor runs what answers lead to, which touches files
-   */
-  public Starts(Leaders leaders, StartOffsets rule, Follower lanes, Executor executor) {
+  /** {@code executor} handles the responses, which involves file access. */
+  public Starts(Leaders leaders, StartOffsets rule, Follower fetchers, Executor executor) {
     this.leaders = leaders;
     this.rule = rule;
-    this.lanes = lanes;
+    this.fetchers = fetchers;
     this.executor = executor;
   }
 
   @Override
   public void follow(FollowedPartition partition) {
-    if (partition.isToBePlaced()) {
+    if (partition.needsStartOffset()) {
       synchronized (this) {
         waiting.add(partition);
       }
     } else {
-      lanes.follow(partition);
+      fetchers.follow(partition);
     }
   }
 
@@ -68,21 +63,21 @@ public final class Starts implements Follower {
     synchronized (this) {
       waiting.remove(partition);
     }
-    lanes.unfollow(partition);
+    fetchers.unfollow(partition);
   }
 
-  /** Places none of those that wait any more. */
+  /** Abandons the waiting partitions. */
   public synchronized void close() {
     waiting.clear();
   }
 
-  /** Asks where those begin that wait; returns at once. */
+  /** Looks up the start offsets of the waiting partitions. Does not block. */
   public void ask() {
     List<FollowedPartition> batch;
     synchronized (this) {
       batch = new ArrayList<>(waiting);
-      batch.removeAll(asked);
-      asked.addAll(batch);
+      batch.removeAll(inFlight);
+      inFlight.addAll(batch);
     }
     if (batch.isEmpty()) {
       return;
@@ -91,62 +86,61 @@ public final class Starts implements Follower {
         leaders.nodes(
             batch.stream().map(each -> each.partition().topic()).collect(Collectors.toSet()));
     StartOffsets.ended(nodes.values())
-        .thenRun(() -> askLeaders(batch, nodes))
+        .thenRun(() -> groupByLeader(batch, nodes))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                batch.forEach(partition -> end(partition, null, failure));
+                batch.forEach(partition -> complete(partition, null, failure));
               }
             });
   }
 
-  /** One question for each leader, so that one that hangs holds up only its own partitions. */
-  private void askLeaders(
+  /** Sends a separate call per leader, so that a hung one delays only its own partitions. */
+  private void groupByLeader(
       List<FollowedPartition> batch, Map<String, CompletableFuture<Map<Integer, Integer>>> nodes) {
     Map<Integer, List<FollowedPartition>> byNode = new HashMap<>();
     for (FollowedPartition partition : batch) {
       TopicPartition name = partition.partition();
       CompletionStage<Map<Integer, Integer>> topic =
-          Objects.requireNonNull(nodes.get(name.topic()), "an answer for each topic");
+          Objects.requireNonNull(nodes.get(name.topic()));
       topic.whenComplete(
           (leader, failure) -> {
             Integer node = failure == null ? leader.get(name.partition()) : null;
             if (node == null) {
-              end(partition, null, failure == null ? new NoLeaderException(name) : failure);
+              complete(partition, null, failure == null ? new NoLeaderException(name) : failure);
             } else {
               byNode.computeIfAbsent(node, any -> new ArrayList<>()).add(partition);
             }
           });
     }
-    byNode.values().forEach(this::askLeader);
+    byNode.values().forEach(this::listOffsets);
   }
 
-  private void askLeader(Collection<FollowedPartition> partitions) {
+  private void listOffsets(Collection<FollowedPartition> partitions) {
     Map<TopicPartition, CompletableFuture<Begin>> begins =
         rule.of(partitions.stream().map(FollowedPartition::partition).toList());
     for (FollowedPartition partition : partitions) {
-      CompletionStage<Begin> asking =
-          Objects.requireNonNull(begins.get(partition.partition()), "an answer for each partition");
-      asking.whenComplete((begin, failure) -> end(partition, begin, failure));
+      CompletionStage<Begin> response = Objects.requireNonNull(begins.get(partition.partition()));
+      response.whenComplete((begin, failure) -> complete(partition, begin, failure));
     }
   }
 
-  private void end(
+  private void complete(
       FollowedPartition partition, @Nullable Begin begin, @Nullable Throwable failure) {
-    executor.execute(() -> place(partition, begin, failure));
+    executor.execute(() -> start(partition, begin, failure));
   }
 
-  private synchronized void place(
+  private synchronized void start(
       FollowedPartition partition, @Nullable Begin begin, @Nullable Throwable failure) {
-    asked.remove(partition);
+    inFlight.remove(partition);
     if (!waiting.contains(partition)) {
-      return; // Its topic is gone, or the server stops.
+      return; // Its topic was deleted, or the server is shutting down.
     }
     if (failure != null) {
       partition.failed(fault(failure));
     } else if (begin != null && partition.beginAt(begin)) {
       waiting.remove(partition);
-      lanes.follow(partition);
+      fetchers.follow(partition);
     }
   }
 
@@ -155,7 +149,6 @@ public final class Starts implements Follower {
     return new KafkaFault(fault.reason(), "cannot determine the start offset: " + fault.message());
   }
 
-  /** Nobody leads a partition now. */
   private static final class NoLeaderException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

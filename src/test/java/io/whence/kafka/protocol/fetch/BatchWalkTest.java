@@ -13,7 +13,7 @@ class BatchWalkTest {
 
   private final BatchWalk walk = new BatchWalk();
 
-  /** A batch of no meaning, but for its header. */
+  /** Returns a batch in which only the header is meaningful. */
   private static byte[] batch(long baseOffset, int lastOffsetDelta, int epoch) {
     return ByteBuffer.allocate(SIZE)
         .putLong(BatchFormat.BASE_OFFSET, baseOffset)
@@ -33,7 +33,7 @@ class BatchWalkTest {
   }
 
   @Test
-  void nothing_staysWhereItIs() {
+  void emptyBuffer_keepsThePosition() {
     walk.walk(buffer(), new FetchPosition(7, 2));
 
     assertThat(walk.end()).isZero();
@@ -42,7 +42,7 @@ class BatchWalkTest {
   }
 
   @Test
-  void severalBatches_goesBehindTheLast() {
+  void severalBatches_advancePastTheLast() {
     walk.walk(buffer(batch(5, 4, 1), batch(20, 0, 3)), new FetchPosition(7, 1));
 
     assertThat(walk.end()).isEqualTo(2 * SIZE);
@@ -51,7 +51,7 @@ class BatchWalkTest {
 
   @ParameterizedTest
   @CsvSource({"0", "1", "11", "12", "16", "17", "60", "61", "79"})
-  void cutOffBatch_isNotThereYet(int bytes) {
+  void incompleteBatch_isIgnored(int bytes) {
     ByteBuffer buffer = buffer(batch(5, 4, 1), batch(10, 0, 1)).limit(SIZE + bytes);
 
     walk.walk(buffer, new FetchPosition(5, -1));
@@ -69,7 +69,7 @@ class BatchWalkTest {
   }
 
   @Test
-  void offsetsThatGoBack_endBeforeThem() {
+  void decreasingOffsets_endTheWalk() {
     walk.walk(buffer(batch(5, 4, 1), batch(8, 0, 1)), new FetchPosition(5, -1));
 
     assertThat(walk.end()).isEqualTo(SIZE);
@@ -79,7 +79,7 @@ class BatchWalkTest {
   }
 
   @Test
-  void oldFormat_isKnown() {
+  void oldMessageFormat_isDetected() {
     byte[] old = batch(5, 0, 0);
     old[BatchFormat.MAGIC] = 1;
 

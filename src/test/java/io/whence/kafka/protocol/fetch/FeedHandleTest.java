@@ -48,7 +48,7 @@ class FeedHandleTest {
     thread.join();
   }
 
-  private void give(int generation, Runnable action) {
+  private void deliver(int generation, Runnable action) {
     worker.submit(handle.delivery(generation, f -> action.run())::run);
   }
 
@@ -68,17 +68,17 @@ class FeedHandleTest {
   }
 
   @Test
-  void throwingCall_refusesItsGenerationOnly() throws Exception {
+  void throwingCall_skipsOnlyItsGeneration() throws Exception {
     List<String> ran = Collections.synchronizedList(new ArrayList<>());
 
-    give(3, throwing());
-    give(3, () -> ran.add("3"));
-    handle.askPosition(3);
-    handle.askPosition(4);
-    give(4, throwing());
-    handle.askPosition(5);
-    give(5, () -> ran.add("5"));
-    give(5, throwing());
+    deliver(3, throwing());
+    deliver(3, () -> ran.add("3"));
+    handle.requestPosition(3);
+    handle.requestPosition(4);
+    deliver(4, throwing());
+    handle.requestPosition(5);
+    deliver(5, () -> ran.add("5"));
+    deliver(5, throwing());
     runAll();
 
     assertThat(ran).containsExactly("5");
@@ -88,7 +88,7 @@ class FeedHandleTest {
   }
 
   @Test
-  void faults_comeInTurnWithWhatEndsThem() throws Exception {
+  void faults_areOrderedWithTheDeliveriesThatClearThem() throws Exception {
     KafkaFault first = new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "first");
     KafkaFault last = new KafkaFault(ErrorReason.NOT_AUTHORIZED, "last");
 
@@ -98,12 +98,11 @@ class FeedHandleTest {
     runAll();
 
     assertThat(feed.faults()).containsExactly(first, last);
-    assertThat(feed.isFailing()).as("nothing came after the last").isTrue();
+    assertThat(feed.isFailing()).as("no delivery cleared the last fault").isTrue();
   }
 
   @Test
-  void faultsWhileTheWorkerIsBusy_takeEachOthersPlace_butNotThatOfWhatCameBetween()
-      throws Exception {
+  void queuedFaults_replaceEachOtherUnlessADeliveryIsBetween() throws Exception {
     for (int i = 0; i < 10_000; i++) {
       handle.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "before " + i));
     }
@@ -111,7 +110,7 @@ class FeedHandleTest {
     for (int i = 0; i < 10_000; i++) {
       handle.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "behind " + i));
     }
-    handle.askPosition(0);
+    handle.requestPosition(0);
     handle.failed(new KafkaFault(ErrorReason.NOT_AUTHORIZED, "last"));
     runAll();
     handle.failed(new KafkaFault(ErrorReason.NOT_AUTHORIZED, "afterwards"));
@@ -124,19 +123,19 @@ class FeedHandleTest {
   }
 
   @Test
-  void whateverAFeedThrows_isItsFault_andTheWorkerGoesOn() throws Exception {
-    give(
+  void feedException_becomesItsFaultAndTheWorkerContinues() throws Exception {
+    deliver(
         1,
         () -> {
           throw new UnsatisfiedLinkError("no codec");
         });
-    give(2, throwing());
-    give(
+    deliver(2, throwing());
+    deliver(
         3,
         () -> {
           throw WhenceException.of(ErrorReason.STORAGE_FULL, "the feed knows this one");
         });
-    handle.askPosition(4);
+    handle.requestPosition(4);
     runAll();
 
     assertThat(feed.faults())
@@ -147,11 +146,11 @@ class FeedHandleTest {
   }
 
   @Test
-  void removal_endsCallsThatWait_andCompletesInTurn() throws Exception {
-    give(0, () -> feed.fetched(ByteBuffer.allocate(0), BOUNDS));
+  void removal_skipsQueuedCallsAndCompletesInOrder() throws Exception {
+    deliver(0, () -> feed.fetched(ByteBuffer.allocate(0), BOUNDS));
     runAll();
     int calls = feed.callCount();
-    give(0, () -> feed.fetched(ByteBuffer.allocate(0), BOUNDS));
+    deliver(0, () -> feed.fetched(ByteBuffer.allocate(0), BOUNDS));
     handle.failed(new KafkaFault(ErrorReason.INTERNAL, "none"));
 
     handle.remove().toCompletableFuture().get(30, SECONDS);
@@ -160,8 +159,8 @@ class FeedHandleTest {
     assertThat(handle.isRemoved()).isTrue();
     assertThat(feed.callCount()).isBetween(calls, calls + 2);
     int after = feed.callCount();
-    give(1, () -> feed.fetched(ByteBuffer.allocate(0), BOUNDS));
-    handle.askPosition(1);
+    deliver(1, () -> feed.fetched(ByteBuffer.allocate(0), BOUNDS));
+    handle.requestPosition(1);
     runAll();
     assertThat(feed.callCount()).isEqualTo(after);
   }
@@ -179,18 +178,18 @@ class FeedHandleTest {
   }
 
   @Test
-  void stop_dropsWhatWaits() throws Exception {
+  void stop_dropsQueuedCalls() throws Exception {
     List<String> ran = Collections.synchronizedList(new ArrayList<>());
     CompletableFuture<Void> started = new CompletableFuture<>();
     CompletableFuture<Void> go = new CompletableFuture<>();
-    give(
+    deliver(
         0,
         () -> {
           started.complete(null);
           go.join();
           ran.add("first");
         });
-    give(0, () -> ran.add("second"));
+    deliver(0, () -> ran.add("second"));
     thread.start();
     started.get(30, SECONDS);
     CompletionStage<Void> removed = handle.remove();

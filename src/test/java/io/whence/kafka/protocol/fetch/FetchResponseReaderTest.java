@@ -35,7 +35,7 @@ class FetchResponseReaderTest {
   private final FeedWorker worker = new FeedWorker();
   private final Thread thread = new Thread(worker, "worker");
   private final RecordingFeed feed = new RecordingFeed("t", 0, new TopicId(new UUID(0, 1)));
-  private final FetcherContext parts =
+  private final FetcherContext context =
       new FetcherContext(
           "test",
           new ScriptedCluster(1).clients().connector("test", Duration.ofSeconds(5)),
@@ -46,25 +46,25 @@ class FetchResponseReaderTest {
   private final Map<TopicPartition, FetchedBounds> sessionBounds = new HashMap<>();
   private final FetchResponseReader reader =
       new FetchResponseReader("broker 1", sessionBounds, 77, NOW_MS);
-  private PartitionFetchState followed;
+  private PartitionFetchState state;
 
-  /** Answers at once, as the lane's threads would. */
+  /** Applies outcomes directly, in place of the fetcher's inbox. */
   private final class AtOnce implements FeedHandle.Listener {
     @Override
     public void positioned(FeedHandle one, int generation, FetchPosition position) {
-      followed.positioned(generation, position);
+      state.positioned(generation, position);
     }
 
     @Override
     public void failed(FeedHandle one, int generation, int inRow, RuntimeException failure) {
-      followed.feedFailed(generation, inRow, failure, NOW_MS);
+      state.feedFailed(generation, inRow, failure, NOW_MS);
     }
   }
 
   @BeforeEach
   void follow() {
-    followed = new PartitionFetchState(new FeedHandle(feed, worker, new AtOnce()), parts);
-    followed.feed().position(followed.expectPosition()).run();
+    state = new PartitionFetchState(new FeedHandle(feed, worker, new AtOnce()), context);
+    state.feed().position(state.expectPosition()).run();
   }
 
   @AfterEach
@@ -92,7 +92,6 @@ class FetchResponseReaderTest {
     return MemoryRecords.withRecords(0, Compression.NONE, 3, records);
   }
 
-  /** Returns whether the feed was told of a fault. */
   private boolean isFailing() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     worker.submit(() -> done.complete(null));
@@ -108,30 +107,30 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void records_moveThePosition_andComeWithTheBounds() {
-    reader.read(followed.ticket(), data(Errors.NONE).setRecords(records(4)));
+  void records_advanceThePositionAndCarryTheBounds() {
+    reader.read(state.ticket(), data(Errors.NONE).setRecords(records(4)));
     deliver();
 
-    assertThat(followed.ticket().position()).isEqualTo(new FetchPosition(4, 3));
+    assertThat(state.ticket().position()).isEqualTo(new FetchPosition(4, 3));
     assertThat(feed.nextOffset()).isEqualTo(4);
     assertThat(feed.bounds()).isEqualTo(new FetchedBounds(1, 10, 9, -1, 77));
     assertThat(reader.bytes()).isEqualTo(feed.bytes().length);
   }
 
   private long waitAfter(RuntimeException failure) {
-    followed.feed().position(followed.expectPosition()).run();
+    state.feed().position(state.expectPosition()).run();
     feed.onRecords(
         any -> {
           throw failure;
         });
-    reader.read(followed.ticket(), data(Errors.NONE).setRecords(records(4)));
+    reader.read(state.ticket(), data(Errors.NONE).setRecords(records(4)));
     deliver();
     reader.deliveries().clear();
-    return followed.fetchableIn(NOW_MS);
+    return state.fetchableIn(NOW_MS);
   }
 
   @Test
-  void feedThatThrows_isWaitedFor_longestWhereItDoesNotPass() {
+  void throwingFeed_backsOffLongestIfNotRetriable() {
     assertThat(waitAfter(new IllegalStateException("a test"))).isBetween(90L, 110L);
     assertThat(waitAfter(WhenceException.of(ErrorReason.OVERLOADED, "a test")))
         .isBetween(180L, 220L);
@@ -141,54 +140,54 @@ class FetchResponseReaderTest {
 
   @Test
   void absentPartition_isConfirmed_butNotBeforeItsBoundsAreKnown() {
-    reader.unchanged(followed.ticket());
+    reader.unchanged(state.ticket());
     assertThat(reader.deliveries()).isEmpty();
-    sessionBounds.put(followed.partition(), new FetchedBounds(1, 2, 2, 0, 5));
+    sessionBounds.put(state.partition(), new FetchedBounds(1, 2, 2, 0, 5));
 
-    reader.unchanged(followed.ticket());
+    reader.unchanged(state.ticket());
     deliver();
 
     assertThat(feed.bounds()).isEqualTo(new FetchedBounds(1, 2, 2, 0, 77));
   }
 
   @Test
-  void answerToAnOldPosition_countsForTheBoundsOnly() {
-    Ticket old = followed.ticket();
-    followed.forgetPosition();
-    followed.feed().position(followed.expectPosition()).run();
+  void responseForAnOldPosition_updatesOnlyTheSessionBounds() {
+    Ticket old = state.ticket();
+    state.forgetPosition();
+    state.feed().position(state.expectPosition()).run();
 
     reader.read(old, data(Errors.NONE).setRecords(records(4)));
     reader.read(old, data(Errors.TOPIC_AUTHORIZATION_FAILED));
 
     assertThat(reader.deliveries()).isEmpty();
-    assertThat(sessionBounds).containsKey(followed.partition());
+    assertThat(sessionBounds).containsKey(state.partition());
     assertThat(isFailing()).isFalse();
   }
 
   @Test
-  void divergingEpoch_asksForThePosition() {
+  void divergingEpoch_rereadsThePosition() {
     feed.moveTo(new FetchPosition(8, 2));
     follow();
 
     reader.read(
-        followed.ticket(),
+        state.ticket(),
         data(Errors.NONE).setDivergingEpoch(new EpochEndOffset().setEpoch(1).setEndOffset(6)));
-    assertThat(followed.fetchableIn(NOW_MS)).isEqualTo(Long.MAX_VALUE);
+    assertThat(state.fetchableIn(NOW_MS)).isEqualTo(Long.MAX_VALUE);
     deliver();
 
     assertThat(feed.events()).endsWith("diverged 1 6", "position");
-    assertThat(followed.ticket().position()).isEqualTo(new FetchPosition(6, 1));
-    assertThat(followed.fetchableIn(NOW_MS)).isZero();
+    assertThat(state.ticket().position()).isEqualTo(new FetchPosition(6, 1));
+    assertThat(state.fetchableIn(NOW_MS)).isZero();
   }
 
   @Test
-  void outOfRange_again_waitsLonger() {
+  void repeatedOutOfRange_backsOff() {
     long[] waits = new long[4];
     for (int i = 0; i < waits.length; i++) {
-      reader.read(followed.ticket(), data(Errors.OFFSET_OUT_OF_RANGE));
+      reader.read(state.ticket(), data(Errors.OFFSET_OUT_OF_RANGE));
       deliver();
       reader.deliveries().clear();
-      waits[i] = followed.fetchableIn(NOW_MS);
+      waits[i] = state.fetchableIn(NOW_MS);
     }
 
     assertThat(waits[0]).isZero();
@@ -198,38 +197,37 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void movedLeader_isTold_andAnUnknownOneAskedFor() {
+  void leaderChange_usesTheHintOrRequestsMetadata() {
     PartitionData moved =
         data(Errors.NOT_LEADER_OR_FOLLOWER)
             .setCurrentLeader(new LeaderIdAndEpoch().setLeaderId(2).setLeaderEpoch(9));
-    reader.read(followed.ticket(), moved);
-    assertThat(reader.movedLeaders()).containsOnlyKeys(followed.partition());
-    assertThat(reader.isLeaderWanted()).isFalse();
-    assertThat(followed.fetchableIn(NOW_MS)).isZero();
+    reader.read(state.ticket(), moved);
+    assertThat(reader.movedLeaders()).containsOnlyKeys(state.partition());
+    assertThat(reader.needsMetadata()).isFalse();
+    assertThat(state.fetchableIn(NOW_MS)).isZero();
 
-    reader.read(followed.ticket(), data(Errors.FENCED_LEADER_EPOCH));
-    assertThat(reader.isLeaderWanted()).isTrue();
+    reader.read(state.ticket(), data(Errors.FENCED_LEADER_EPOCH));
+    assertThat(reader.needsMetadata()).isTrue();
     assertThat(isFailing()).isFalse();
   }
 
   @Test
-  void brokenHeader_isToldAndWaitedFor_andWhatIsBeforeItIsHandedOver() {
+  void corruptHeader_deliversEarlierBatchesThenFailsWithBackoff() {
     byte[] good = bytes(records(2));
     ByteBuffer both = ByteBuffer.allocate(2 * good.length).put(good).put(good).flip();
     // The second begins at offset 0 again.
-    reader.read(
-        followed.ticket(), data(Errors.NONE).setRecords(MemoryRecords.readableRecords(both)));
+    reader.read(state.ticket(), data(Errors.NONE).setRecords(MemoryRecords.readableRecords(both)));
     deliver();
     assertThat(feed.bytes()).isEqualTo(good);
     good[BatchFormat.MAGIC] = 1;
 
     reader.read(
-        followed.ticket(),
+        state.ticket(),
         data(Errors.NONE).setRecords(MemoryRecords.readableRecords(ByteBuffer.wrap(good))));
 
     assertThat(isFailing()).isTrue();
-    assertThat(followed.fetchableIn(NOW_MS)).isEqualTo(10_000);
-    assertThat(followed.ticket().position()).isEqualTo(new FetchPosition(2, 3));
+    assertThat(state.fetchableIn(NOW_MS)).isEqualTo(10_000);
+    assertThat(state.ticket().position()).isEqualTo(new FetchPosition(2, 3));
   }
 
   private static byte[] bytes(MemoryRecords records) {
@@ -239,29 +237,29 @@ class FetchResponseReaderTest {
   }
 
   @Test
-  void permissionMissing_isToldAtOnce() {
-    reader.read(followed.ticket(), data(Errors.TOPIC_AUTHORIZATION_FAILED));
+  void missingPermission_isReportedImmediately() {
+    reader.read(state.ticket(), data(Errors.TOPIC_AUTHORIZATION_FAILED));
 
     assertThat(isFailing()).isTrue();
-    assertThat(followed.fetchableIn(NOW_MS)).isEqualTo(60_000);
+    assertThat(state.fetchableIn(NOW_MS)).isEqualTo(60_000);
   }
 
   @Test
   void emptyFetchBelowTheHighWatermark_stalledUntilCaughtUp() {
-    reader.read(followed.ticket(), data(Errors.NONE).setRecords(records(2)));
-    assertThat(followed.isStalled()).isFalse();
-    reader.unchanged(followed.ticket());
-    reader.read(followed.ticket(), data(Errors.NONE).setRecords(records(4)));
-    assertThat(followed.isStalled()).isTrue();
-    reader.read(followed.ticket(), data(Errors.NONE).setRecords(records(10)));
-    assertThat(followed.isStalled()).isFalse();
+    reader.read(state.ticket(), data(Errors.NONE).setRecords(records(2)));
+    assertThat(state.isStalled()).isFalse();
+    reader.unchanged(state.ticket());
+    reader.read(state.ticket(), data(Errors.NONE).setRecords(records(4)));
+    assertThat(state.isStalled()).isTrue();
+    reader.read(state.ticket(), data(Errors.NONE).setRecords(records(10)));
+    assertThat(state.isStalled()).isFalse();
   }
 
   private BrokerFetches redirectToFollower() {
-    BrokerFetches follower = new BrokerFetches(parts, null, new Node(2, "127.0.0.1", 1), null);
-    reader.read(followed.ticket(), data(Errors.NONE).setPreferredReadReplica(2));
+    BrokerFetches follower = new BrokerFetches(context, null, new Node(2, "127.0.0.1", 1), null);
+    reader.read(state.ticket(), data(Errors.NONE).setPreferredReadReplica(2));
     assertThat(reader.deliveries()).as("a redirect confirms nothing").isEmpty();
-    followed.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS);
+    state.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS);
     return follower;
   }
 
@@ -270,7 +268,7 @@ class FetchResponseReaderTest {
     BrokerFetches follower = redirectToFollower();
     FetchResponseReader later = new FetchResponseReader("broker 2", new HashMap<>(), 99, NOW_MS);
     later.read(
-        followed.ticket(follower), data(Errors.NONE).setHighWatermark(4).setRecords(records(4)));
+        state.ticket(follower), data(Errors.NONE).setHighWatermark(4).setRecords(records(4)));
     later.deliveries().forEach(Runnable::run);
     assertThat(feed.nextOffset()).isEqualTo(4);
     assertThat(feed.bounds()).isEqualTo(new FetchedBounds(1, 10, 9, -1, 77));
@@ -278,7 +276,7 @@ class FetchResponseReaderTest {
 
   @Test
   void followerError_returnsToTheLeaderWithoutMovingTheReplica() {
-    Ticket ticket = followed.ticket(redirectToFollower());
+    Ticket ticket = state.ticket(redirectToFollower());
     reader.read(ticket, data(Errors.OFFSET_OUT_OF_RANGE));
     assertThat(reader.deliveries()).isEmpty();
     assertThat(ticket.isCurrent()).isFalse();
@@ -287,10 +285,10 @@ class FetchResponseReaderTest {
   @Test
   void silentFollower_abandonedAfterTheFetchTimeout() {
     BrokerFetches follower = redirectToFollower();
-    Ticket ticket = followed.ticket(follower);
-    followed.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS + 5_000);
+    Ticket ticket = state.ticket(follower);
+    state.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS + 5_000);
     assertThat(ticket.isCurrent()).isTrue();
-    followed.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS + 6_000);
+    state.redirect(follower, reader.redirects().get(0).bounds(), NOW_MS + 6_000);
     assertThat(ticket.isCurrent()).isFalse();
   }
 }

@@ -55,9 +55,9 @@ class LimitedBandwidthIT {
     topics.produce(quota, 0, 10);
     Map<String, Object> client =
         Map.of("bootstrap.servers", broker.bootstrapServers(), "client.id", quota);
-    try (TestFetcher lane = TestFetcher.start(client, FetchLimits.DEFAULT)) {
-      RecordingFeed busy = lane.follow(quota, 0, id);
-      RecordingFeed idle = lane.follow(quota, 1, id);
+    try (TestFetcher fetcher = TestFetcher.start(client, FetchLimits.DEFAULT)) {
+      RecordingFeed busy = fetcher.follow(quota, 0, id);
+      RecordingFeed idle = fetcher.follow(quota, 1, id);
       busy.limit(new Bandwidth(64 << 20, System::nanoTime));
       await().atMost(LIMIT).until(() -> busy.nextOffset() == 10 && idle.unchangedCount() > 0);
 
@@ -65,8 +65,8 @@ class LimitedBandwidthIT {
       // The batch exceeds what the byte quota allows in the broker's 11-second window.
       topics.produce(quota, 0, 1, 120_000, Map.of());
       long producedNanos = System.nanoTime();
-      int before = lane.events.throttled.get();
-      await().atMost(LIMIT).until(() -> lane.events.throttled.get() >= before + 3);
+      int before = fetcher.events.throttled.get();
+      await().atMost(LIMIT).until(() -> fetcher.events.throttled.get() >= before + 3);
       assertThat(busy.bandwidth().bytesPerSecond()).isLessThan(64 << 20);
 
       FetchedBounds seen = busy.bounds();
@@ -110,8 +110,8 @@ class LimitedBandwidthIT {
             Duration.ZERO,
             Duration.ofMillis(1200),
             FetchBackoff.DEFAULT);
-    try (TestFetcher lane = TestFetcher.start(broker.bootstrapServers(), limits)) {
-      List<RecordingFeed> feeds = lane.followAll(topic, partitions, id);
+    try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers(), limits)) {
+      List<RecordingFeed> feeds = fetcher.followAll(topic, partitions, id);
 
       await().atMost(LIMIT).until(() -> feeds.stream().allMatch(f -> f.nextOffset() == records));
 

@@ -13,16 +13,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A feed that keeps what it gets, and checks that calls come one at a time and without gaps. Thread
- * safety: thread-safe.
- */
+/** Records its deliveries, and checks that they are sequential and in offset order. Thread-safe. */
 class RecordingFeed implements PartitionFeed {
   private volatile Bandwidth bandwidth = Bandwidth.UNLIMITED;
   private final TopicPartition partition;
   private final TopicId topicId;
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-  private final List<Long> moments = new ArrayList<>();
+  private final List<Long> deliveryNanos = new ArrayList<>();
   private final List<KafkaFault> faults = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
   private final AtomicInteger calls = new AtomicInteger();
@@ -44,7 +41,7 @@ class RecordingFeed implements PartitionFeed {
     this.position = position;
   }
 
-  /** Sets what is done in each call with records. */
+  /** Sets an action for each delivery that has records. */
   void onRecords(Consumer<RecordingFeed> action) {
     hook = action;
   }
@@ -97,7 +94,7 @@ class RecordingFeed implements PartitionFeed {
     byte[] copy = new byte[batches.remaining()];
     batches.duplicate().get(copy);
     bytes.writeBytes(copy);
-    moments.add(System.nanoTime());
+    deliveryNanos.add(System.nanoTime());
     position = next;
   }
 
@@ -134,7 +131,7 @@ class RecordingFeed implements PartitionFeed {
     events.add(event);
   }
 
-  /** Moves, without telling the lane. */
+  /** Changes the position without notifying the fetcher. */
   void moveTo(FetchPosition moved) {
     position = moved;
   }
@@ -147,7 +144,7 @@ class RecordingFeed implements PartitionFeed {
     return bounds;
   }
 
-  /** Returns whether a fault came last. */
+  /** Returns whether the last call reported a fault. */
   boolean isFailing() {
     return failing;
   }
@@ -176,8 +173,8 @@ class RecordingFeed implements PartitionFeed {
     return List.copyOf(events);
   }
 
-  synchronized long lastMoment() {
-    return moments.get(moments.size() - 1);
+  synchronized long lastDeliveryNanos() {
+    return deliveryNanos.get(deliveryNanos.size() - 1);
   }
 
   void limit(Bandwidth limit) {

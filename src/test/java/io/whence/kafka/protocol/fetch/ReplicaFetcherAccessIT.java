@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker that wants TLS and passwords, and does not let everybody read everything. */
+/** Fetching from a real broker with TLS, SASL and ACLs. */
 @Tag(Tags.SLOW)
 class ReplicaFetcherAccessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -51,7 +51,7 @@ class ReplicaFetcherAccessIT {
   }
 
   @Test
-  void permissionMissing_isRetriedAndOthersFlow() throws Exception {
+  void missingAcl_isRetriedWhileOtherTopicsContinue() throws Exception {
     TopicId open = topics.create("open", 1, Map.of());
     TopicId closed = topics.create("closed", 1, Map.of());
     TopicId hidden = topics.create("hidden", 1, Map.of());
@@ -60,11 +60,11 @@ class ReplicaFetcherAccessIT {
     topics.produce("open", 0, 10);
     topics.produce("closed", 0, 10);
     topics.produce("hidden", 0, 10);
-    try (TestFetcher lane =
+    try (TestFetcher fetcher =
         TestFetcher.start(security.clientSettings(broker, "reader"), TestFetcher.QUICK)) {
-      RecordingFeed reads = lane.follow("open", 0, open);
-      RecordingFeed describes = lane.follow("closed", 0, closed);
-      RecordingFeed nothing = lane.follow("hidden", 0, hidden);
+      RecordingFeed reads = fetcher.follow("open", 0, open);
+      RecordingFeed describes = fetcher.follow("closed", 0, closed);
+      RecordingFeed nothing = fetcher.follow("hidden", 0, hidden);
 
       await().atMost(LIMIT).until(() -> reads.nextOffset() == 10);
       await().atMost(LIMIT).until(() -> reasons(describes).contains(ErrorReason.NOT_AUTHORIZED));
@@ -87,7 +87,7 @@ class ReplicaFetcherAccessIT {
   }
 
   @Test
-  void wrongPassword_isToldAndNotTriedWithoutPause() {
+  void wrongPassword_isReportedAndRetriedWithBackoff() {
     TopicId id = topics.create("secret", 1, Map.of());
     FetchLimits quick = TestFetcher.QUICK;
     FetchLimits patient =
@@ -98,20 +98,20 @@ class ReplicaFetcherAccessIT {
             quick.pause(),
             quick.timeout(),
             FetchBackoff.DEFAULT);
-    try (TestFetcher lane =
+    try (TestFetcher fetcher =
         TestFetcher.start(security.clientSettings(broker, "stranger"), patient)) {
-      RecordingFeed feed = lane.follow("secret", 0, id);
+      RecordingFeed feed = fetcher.follow("secret", 0, id);
 
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.NOT_AUTHORIZED));
       assertThat(feed.faults().get(0).message())
           .containsPattern("failed to authenticate|authentication with the cluster failed")
           .doesNotContain("wrong-secret");
-      int before = lane.events.requests();
+      int before = fetcher.events.requests();
       await()
           .during(Duration.ofSeconds(3))
           .atMost(LIMIT)
-          .until(() -> lane.events.requests() - before < 5);
-      assertThat(lane.events.laneFailures).isEmpty();
+          .until(() -> fetcher.events.requests() - before < 5);
+      assertThat(fetcher.events.fetcherFailures).isEmpty();
     }
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What a lane gets from a real broker. Guards raises of kafka-clients' version. */
+/** Fetching from a real broker. These tests gate upgrades of kafka-clients. */
 class ReplicaFetcherIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -42,14 +42,14 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void allCodecs_severalSegments_bytesAreThoseOfTheBroker() {
+  void allCodecsAndSeveralSegments_matchTheBrokersBytes() {
     TopicId id = topics.create("codecs", 5, Map.of("segment.bytes", "1048576"));
     for (int i = 0; i < CODECS.size(); i++) {
       topics.produce("codecs", i, 20_000, 100, Map.of("compression.type", CODECS.get(i)));
     }
 
-    try (TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
-      List<RecordingFeed> feeds = lane.followAll("codecs", 5, id);
+    try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
+      List<RecordingFeed> feeds = fetcher.followAll("codecs", 5, id);
 
       for (RecordingFeed feed : feeds) {
         await().atMost(LIMIT).until(() -> feed.nextOffset() == 20_000);
@@ -65,11 +65,11 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void transactions_committedAndAborted_markersComeAndOpenOnesHoldTheStableOffset() {
+  void transactions_deliverMarkersAndHoldTheStableOffsetWhileOpen() {
     TopicId id = topics.create("tx", 1, Map.of());
     try (var producer = topics.producer(Map.of("transactional.id", "lane-it"));
-        TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
-      RecordingFeed feed = lane.follow("tx", 0, id);
+        TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
+      RecordingFeed feed = fetcher.follow("tx", 0, id);
       producer.initTransactions();
       producer.beginTransaction();
       producer.send(record("tx", 0, 0, 10));
@@ -103,11 +103,11 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void idlePartition_isConfirmedAfresh() {
+  void idlePartition_isConfirmedRepeatedly() {
     TopicId id = topics.create("idle", 2, Map.of());
     topics.produce("idle", 0, 10);
-    try (TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
-      List<RecordingFeed> feeds = lane.followAll("idle", 2, id);
+    try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
+      List<RecordingFeed> feeds = fetcher.followAll("idle", 2, id);
       await().atMost(LIMIT).until(() -> feeds.get(0).unchangedCount() > 1);
       await().atMost(LIMIT).until(() -> feeds.get(1).unchangedCount() > 1);
       assertThat(feeds.get(0).bounds().highWatermark()).isEqualTo(10);
@@ -118,15 +118,15 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void newRecords_comeAtOnce() {
+  void newRecords_endTheLongPoll() {
     TopicId id = topics.create("news", 1, Map.of());
     topics.produce("news", 0, 10);
     Duration longPoll = Duration.ofSeconds(5);
-    try (TestFetcher lane =
+    try (TestFetcher fetcher =
             TestFetcher.start(
                 broker.bootstrapServers(), TestFetcher.limits(longPoll, Duration.ofSeconds(10)));
         var producer = topics.producer(Map.of())) {
-      RecordingFeed feed = lane.follow("news", 0, id);
+      RecordingFeed feed = fetcher.follow("news", 0, id);
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 10);
 
       long[] delays = new long[11];
@@ -139,7 +139,7 @@ class ReplicaFetcherIT {
             .atMost(LIMIT)
             .pollInterval(Duration.ofMillis(1))
             .until(() -> feed.nextOffset() == next);
-        delays[i] = feed.lastMoment() - acknowledged;
+        delays[i] = feed.lastDeliveryNanos() - acknowledged;
       }
       Arrays.sort(delays);
       assertThat(Duration.ofNanos(delays[delays.length / 2])).isLessThan(longPoll.dividedBy(2));
@@ -147,27 +147,27 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void deletedRecords_startRises_andPositionBelowIsOutOfRange() {
+  void deletedRecords_raiseTheLogStartAndPutEarlierPositionsOutOfRange() {
     TopicId id = topics.create("trim", 1, Map.of());
     topics.produce("trim", 0, 10, 10, Map.of("batch.size", "0"));
-    try (TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
-      RecordingFeed feed = lane.follow("trim", 0, id);
+    try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
+      RecordingFeed feed = fetcher.follow("trim", 0, id);
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 10);
       topics.deleteRecords("trim", 4);
       await().atMost(LIMIT).until(() -> feed.bounds().logStartOffset() == 4);
 
       RecordingFeed late = new RecordingFeed("trim", 0, id);
-      lane.lane.unfollow(feed).toCompletableFuture().join();
+      fetcher.replicas.unfollow(feed).toCompletableFuture().join();
       int calls = feed.callCount();
-      lane.lane.follow(late);
+      fetcher.replicas.follow(late);
       await().atMost(LIMIT).until(() -> late.events().contains("outOfRange"));
-      int asked = lane.events.asked.get();
+      int fetches = fetcher.events.fetches.get();
       await()
           .atMost(LIMIT)
           .until(() -> late.events().stream().filter("outOfRange"::equals).count() > 3);
-      assertThat(lane.events.asked.get() - asked).isLessThan(10);
+      assertThat(fetcher.events.fetches.get() - fetches).isLessThan(10);
       late.moveTo(new FetchPosition(4, -1));
-      lane.lane.reposition(late);
+      fetcher.replicas.reposition(late);
       await().atMost(LIMIT).until(() -> late.nextOffset() == 10);
       assertThat(feed.callCount()).isEqualTo(calls);
     }
@@ -177,21 +177,21 @@ class ReplicaFetcherIT {
   void positionBeyondTheEnd_isOutOfRange() {
     TopicId id = topics.create("beyond", 1, Map.of());
     topics.produce("beyond", 0, 3);
-    try (TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
+    try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
       RecordingFeed feed = new RecordingFeed("beyond", 0, id, new FetchPosition(50, -1));
-      lane.lane.follow(feed);
+      fetcher.replicas.follow(feed);
       await().atMost(LIMIT).until(() -> feed.events().contains("outOfRange"));
       assertThat(feed.nextOffset()).isEqualTo(50);
     }
   }
 
   @Test
-  void topicCreatedAnew_isNeverRead_andBrokersAreNotFlooded() {
+  void recreatedTopic_isNeverReadAndRetriesBackOff() {
     TopicId id = topics.create("anew", 1, Map.of());
     topics.produce("anew", 0, 5);
-    try (TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
-      RecordingFeed feed = lane.follow("anew", 0, id);
-      RecordingFeed other = lane.follow("other", 0, topics.create("other", 1, Map.of()));
+    try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
+      RecordingFeed feed = fetcher.follow("anew", 0, id);
+      RecordingFeed other = fetcher.follow("other", 0, topics.create("other", 1, Map.of()));
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 5);
       topics.delete("anew");
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.LEADER_UNAVAILABLE));
@@ -201,16 +201,16 @@ class ReplicaFetcherIT {
 
       topics.produce("other", 0, 7);
       await().atMost(LIMIT).until(() -> other.nextOffset() == 7);
-      int before = lane.events.requests();
+      int before = fetcher.events.requests();
       long start = System.nanoTime();
       await().during(Duration.ofSeconds(2)).atMost(LIMIT).until(() -> feed.nextOffset() == 5);
-      int requests = lane.events.requests() - before;
+      int requests = fetcher.events.requests() - before;
       long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
       // One long poll takes half a second.
       assertThat((long) requests).isLessThan(10 + 4 * seconds);
 
-      lane.lane.unfollow(feed).toCompletableFuture().join();
-      RecordingFeed fresh = lane.follow("anew", 0, second);
+      fetcher.replicas.unfollow(feed).toCompletableFuture().join();
+      RecordingFeed fresh = fetcher.follow("anew", 0, second);
       await().atMost(LIMIT).until(() -> fresh.nextOffset() == 20);
     }
   }
@@ -220,18 +220,21 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void slowFeed_holdsTheBrokerBack_andMissesNothing() throws InterruptedException {
+  void slowFeed_pausesFetchingAndMissesNothing() throws InterruptedException {
     TopicId id = topics.create("slow", 1, Map.of());
     topics.produce("slow", 0, 30_000, 100, Map.of());
     FetchLimits small = limits(256 << 10, 64 << 10);
     CountDownLatch go = new CountDownLatch(1);
-    try (TestFetcher lane =
+    try (TestFetcher fetcher =
         TestFetcher.start(Map.of("bootstrap.servers", broker.bootstrapServers()), small)) {
       RecordingFeed feed = new RecordingFeed("slow", 0, id);
       feed.onRecords(f -> awaitUninterrupted(go));
-      lane.lane.follow(feed);
+      fetcher.replicas.follow(feed);
       await().atMost(LIMIT).until(() -> feed.fetchCount() == 1);
-      await().during(Duration.ofSeconds(1)).atMost(LIMIT).until(() -> lane.events.asked.get() <= 2);
+      await()
+          .during(Duration.ofSeconds(1))
+          .atMost(LIMIT)
+          .until(() -> fetcher.events.fetches.get() <= 2);
       go.countDown();
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 30_000);
       assertThat(feed.bytes()).isEqualTo(TestTopics.bytes(broker.logDir(), "slow", 0));
@@ -258,11 +261,11 @@ class ReplicaFetcherIT {
   }
 
   @Test
-  void throwingFeed_getsTheSameAgain_andOthersGoOn() {
+  void throwingFeed_getsTheRecordsAgainWhileOthersContinue() {
     TopicId id = topics.create("throwing", 2, Map.of());
     topics.produce("throwing", 0, 100);
     topics.produce("throwing", 1, 100);
-    try (TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
+    try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
       RecordingFeed feed = new RecordingFeed("throwing", 0, id);
       feed.onRecords(
           f -> {
@@ -270,26 +273,26 @@ class ReplicaFetcherIT {
               throw new IllegalStateException("disk full");
             }
           });
-      lane.lane.follow(feed);
-      RecordingFeed other = lane.follow("throwing", 1, id);
+      fetcher.replicas.follow(feed);
+      RecordingFeed other = fetcher.follow("throwing", 1, id);
 
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 100 && other.nextOffset() == 100);
       assertThat(feed.bytes()).isEqualTo(TestTopics.bytes(broker.logDir(), "throwing", 0));
-      assertThat(lane.events.feedFailures).hasSize(3);
+      assertThat(fetcher.events.feedFailures).hasSize(3);
     }
   }
 
   @Test
-  void oversizeBatch_comesWhole_andSmallAnswersReachAllPartitions() {
+  void smallFetchLimit_deliversOversizeBatchesAndStarvesNoPartition() {
     TopicId id = topics.create("sizes", 4, Map.of("max.message.bytes", "4000000"));
     for (int i = 0; i < 4; i++) {
       topics.produce("sizes", i, 3, 900_000, Map.of("max.request.size", "4000000"));
       topics.produce("sizes", i, 5_000);
     }
-    try (TestFetcher lane =
+    try (TestFetcher fetcher =
         TestFetcher.start(
             Map.of("bootstrap.servers", broker.bootstrapServers()), limits(128 << 10, 32 << 10))) {
-      List<RecordingFeed> feeds = lane.followAll("sizes", 4, id);
+      List<RecordingFeed> feeds = fetcher.followAll("sizes", 4, id);
       for (RecordingFeed feed : feeds) {
         await().atMost(LIMIT).until(() -> feed.nextOffset() == 5_003);
         int partition = feed.partition().partition();
@@ -302,48 +305,48 @@ class ReplicaFetcherIT {
   @Test
   void unknownPartition_isAFault() {
     TopicId id = topics.create("two", 2, Map.of());
-    try (TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
-      RecordingFeed feed = lane.follow("two", 2, id);
+    try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
+      RecordingFeed feed = fetcher.follow("two", 2, id);
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.UNKNOWN_PARTITION));
     }
   }
 
   @Test
-  void answerThatBreaksTheLane_leavesNoGap() {
+  void clientRestartDuringAResponse_leavesNoGap() {
     TopicId id = topics.create("broken", 1, Map.of());
     topics.produce("broken", 0, 10);
-    try (TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
-      lane.events.failing.set(1);
-      RecordingFeed feed = lane.follow("broken", 0, id);
-      await().atMost(LIMIT).until(() -> lane.events.laneFailures.size() == 1);
+    try (TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
+      fetcher.events.failing.set(1);
+      RecordingFeed feed = fetcher.follow("broken", 0, id);
+      await().atMost(LIMIT).until(() -> fetcher.events.fetcherFailures.size() == 1);
       topics.produce("broken", 0, 10);
       await().atMost(LIMIT).until(() -> feed.nextOffset() == 20);
 
       assertThat(feed.bytes()).isEqualTo(TestTopics.bytes(broker.logDir(), "broken", 0));
       assertThat(feed.events())
-          .as("it is asked where it is")
+          .as("the position is read again")
           .containsExactly("position", "position");
-      assertThat(lane.events.feedFailures).isEmpty();
+      assertThat(fetcher.events.feedFailures).isEmpty();
     }
   }
 
   @Test
-  void close_whileAsking_takesSecondsAtMostAndEndsTheThreads() {
+  void closeDuringAFetch_endsTheThreadsPromptly() {
     TopicId id = topics.create("close", 1, Map.of());
-    TestFetcher lane = TestFetcher.start(broker.bootstrapServers());
-    RecordingFeed feed = lane.follow("close", 0, id);
+    TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers());
+    RecordingFeed feed = fetcher.follow("close", 0, id);
     await().atMost(LIMIT).until(() -> feed.unchangedCount() > 0);
 
     long start = System.nanoTime();
-    lane.close();
+    fetcher.close();
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
 
     assertThat(millis).isLessThan(6_000);
-    assertThat(lane.threads).hasSize(2);
-    await().atMost(LIMIT).until(() -> lane.threads.stream().noneMatch(Thread::isAlive));
+    assertThat(fetcher.threads).hasSize(2);
+    await().atMost(LIMIT).until(() -> fetcher.threads.stream().noneMatch(Thread::isAlive));
     int calls = feed.callCount();
     topics.produce("close", 0, 1);
     await().during(Duration.ofMillis(300)).until(() -> feed.callCount() == calls);
-    assertThat(lane.lane.unfollow(feed)).isCompleted();
+    assertThat(fetcher.replicas.unfollow(feed)).isCompleted();
   }
 }

@@ -25,26 +25,26 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Brokers that go, hang, lie or come back. */
+/** Fetching from real brokers that stop, hang, diverge and restart. */
 @Tag(Tags.ENDURANCE)
 class ReplicaFetcherOutageIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @Test
-  void brokerKilledAndRestarted_healsByItself() {
+  void brokerKilledAndRestarted_fetchingResumes() {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         TestTopics topics = TestTopics.of(broker.bootstrapServers());
-        TestFetcher lane = TestFetcher.start(broker.bootstrapServers())) {
+        TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
       TopicId id = topics.create("t", 2, Map.of());
       topics.produce("t", 0, 100);
-      List<RecordingFeed> feeds = lane.followAll("t", 2, id);
+      List<RecordingFeed> feeds = fetcher.followAll("t", 2, id);
       await().atMost(LIMIT).until(() -> feeds.get(0).nextOffset() == 100);
 
       broker.kill();
       await()
           .atMost(LIMIT)
           .until(() -> reasons(feeds.get(1)).contains(ErrorReason.LEADER_UNAVAILABLE));
-      assertBrokersAreNotFlooded(lane);
+      assertBrokersAreNotFlooded(fetcher);
       broker.restart();
       topics.produce("t", 0, 50);
       topics.produce("t", 1, 50);
@@ -53,21 +53,22 @@ class ReplicaFetcherOutageIT {
           .atMost(LIMIT)
           .until(() -> feeds.get(0).nextOffset() == 150 && feeds.get(1).nextOffset() == 50);
       assertThat(feeds.get(0).bytes()).isEqualTo(TestTopics.bytes(broker.logDir(), "t", 0));
-      assertThat(lane.events.laneFailures).isEmpty();
+      assertThat(fetcher.events.fetcherFailures).isEmpty();
       await().atMost(LIMIT).until(() -> feeds.stream().noneMatch(RecordingFeed::isFailing));
     }
   }
 
   @Test
-  void oneBrokerOfTwo_pausedKilledAndBack_othersGoOn() {
+  void oneBrokerPausedOrKilled_otherPartitionsContinue() {
     try (KafkaCluster cluster = KafkaCluster.start(Map.of());
         TestTopics topics = TestTopics.of(cluster.bootstrapServers());
-        TestFetcher lane = TestFetcher.start(cluster.bootstrapServers(), TestFetcher.IMPATIENT)) {
+        TestFetcher fetcher =
+            TestFetcher.start(cluster.bootstrapServers(), TestFetcher.IMPATIENT)) {
       TopicId id = topics.create(new NewTopic("alone", Map.of(0, List.of(2), 1, List.of(3))));
       TopicId both = topics.create(new NewTopic("both", Map.of(0, List.of(2, 3))));
-      RecordingFeed onTwo = lane.follow("alone", 0, id);
-      RecordingFeed onThree = lane.follow("alone", 1, id);
-      RecordingFeed onBoth = lane.follow("both", 0, both);
+      RecordingFeed onTwo = fetcher.follow("alone", 0, id);
+      RecordingFeed onThree = fetcher.follow("alone", 1, id);
+      RecordingFeed onBoth = fetcher.follow("both", 0, both);
       topics.produce("alone", 0, 10);
       topics.produce("alone", 1, 10);
       topics.produce("both", 0, 10);
@@ -78,12 +79,12 @@ class ReplicaFetcherOutageIT {
       topics.produce("alone", 1, 10);
       await().atMost(LIMIT).until(() -> onThree.nextOffset() == 20);
       await().atMost(LIMIT).until(() -> messages(onTwo).contains("timed out"));
-      // The controller misses it after a while, and the other replica leads.
+      // The controller fences the paused broker and elects the other replica.
       topics.produce("both", 0, 10);
       await().atMost(LIMIT).until(() -> onBoth.nextOffset() == 20);
       await().atMost(LIMIT).until(() -> messages(onTwo).contains("has no leader"));
       assertThat(reasons(onTwo)).containsOnly(ErrorReason.LEADER_UNAVAILABLE);
-      assertBrokersAreNotFlooded(lane);
+      assertBrokersAreNotFlooded(fetcher);
       await()
           .atMost(LIMIT)
           .untilAsserted(
@@ -98,16 +99,16 @@ class ReplicaFetcherOutageIT {
       await().atMost(LIMIT).until(() -> onThree.nextOffset() == 30);
       assertThat(onThree.bytes())
           .isEqualTo(TestTopics.bytes(cluster.broker(3).logDir(), "alone", 1));
-      assertThat(lane.events.laneFailures).isEmpty();
+      assertThat(fetcher.events.fetcherFailures).isEmpty();
     }
   }
 
-  private static void assertBrokersAreNotFlooded(TestFetcher lane) {
-    int before = lane.events.requests();
+  private static void assertBrokersAreNotFlooded(TestFetcher fetcher) {
+    int before = fetcher.events.requests();
     await()
         .during(Duration.ofSeconds(2))
         .atMost(LIMIT)
-        .until(() -> lane.events.requests() - before < 20);
+        .until(() -> fetcher.events.requests() - before < 20);
   }
 
   private static String messages(RecordingFeed feed) {
@@ -115,16 +116,16 @@ class ReplicaFetcherOutageIT {
   }
 
   @Test
-  void uncleanElection_anotherHistory_divergesBeforeAnythingIsRead() {
+  void uncleanElection_truncatesBeforeReadingTheNewHistory() {
     Map<String, String> settings = Map.of("unclean.leader.election.enable", "true");
     try (KafkaCluster cluster = KafkaCluster.start(settings);
         TestTopics topics = TestTopics.of(cluster.bootstrapServers());
-        TestFetcher lane = TestFetcher.start(cluster.bootstrapServers())) {
+        TestFetcher fetcher = TestFetcher.start(cluster.bootstrapServers())) {
       TopicId id =
           topics.create(
               new NewTopic("t", Map.of(0, List.of(2, 3)))
                   .configs(Map.of("unclean.leader.election.enable", "true")));
-      RecordingFeed feed = lane.follow("t", 0, id);
+      RecordingFeed feed = fetcher.follow("t", 0, id);
       topics.produce("t", 0, 10, 10, Map.of("batch.size", "0"));
       cluster.broker(3).stop();
       topics.produce("t", 0, 5, 10, Map.of("batch.size", "0"));
@@ -138,7 +139,7 @@ class ReplicaFetcherOutageIT {
       byte[] theirs = TestTopics.bytes(cluster.broker(3).logDir(), "t", 0);
       byte[] ours = feed.bytes();
       int behind = ours.length - theirs.length;
-      // 15 of the old history, then what the new leader has from offset 10 on.
+      // The feed keeps 15 old records, followed by the new leader's from offset 10.
       assertThat(behind).isPositive();
       assertThat(tail(ours, theirs.length * 20 / 30))
           .isEqualTo(tail(theirs, theirs.length * 20 / 30));
@@ -146,12 +147,12 @@ class ReplicaFetcherOutageIT {
   }
 
   @Test
-  void leaderThatMovesUnderLoad_nothingIsMissedOrRepeated() throws Exception {
+  void leaderChangesUnderLoad_neitherSkipNorRepeatRecords() throws Exception {
     try (KafkaCluster cluster = KafkaCluster.start(Map.of());
         TestTopics topics = TestTopics.of(cluster.bootstrapServers());
-        TestFetcher lane = TestFetcher.start(cluster.bootstrapServers())) {
+        TestFetcher fetcher = TestFetcher.start(cluster.bootstrapServers())) {
       TopicId id = topics.create(new NewTopic("t", Map.of(0, List.of(2, 3))));
-      RecordingFeed feed = lane.follow("t", 0, id);
+      RecordingFeed feed = fetcher.follow("t", 0, id);
       CompletableFuture<Void> load =
           CompletableFuture.runAsync(
               () -> topics.produce("t", 0, 60_000, 100, Map.of("batch.size", "2000")));
@@ -166,7 +167,7 @@ class ReplicaFetcherOutageIT {
 
       assertThat(feed.nextOffset()).isGreaterThanOrEqualTo(60_000);
       assertThat(feed.bytes()).isEqualTo(TestTopics.bytes(cluster.broker(2).logDir(), "t", 0));
-      // What lasts for a moment only may be told or not.
+      // Transient faults may or may not be reported.
       assertThat(reasons(feed)).allMatch(ErrorReason.LEADER_UNAVAILABLE::equals);
       assertThat(feed.events()).containsOnly("position");
     }
@@ -179,12 +180,12 @@ class ReplicaFetcherOutageIT {
   @Test
   void silentServer_timesOut_andCloseIsQuick() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      TestFetcher lane =
+      TestFetcher fetcher =
           TestFetcher.start("127.0.0.1:" + silent.getLocalPort(), TestFetcher.IMPATIENT);
-      RecordingFeed feed = lane.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
+      RecordingFeed feed = fetcher.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
       await().atMost(LIMIT).until(() -> feed.events().contains("position"));
       await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.LEADER_UNAVAILABLE));
-      assertQuickClose(lane);
+      assertQuickClose(fetcher);
     }
   }
 
@@ -194,14 +195,14 @@ class ReplicaFetcherOutageIT {
       Thread server = new Thread(() -> answerEachWithText(web), "web");
       server.setDaemon(true);
       server.start();
-      TestFetcher lane = TestFetcher.start("127.0.0.1:" + web.getLocalPort());
-      lane.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
+      TestFetcher fetcher = TestFetcher.start("127.0.0.1:" + web.getLocalPort());
+      fetcher.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
       // "HTTP" is a size of 1.2 GB to a Kafka client.
       await()
           .during(Duration.ofSeconds(2))
           .atMost(LIMIT)
-          .until(() -> lane.threads.stream().allMatch(Thread::isAlive));
-      assertQuickClose(lane);
+          .until(() -> fetcher.threads.stream().allMatch(Thread::isAlive));
+      assertQuickClose(fetcher);
     }
   }
 
@@ -220,20 +221,20 @@ class ReplicaFetcherOutageIT {
   }
 
   @Test
-  void unknownHost_isToldAndRetried() {
-    // No label may have 64 letters: no resolver is asked, which might take its time.
-    TestFetcher lane = TestFetcher.start("a".repeat(64) + ".invalid:9092");
-    RecordingFeed feed = lane.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
-    await().atMost(LIMIT).until(() -> lane.events.laneFailures.size() > 1);
+  void unknownHost_isReportedAndRetried() {
+    // A DNS label of 64 letters is invalid, so no slow resolver is involved.
+    TestFetcher fetcher = TestFetcher.start("a".repeat(64) + ".invalid:9092");
+    RecordingFeed feed = fetcher.follow("t", 0, TopicId.parse("AAAAAAAAAAAAAAAAAAAAAQ"));
+    await().atMost(LIMIT).until(() -> fetcher.events.fetcherFailures.size() > 1);
     await().atMost(LIMIT).until(() -> reasons(feed).contains(ErrorReason.LEADER_UNAVAILABLE));
-    assertQuickClose(lane);
+    assertQuickClose(fetcher);
   }
 
-  private static void assertQuickClose(TestFetcher lane) {
+  private static void assertQuickClose(TestFetcher fetcher) {
     long start = System.nanoTime();
-    lane.close();
+    fetcher.close();
     assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isLessThan(6_000);
-    await().atMost(LIMIT).until(() -> lane.threads.stream().noneMatch(Thread::isAlive));
+    await().atMost(LIMIT).until(() -> fetcher.threads.stream().noneMatch(Thread::isAlive));
   }
 
   private static List<ErrorReason> reasons(RecordingFeed feed) {

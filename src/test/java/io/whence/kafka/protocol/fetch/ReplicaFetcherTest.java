@@ -57,7 +57,7 @@ class ReplicaFetcherTest {
     fetcher.stop();
     cluster.runUntil(() -> cluster.runningThreads() == 0);
     fetcher.close();
-    assertThat(events.laneFailures).isEmpty();
+    assertThat(events.fetcherFailures).isEmpty();
     assertThat(events.feedFailures).isEmpty();
   }
 

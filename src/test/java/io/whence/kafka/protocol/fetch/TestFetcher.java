@@ -9,19 +9,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.IntStream;
 
-/** A lane with its events and threads. Thread safety: thread-safe. */
+/** A fetcher with its recorded events and threads. */
 final class TestFetcher implements AutoCloseable {
-  /** Retries faster than in earnest; a busy machine makes no fault of a slow answer. */
+  /** Short backoffs, and a timeout that a busy machine does not reach. */
   static final FetchLimits QUICK = limits(Duration.ofMillis(500), Duration.ofSeconds(10));
 
-  /** For who never answers. */
+  /** A short timeout, for brokers that never respond. */
   static final FetchLimits IMPATIENT = limits(Duration.ofMillis(500), Duration.ofSeconds(1));
 
   final RecordingEvents events = new RecordingEvents();
   final List<Thread> threads = new CopyOnWriteArrayList<>();
-  final ReplicaFetcher lane;
+  final ReplicaFetcher replicas;
 
-  /** Returns limits that retry fast. */
   static FetchLimits limits(Duration maxWait, Duration timeout) {
     return new FetchLimits(
         8 << 20,
@@ -35,12 +34,12 @@ final class TestFetcher implements AutoCloseable {
   private TestFetcher(Map<String, Object> config, FetchLimits limits) {
     ThreadFactory factory =
         task -> {
-          Thread thread = new Thread(task, "lane-test");
+          Thread thread = new Thread(task, "fetcher-test");
           thread.setDaemon(true);
           threads.add(thread);
           return thread;
         };
-    lane = ReplicaFetcher.start("test", new ClientFactory(config), limits, factory, events);
+    replicas = ReplicaFetcher.start("test", new ClientFactory(config), limits, factory, events);
   }
 
   static TestFetcher start(String bootstrapServers) {
@@ -57,7 +56,7 @@ final class TestFetcher implements AutoCloseable {
 
   RecordingFeed follow(String topic, int partition, TopicId id) {
     RecordingFeed feed = new RecordingFeed(topic, partition, id);
-    lane.follow(feed);
+    replicas.follow(feed);
     return feed;
   }
 
@@ -67,6 +66,6 @@ final class TestFetcher implements AutoCloseable {
 
   @Override
   public void close() {
-    lane.close();
+    replicas.close();
   }
 }

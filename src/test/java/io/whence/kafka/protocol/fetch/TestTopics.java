@@ -34,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Topics of a cluster, for tests. Thread safety: thread-safe. */
+/** Creates and fills topics on real brokers. Thread-safe. */
 final class TestTopics implements AutoCloseable {
   private static final int LIMIT_SECONDS = 60;
 
@@ -76,7 +76,7 @@ final class TestTopics implements AutoCloseable {
     get(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before))).all());
   }
 
-  /** Lets another of the replicas of partition 0 lead. */
+  /** Moves the leadership of partition 0 to another replica. */
   void moveLeader(String topic, int leader, int follower) {
     TopicPartition partition = new TopicPartition(topic, 0);
     var order = new NewPartitionReassignment(List.of(leader, follower));
@@ -96,7 +96,7 @@ final class TestTopics implements AutoCloseable {
     return KafkaProducers.create(all, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
-  /** Writes records and waits until they are there. */
+  /** Produces records and waits for their acknowledgement. */
   void produce(String topic, int partition, int records, int size, Map<String, Object> more) {
     List<Future<?>> sent = new ArrayList<>();
     try (var producer = producer(more)) {
@@ -105,7 +105,7 @@ final class TestTopics implements AutoCloseable {
       }
       producer.flush();
       for (Future<?> one : sent) {
-        one.get(LIMIT_SECONDS, SECONDS); // Not the last alone: one before may be lost.
+        one.get(LIMIT_SECONDS, SECONDS); // An earlier send can fail even if the last succeeds.
       }
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new IllegalStateException(e);

@@ -52,7 +52,7 @@ class CatchUpTest {
     idle.close();
   }
 
-  /** Returns why it could not catch up; empty if it has. */
+  /** Returns why the confirmation failed, if it did. */
   private Optional<ErrorReason> failure() {
     CatchUp catchUp =
         new CatchUp(
@@ -68,7 +68,7 @@ class CatchUpTest {
   }
 
   @Test
-  void allThatTheLeaderHas_isFollowed() {
+  void replica_isConfirmedOnlyAtTheLeadersEnd() {
     assertThat(failure()).isEmpty();
     leaders.log(NAME).add(40);
     assertThat(failure()).as("not fetched yet").contains(ErrorReason.LEADER_UNAVAILABLE);
@@ -76,9 +76,9 @@ class CatchUpTest {
     assertThat(failure()).isEmpty();
   }
 
-  /** Leaders are asked by name, and a log never gets shorter while one leads it. */
+  /** ListOffsets uses topic names, so a lower end within one epoch indicates a recreated topic. */
   @Test
-  void endBelowWhatWasThere_isOfAnotherTopic_andConfirmsNothing() {
+  void endBelowTheKnownOne_confirmsNothing() {
     leaders.log(NAME).end = 0;
     long before = partition.stalenessMs();
 
@@ -88,7 +88,7 @@ class CatchUpTest {
   }
 
   @Test
-  void endOfAnEarlierEpoch_isOfAnotherTopic() {
+  void endFromAnEarlierEpoch_confirmsNothing() {
     partition.unchanged(new FetchedBounds(0, 3, 3, FakeLeaders.EPOCH + 1, System.nanoTime()));
     leaders.log(NAME).end = 1_000;
     assertThat(failure()).contains(ErrorReason.LEADER_UNAVAILABLE);
@@ -97,18 +97,18 @@ class CatchUpTest {
   }
 
   @Test
-  void noRoomToWait_isToldOfThePartition_andNobodyIsAsked() {
+  void overload_failsThePartitionWithoutARequest() {
     wait.permits().drainPermits();
 
     assertThat(failure()).contains(ErrorReason.OVERLOADED);
-    assertThat(leaders.asked()).isEmpty();
+    assertThat(leaders.requests()).isEmpty();
 
     partition.failed(new KafkaFault(ErrorReason.NOT_READY, "moves"));
     assertThat(failure()).contains(ErrorReason.NOT_READY);
   }
 
   @Test
-  void whatPasses_isToldAsWhatPasses() {
+  void transientFailure_isReportedAsRetriable() {
     partition.failed(new KafkaFault(ErrorReason.NOT_READY, "moves"));
     assertThat(failure()).contains(ErrorReason.NOT_READY);
   }

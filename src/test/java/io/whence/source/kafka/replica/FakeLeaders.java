@@ -18,11 +18,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Leaders whose logs are maps from offset to timestamp, of one segment each, and that can fail,
- * hang, find nothing and be missing. Thread safety: single-writer.
+ * Fake leaders whose logs are single segments that map offsets to timestamps. They can fail, hang,
+ * find nothing or be missing. Not thread-safe.
  */
 public final class FakeLeaders implements Leaders {
-  /** The epoch that a leader tells with its end. */
+  /** The leader epoch that is returned with a log end. */
   static final int EPOCH = 7;
 
   private final Set<String> createdAnew = new HashSet<>();
@@ -32,15 +32,14 @@ public final class FakeLeaders implements Leaders {
   private final Set<TopicPartition> hanging = new HashSet<>();
   private final Set<TopicPartition> silent = new HashSet<>();
   private final Set<TopicPartition> leaderless = new HashSet<>();
-  private final List<Map<TopicPartition, Position>> asked = new ArrayList<>();
+  private final List<Map<TopicPartition, Position>> requests = new ArrayList<>();
 
-  /** The log of a leader; everybody sees what is below the end. */
+  /** A leader's log, all of which is committed. */
   static final class Log {
     final TreeMap<Long, Long> records = new TreeMap<>();
     long start;
     long end;
 
-    /** Appends records. */
     Log add(long... timestampsMs) {
       for (long ms : timestampsMs) {
         records.put(end++, ms);
@@ -61,7 +60,7 @@ public final class FakeLeaders implements Leaders {
     hanging.add(partition);
   }
 
-  /** Lets a leader find no time, whatever it has. */
+  /** Makes every timestamp search of a partition return nothing. */
   void silence(TopicPartition partition) {
     silent.add(partition);
   }
@@ -70,17 +69,17 @@ public final class FakeLeaders implements Leaders {
     leaderless.add(partition);
   }
 
-  /** Lets another topic have the name. */
+  /** Recreates a topic with a new ID. */
   public void createAnew(String topic) {
     createdAnew.add(topic);
   }
 
-  /** Lets nobody know the id of a topic, until it is given another failure. */
+  /** Makes lookups of a topic's ID fail. */
   public void failIds(String topic, Throwable failure) {
     failingIds.put(topic, failure);
   }
 
-  /** All is well again. */
+  /** Ends the injected failures. */
   void heal() {
     failing.clear();
     hanging.clear();
@@ -88,15 +87,15 @@ public final class FakeLeaders implements Leaders {
     leaderless.clear();
   }
 
-  /** Returns what was asked, question by question. */
-  List<Map<TopicPartition, Position>> asked() {
-    return asked;
+  /** Returns the ListOffsets calls in order. */
+  List<Map<TopicPartition, Position>> requests() {
+    return requests;
   }
 
   @Override
   public Map<TopicPartition, CompletableFuture<LeaderOffset>> ask(
       Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration limit) {
-    asked.add(Map.copyOf(positions));
+    requests.add(Map.copyOf(positions));
     Map<TopicPartition, CompletableFuture<LeaderOffset>> answers = new HashMap<>();
     positions.forEach((partition, position) -> answers.put(partition, ask(partition, position)));
     return answers;
@@ -111,11 +110,11 @@ public final class FakeLeaders implements Leaders {
     }
     Throwable failure = failing.get(partition);
     return failure == null
-        ? CompletableFuture.completedFuture(answer(log(partition), position))
+        ? CompletableFuture.completedFuture(result(log(partition), position))
         : CompletableFuture.failedFuture(failure);
   }
 
-  private static LeaderOffset answer(Log log, Position position) {
+  private static LeaderOffset result(Log log, Position position) {
     if (position instanceof Position.Earliest) {
       return new LeaderOffset(log.start, -1, -1);
     } else if (position instanceof Position.Latest) {
@@ -127,7 +126,7 @@ public final class FakeLeaders implements Leaders {
           .map(each -> new LeaderOffset(each.getKey(), each.getValue(), 5))
           .orElse(new LeaderOffset(-1, -1, -1));
     }
-    // As brokers do: the log start does not matter.
+    // Like a broker, this ignores the log start.
     return log.records.entrySet().stream()
         .max(
             Map.Entry.<Long, Long>comparingByValue()

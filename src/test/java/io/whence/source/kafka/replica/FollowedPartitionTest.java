@@ -35,7 +35,7 @@ class FollowedPartitionTest {
   private final CountDownLatch trimming = new CountDownLatch(1);
   private final CountDownLatch mayTrim = new CountDownLatch(1);
 
-  /** Is told while the log is locked, as when a disk takes its time. */
+  /** Runs under the log lock, which simulates a slow disk. */
   private final LogEvents slow =
       new LogEvents() {
         @Override
@@ -76,13 +76,13 @@ class FollowedPartitionTest {
             WhenceException.class, e -> assertThat(e.reason()).isEqualTo(reason));
   }
 
-  /** The lane had an answer under way when the cut was asked for. */
+  /** A Fetch response was in flight when the truncation was scheduled. */
   @Test
-  void cutLog_answersNothingUntilFetchedAgain_whateverCameInBetween() {
+  void truncatedReplica_servesNothingUntilRefetchedDespiteEarlierConfirmations() {
     int before = partition.cuts();
     assertThat(partition.refetchFrom(0)).isTrue();
-    assertThat(partition.refetchFrom(0)).as("it is under way").isFalse();
-    assertThat(partition.snapshot().highWatermark()).as("nothing is cut yet").isEqualTo(3);
+    assertThat(partition.refetchFrom(0)).as("a truncation is pending").isFalse();
+    assertThat(partition.snapshot().highWatermark()).as("not truncated yet").isEqualTo(3);
     FakeLeaders.Log leader = leaders.log(NAME);
     partition.unchanged(
         new FetchedBounds(leader.start, leader.end, leader.end, 0, System.nanoTime()));
@@ -93,7 +93,7 @@ class FollowedPartitionTest {
     assertReason(partition, ErrorReason.NOT_READY);
     TestPartitions.catchUp(partition, leader);
     assertThat(partition.snapshot().highWatermark()).isEqualTo(3);
-    assertThat(partition.refetchFrom(0)).as("it is over").isTrue();
+    assertThat(partition.refetchFrom(0)).as("the truncation is complete").isTrue();
   }
 
   @Test
@@ -135,16 +135,16 @@ class FollowedPartitionTest {
     assertThat(appliedMs).containsExactly(0L, 250L, 500L);
   }
 
-  /** The first answer of a leader that comes back brings the records, and then that it is all. */
+  /** A recovered leader's first response has the records, and only the next confirms the end. */
   @Test
-  void confirmedAgain_thoseWhoWatchLook_whenItIsAnsweredFor() {
+  void staleReplicaConfirmed_notifiesWatchersOnceItServes() {
     TopicPartition name = new TopicPartition("late", 0);
     FakeLeaders.Log leader = leaders.log(name);
     FollowedPartition late = maker.make(name);
     late.unchanged(new FetchedBounds(0, 0, 0, 0, System.nanoTime() - TimeUnit.MINUTES.toNanos(1)));
     assertReason(late, ErrorReason.LEADER_UNAVAILABLE);
     List<Boolean> looks = new ArrayList<>();
-    late.log().watch(40, () -> looks.add(isAnswered(late)));
+    late.log().watch(40, () -> looks.add(isServing(late)));
     leader.add(40);
 
     TestPartitions.catchUp(late, leader);
@@ -152,15 +152,15 @@ class FollowedPartitionTest {
     assertThat(looks).endsWith(true);
     looks.clear();
     TestPartitions.catchUp(late, leader);
-    assertThat(looks).as("it was answered for all the time").isEmpty();
+    assertThat(looks).as("the replica was never stale").isEmpty();
   }
 
   @Test
-  void firstEnd_thoseWhoWatchLook_whenItIsAnsweredFor() {
+  void initialCatchUp_notifiesWatchersOnceItServes() {
     TopicPartition name = new TopicPartition("new", 0);
     FollowedPartition first = maker.make(name);
     List<Boolean> looks = new ArrayList<>();
-    first.log().watch(40, () -> looks.add(isAnswered(first)));
+    first.log().watch(40, () -> looks.add(isServing(first)));
     FakeLeaders.Log leader = leaders.log(name);
     leader.add(50);
 
@@ -170,23 +170,23 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void faultThatLasts_thoseWhoWatchLookAgainAndAgain_butNotAtOneThatPasses() {
+  void onlyPermanentFaults_notifyWatchersRepeatedly() {
     List<Boolean> looks = new ArrayList<>();
     partition.log().watch(40, () -> looks.add(true));
-    partition.tellOfLastingFault();
+    partition.notifyOfPermanentFault();
     partition.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is away"));
-    partition.tellOfLastingFault();
+    partition.notifyOfPermanentFault();
     assertThat(looks).isEmpty();
 
     partition.failed(new KafkaFault(ErrorReason.NOT_AUTHORIZED, "may not be read"));
-    partition.tellOfLastingFault();
-    partition.tellOfLastingFault();
+    partition.notifyOfPermanentFault();
+    partition.notifyOfPermanentFault();
 
     assertThat(looks).hasSize(2);
   }
 
   @Test
-  void neverFollowed_failsWithAReasonThatLasts_orIsNotReady() {
+  void beforeCatchUp_failsWithAPermanentReasonOrNotReady() {
     FollowedPartition first = maker.make(new TopicPartition("new", 0));
     assertReason(first, ErrorReason.NOT_READY);
     first.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is away"));
@@ -196,7 +196,7 @@ class FollowedPartitionTest {
   }
 
   @Test
-  void logThatIsBeingWritten_isNotWaitedForBeyondTheLimit() throws Exception {
+  void slowWrite_doesNotBlockAConfirmationBeyondItsTimeout() throws Exception {
     FetchedBounds bounds = new FetchedBounds(1, 3, 3, 0, System.nanoTime());
     Thread lane = new Thread(() -> partition.unchanged(bounds));
     lane.start();
@@ -215,7 +215,7 @@ class FollowedPartitionTest {
     return partition.whenReached(end).isDone();
   }
 
-  private static boolean isAnswered(FollowedPartition partition) {
+  private static boolean isServing(FollowedPartition partition) {
     try {
       partition.snapshot();
       return true;

@@ -29,7 +29,7 @@ class HeadProofsTest {
   private TestPartitions maker;
 
   @BeforeEach
-  void make() {
+  void setUp() {
     maker =
         new TestPartitions(
             directory,
@@ -70,10 +70,10 @@ class HeadProofsTest {
                 })
             .toList();
     HeadProofs proofs = proofs(all);
-    proofs.look();
-    assertThat(leaders.asked()).singleElement().satisfies(q -> assertThat(q).hasSize(5));
-    proofs.look();
-    assertThat(leaders.asked()).as("one round at a time").hasSize(1);
+    proofs.check();
+    assertThat(leaders.requests()).singleElement().satisfies(q -> assertThat(q).hasSize(5));
+    proofs.check();
+    assertThat(leaders.requests()).as("one round at a time").hasSize(1);
     tasks.remove().run();
     assertThat(all).allSatisfy(p -> assertThat(belowMs(p)).isBetween(1_009_001L, 1_019_004L));
 
@@ -81,9 +81,9 @@ class HeadProofsTest {
     for (int i = 0; i < 5; i++) {
       assertThat(belowMs(all.get(i))).isEqualTo(1_009_001 + i);
     }
-    int before = leaders.asked().size();
-    proofs.look();
-    assertThat(leaders.asked()).as("nothing is left to ask").hasSize(before);
+    int before = leaders.requests().size();
+    proofs.check();
+    assertThat(leaders.requests()).as("no further probes").hasSize(before);
   }
 
   @Test
@@ -91,82 +91,82 @@ class HeadProofsTest {
     FakeLeaders.Log log = leaders.log(A).add(10, 20);
     FollowedPartition partition = maker.following(A, log, 2);
     HeadProofs proofs = proofs(List.of(partition));
-    proofs.look();
-    assertThat(leaders.asked()).isEmpty();
+    proofs.check();
+    assertThat(leaders.requests()).isEmpty();
 
     log.add(30);
     TestPartitions.catchUp(partition, log);
-    proofs.look();
+    proofs.check();
     runTasks();
     assertThat(belowMs(partition)).isEqualTo(21);
   }
 
   @Test
-  void leaderThatFails_isAskedAgainAtTheNextLook_othersGoOn() {
+  void failingLeader_isRetriedInTheNextPassWhileOthersContinue() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20, 30);
     FollowedPartition a = maker.following(A, log, 2);
     leaders.log(B).add(10, 20, 30);
     FollowedPartition b = maker.following(B, leaders.log(B), 2);
     leaders.fail(A, new TimeoutException("slow"));
     HeadProofs proofs = proofs(List.of(a, b));
-    proofs.look();
+    proofs.check();
     runTasks();
     assertThat(belowMs(b)).isEqualTo(21);
     assertThat(belowMs(a)).isEqualTo(Long.MAX_VALUE);
-    assertThat(leaders.asked().stream().filter(q -> q.containsKey(A))).hasSize(1);
+    assertThat(leaders.requests().stream().filter(q -> q.containsKey(A))).hasSize(1);
 
     leaders.heal();
-    proofs.look();
+    proofs.check();
     runTasks();
     assertThat(belowMs(a)).isEqualTo(21);
   }
 
   @Test
-  void logBegunAnewMeanwhile_isNotTakenForTheOldOne() {
+  void logRestartedDuringAProbe_ignoresTheResult() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20, 30, 40, 50);
     FollowedPartition partition = maker.following(A, log, 2);
     HeadProofs proofs = proofs(List.of(partition));
-    proofs.look();
+    proofs.check();
     log.add(60);
     partition.beginAt(new StartOffsets.Begin(5, OptionalLong.empty()));
     TestPartitions.catchUp(partition, log);
     runTasks();
     assertThat(belowMs(partition)).isEqualTo(Long.MAX_VALUE);
 
-    proofs.look();
+    proofs.check();
     runTasks();
     assertThat(belowMs(partition)).isEqualTo(51);
   }
 
   @Test
-  void silentLeader_whileRecordsKeepComing_isAskedLessAndLess() {
+  void emptyResultsOnAGrowingLog_backOff() {
     FakeLeaders.Log log = leaders.log(A).add(1_000_000, 1_001_000, 1_002_000, 1_003_000);
     FollowedPartition partition = maker.following(A, log, 2);
     leaders.silence(A);
     HeadProofs proofs = proofs(List.of(partition));
-    int first = lookWhileItGrows(proofs, partition, log);
-    assertThat(first).as("questions of the first look").isBetween(2, 60);
+    int first = passWhileTheLogGrows(proofs, partition, log);
+    assertThat(first).as("probes in the first pass").isBetween(2, 60);
 
     int asking = 0;
     for (int look = 1; look < 1_000; look++) {
-      asking += lookWhileItGrows(proofs, partition, log) > 0 ? 1 : 0;
+      asking += passWhileTheLogGrows(proofs, partition, log) > 0 ? 1 : 0;
     }
-    assertThat(asking).as("of 999 looks, those that asked").isBetween(8, 14);
-    assertThat(leaders.asked()).hasSizeLessThan(15 * 60);
-    assertThat(belowMs(partition)).as("nothing found proves nothing").isEqualTo(Long.MAX_VALUE);
+    assertThat(asking).as("passes with a probe, out of 999").isBetween(8, 14);
+    assertThat(leaders.requests()).hasSizeLessThan(15 * 60);
+    assertThat(belowMs(partition)).as("an empty result proves nothing").isEqualTo(Long.MAX_VALUE);
 
     leaders.heal();
     for (int look = 0; look <= 128; look++) {
-      lookWhileItGrows(proofs, partition, log);
+      passWhileTheLogGrows(proofs, partition, log);
     }
     assertThat(belowMs(partition)).isEqualTo(1_001_001);
   }
 
-  /** Returns how many questions were asked; something comes before each answer. */
-  private int lookWhileItGrows(
+  /** Runs a pass with an append before each response, and returns the number of probes. */
+  private int passWhileTheLogGrows(
       HeadProofs proofs, FollowedPartition partition, FakeLeaders.Log log) {
-    int before = leaders.asked().size();
-    proofs.look();
+    int before = leaders.requests().size();
+    proofs.check();
     for (int step = 0; step < 1_000 && !tasks.isEmpty(); step++) {
       log.add(log.records.lastEntry().getValue() + 1_000);
       TestPartitions.catchUp(partition, log);
@@ -174,11 +174,11 @@ class HeadProofsTest {
     }
     log.add(log.records.lastEntry().getValue() + 1_000);
     TestPartitions.catchUp(partition, log);
-    return leaders.asked().size() - before;
+    return leaders.requests().size() - before;
   }
 
   @Test
-  void headOfLaterRecords_whileRecordsKeepComing_isAskedAboutOnceALook() {
+  void headNewerThanAGrowingReplica_isProbedAboutOncePerPass() {
     FakeLeaders.Log log = leaders.log(A);
     for (long i = 0; i < 500; i++) {
       log.add(1_000_000 + i * 1_000);
@@ -187,7 +187,7 @@ class HeadProofsTest {
     FollowedPartition partition = maker.following(A, log, 500);
     HeadProofs proofs = proofs(List.of(partition));
     for (int look = 0; look < 20; look++) {
-      assertThat(lookWhileItGrows(proofs, partition, log)).isLessThanOrEqualTo(1);
+      assertThat(passWhileTheLogGrows(proofs, partition, log)).isLessThanOrEqualTo(1);
     }
     assertThat(belowMs(partition)).isEqualTo(Long.MAX_VALUE);
   }

@@ -34,7 +34,7 @@ class HeadSearchTest {
     assertThat(run.search.provenMs()).isEqualTo(NOT_PROVEN);
     int before = run.rounds;
     run.toEnd();
-    assertThat(run.rounds).as("nothing more to ask").isEqualTo(before);
+    assertThat(run.rounds).as("no further probes").isEqualTo(before);
 
     log.add(9_000);
     run.toEnd();
@@ -46,7 +46,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void headWithoutTimes_isBelowEveryTime() {
+  void headWithoutTimestamps_isBelowEveryTimestamp() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(-1, -1, 5_000, 6_000);
     Run run = new Run(log, 2);
     run.toEnd();
@@ -55,7 +55,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void provenElsewhere_goesOnFromThere() {
+  void existingProof_isTightened() {
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 1_500, 2_000, 90_000);
     Run run = new Run(log, 2);
     run.search.proven(1_800);
@@ -64,8 +64,8 @@ class HeadSearchTest {
   }
 
   @Test
-  void nothingFound_provesNothing_andLowerTimesAreTried() {
-    // What is followed reaches up to 5,000, but a record that is gone makes it look later.
+  void emptyResult_provesNothingAndLowerTimestampsAreTried() {
+    // The replica's records end at 5,000, but a deleted record inflates its largest timestamp.
     FakeLeaders.Log log = new FakeLeaders.Log().add(1_000, 2_000, 3_000, 5_000);
     Run run = new Run(log, 2);
     run.largestMs = 1_000_000;
@@ -74,7 +74,7 @@ class HeadSearchTest {
   }
 
   @Test
-  void randomLogs_neverProvenWrongly_andExactWhereLeadersAnswerAll() {
+  void randomLogs_proofsAreSoundAndExactWithoutEmptyResults() {
     long seed = System.nanoTime();
     System.out.println("HeadSearchTest seed " + seed);
     Random random = new Random(seed);
@@ -101,14 +101,14 @@ class HeadSearchTest {
     }
   }
 
-  /** A search in a log of which what lies below an offset is not followed. */
+  /** A search over a log whose records below an offset are not replicated. */
   private static final class Run {
     final FakeLeaders.Log log;
     final long endOffset;
     final HeadSearch search;
     Random random = new Random(1);
 
-    /** How often nothing is found although there is something. */
+    /** How often a probe is empty although a record matches. */
     double silence;
 
     long largestMs = Long.MIN_VALUE;
@@ -143,7 +143,7 @@ class HeadSearchTest {
           ms -> {
             rounds++;
             assertThat(ms).isBetween(0L, Math.max(reachMs, search.provenMs() - 1));
-            search.answered(ms, find(ms), reachMs);
+            search.record(ms, find(ms), reachMs);
           });
       return next.isPresent();
     }

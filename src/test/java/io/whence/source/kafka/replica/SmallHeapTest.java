@@ -21,13 +21,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A batch for which the heap is too small is why its partition is not followed, and lasts. */
+/** A batch that does not fit in the heap fails only its own partition. */
 class SmallHeapTest {
   @TempDir private Path directory;
 
   @Test
-  void batchThatTheHeapHasNoRoomFor_failsWithAReasonThatLasts_andThoseWhoWatchLook()
-      throws Exception {
+  void batchTooLargeForTheHeap_failsPermanentlyAndNotifiesWatchers() throws Exception {
     byte[] batch =
         BatchBuilder.batch(0)
             .record(new SourceRecord(5, null, new byte[12 << 20], List.of()))
@@ -59,7 +58,7 @@ class SmallHeapTest {
         .containsExactly("UNSUPPORTED", "UNSUPPORTED", "UNSUPPORTED", "1 looks");
   }
 
-  /** Follows a batch, in a JVM of its own. */
+  /** Replicates the batch in a separate JVM. */
   static final class Following {
     private Following() {}
 
@@ -78,7 +77,7 @@ class SmallHeapTest {
       partition.log().watch(40, looks::incrementAndGet);
       FetchedBounds bounds = new FetchedBounds(0, 1, 1, 0, System.nanoTime());
       String thrown = reasonOf(() -> partition.fetched(batch, bounds));
-      partition.tellOfLastingFault();
+      partition.notifyOfPermanentFault();
       Files.write(
           Path.of(args[2]),
           List.of(

@@ -58,14 +58,14 @@ class StartsTest {
   }
 
   @Test
-  void earliest_followsAtOnce() {
+  void earliest_followsImmediately() {
     StartPoint point = new StartPoint.Earliest();
     FollowedPartition partition = partition(A, point);
     starts(point).follow(partition);
 
     assertThat(followed).containsExactly(partition);
     assertThat(partition.position().nextOffset()).isZero();
-    assertThat(leaders.asked()).isEmpty();
+    assertThat(leaders.requests()).isEmpty();
   }
 
   @Test
@@ -85,13 +85,13 @@ class StartsTest {
     assertThat(a.position().nextOffset()).isEqualTo(3);
     assertThat(b.position().nextOffset()).isEqualTo(1);
     assertThat(c.position().nextOffset()).isZero();
-    assertThat(leaders.asked()).as("one question for each of two leaders").hasSize(2);
+    assertThat(leaders.requests()).as("one request for each of two leaders").hasSize(2);
     starts.ask();
-    assertThat(leaders.asked()).hasSize(2);
+    assertThat(leaders.requests()).hasSize(2);
   }
 
   @Test
-  void ago_followsFromTheFirstThatIsNoOlder_andKnowsWhatLiesBefore() {
+  void ago_startsAtTheFirstRecentRecordAndBoundsTheHead() {
     StartPoint point = new StartPoint.Ago(Duration.ofSeconds(10));
     leaders.log(A).add(80_000, 85_000, 90_000, 70_000);
     leaders.log(C).add(89_999);
@@ -103,7 +103,7 @@ class StartsTest {
 
     assertThat(a.position().nextOffset()).isEqualTo(2);
     assertThat(c.position().nextOffset()).as("the end").isEqualTo(1);
-    assertThat(leaders.asked())
+    assertThat(leaders.requests())
         .as("ends before times")
         .extracting(question -> question.get(A))
         .containsExactly(new Position.Latest(), new Position.AtOrAfter(90_000));
@@ -112,7 +112,7 @@ class StartsTest {
   }
 
   @Test
-  void logThatHasSomething_goesOn() {
+  void existingReplica_resumes() {
     StartPoint point = new StartPoint.Latest();
     FakeLeaders.Log log = leaders.log(A).add(1, 2, 3);
     FollowedPartition partition =
@@ -123,11 +123,11 @@ class StartsTest {
 
     assertThat(followed).containsExactly(partition);
     assertThat(partition.position().nextOffset()).isEqualTo(3);
-    assertThat(leaders.asked()).isEmpty();
+    assertThat(leaders.requests()).isEmpty();
   }
 
   @Test
-  void whatFails_saysWhy_isTriedAgain_andKeepsNobodyWaiting() {
+  void failedLookup_isReportedAndRetriedWithoutDelayingOthers() {
     StartPoint point = new StartPoint.Latest();
     TopicPartition d = new TopicPartition("t", 3);
     leaders.log(A).add(1, 2);
@@ -150,14 +150,14 @@ class StartsTest {
         .get()
         .extracting(KafkaFault::reason)
         .isEqualTo(ErrorReason.NOT_AUTHORIZED);
-    assertThat(leaders.asked())
-        .as("not about the one without leader")
+    assertThat(leaders.requests())
+        .as("omits the partition without a leader")
         .allSatisfy(question -> assertThat(question).doesNotContainKey(B));
 
-    int before = leaders.asked().size();
+    int before = leaders.requests().size();
     starts.ask();
-    assertThat(leaders.asked().subList(before, leaders.asked().size()))
-        .as("not about the one that is asked about already")
+    assertThat(leaders.requests().subList(before, leaders.requests().size()))
+        .as("omits the partition whose lookup is in flight")
         .allSatisfy(question -> assertThat(question).containsOnlyKeys(C));
     leaders.heal();
     starts.ask();
@@ -166,7 +166,7 @@ class StartsTest {
   }
 
   @Test
-  void unfollowedWhileAsked_isNotFollowed() {
+  void unfollowedDuringTheLookup_isNotFollowed() {
     StartPoint point = new StartPoint.Latest();
     leaders.log(A).add(1, 2);
     FollowedPartition partition = partition(A, point);
@@ -183,7 +183,7 @@ class StartsTest {
   }
 
   @Test
-  void outOfRange_beginsAnewByTheSameRule() {
+  void outOfRange_restartsByTheSameRule() {
     StartPoint point = new StartPoint.Latest();
     FakeLeaders.Log log = leaders.log(A).add(1, 2, 3);
     FollowedPartition partition =

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/** Makes partitions that no lane fetches, and feeds them by hand. Thread safety: immutable. */
+/** Creates replicas that a test feeds directly, without a fetcher. */
 public final class TestPartitions {
   static final Duration LIMIT = Duration.ofMillis(200);
 
@@ -43,7 +43,7 @@ public final class TestPartitions {
     return new TopicId(new UUID(1, topic.hashCode()));
   }
 
-  /** Makes one that has nothing. */
+  /** Creates an empty replica. */
   FollowedPartition make(TopicPartition name) {
     try {
       FollowedLog log =
@@ -65,7 +65,7 @@ public final class TestPartitions {
     }
   }
 
-  /** Makes one that has what its leader has from an offset on. */
+  /** Creates a replica with the leader's records from an offset. */
   FollowedPartition following(TopicPartition name, FakeLeaders.Log log, long firstOffset) {
     FollowedPartition partition = make(name);
     partition.beginAt(new StartOffsets.Begin(firstOffset, OptionalLong.empty()));
@@ -73,7 +73,7 @@ public final class TestPartitions {
     return partition;
   }
 
-  /** Feeds what the leader has more. */
+  /** Delivers the leader's new records. */
   static void catchUp(FollowedPartition partition, FakeLeaders.Log log) {
     catchUp(partition, log, 0);
   }
