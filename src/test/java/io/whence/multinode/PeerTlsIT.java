@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Two packaged nodes with mutual TLS and on-demand indexing, one of which advertises a wrong port.
  */
-@Tag(Tags.CAMPAIGN)
+@Tag(Tags.SLOW)
 class PeerTlsIT {
   private static final String ERROR = "cannot reach node 'node-2'";
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plans, request IDs and commit forwarding between two packaged nodes with an access policy. */
-@Tag(Tags.CAMPAIGN)
+@Tag(Tags.SLOW)
 class SharedStateIT {
   private static final String POLICY =
       TextCalls.tokens("sre", "other")

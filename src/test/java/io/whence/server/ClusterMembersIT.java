@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the reported state of two packaged nodes across a kill and a restart. */
-@Tag(Tags.CAMPAIGN)
+@Tag(Tags.SLOW)
 class ClusterMembersIT {
   private static final int PARTITIONS = 20;
   private static final int GROUPS = 10;

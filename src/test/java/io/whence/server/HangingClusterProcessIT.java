@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A cluster that accepts and never answers: calls that wait for it keep no other source waiting.
  */
-@Tag(Tags.ENDURANCE)
+@Tag(Tags.SLOW)
 class HangingClusterProcessIT {
   private static final int CALLERS = 24;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The stop while thousands of answers wait for clients that read nothing. */
-@Tag(Tags.ENDURANCE)
+@Tag(Tags.SLOW)
 class StopUnreadProcessIT {
   private static final String RESOLVE =
       ResolverServiceGrpc.getResolveTimestampMethod().getFullMethodName();

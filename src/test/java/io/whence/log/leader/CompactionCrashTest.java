@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens the directory as it was at each step of a compaction. */
-@Tag(Tags.ENDURANCE)
+@Tag(Tags.SLOW)
 class CompactionCrashTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
 

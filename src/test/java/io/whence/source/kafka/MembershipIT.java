@@ -394,7 +394,6 @@ class MembershipIT {
   }
 
   @Test
-  @Tag(Tags.ENDURANCE)
   void allReplicasStale_makesTheNodeUnready() throws Exception {
     KafkaTopics.create(admin, topic, 2);
     join("a");
@@ -421,7 +420,6 @@ class MembershipIT {
   }
 
   @Test
-  @Tag(Tags.ENDURANCE)
   void coordinatorOutage_keepsTheViewAndTheReplicas() throws Exception {
     KafkaTopics.create(admin, topic, 2);
     join("a");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fetching from a follower in the client's rack. Broker 2 leads and broker 3 follows. */
-@Tag(Tags.CAMPAIGN)
+@Tag(Tags.SLOW)
 class RackIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
