@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
 
   <!--
-    The class path of the real broker that tests start in a process of its own. It stands apart from
-    the main POM so that none of the broker's libraries comes near ours. KafkaLibraries runs
-    dependency:build-classpath on it and gives kafka.version: the version of our client.
+    The class path of the broker that tests start in a child process. It is separate from the main POM
+    so that the broker's libraries stay off Whence's class path. KafkaLibraries runs
+    dependency:build-classpath on it, with kafka.version set to the version of kafka-clients.
   -->
   <groupId>io.whence</groupId>
   <artifactId>whence-test-broker</artifactId>

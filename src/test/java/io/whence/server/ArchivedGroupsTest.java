@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The groups that a real broker left in its directory, over gRPC. */
+/** Reads the consumer groups in a real broker's log directory over gRPC. */
 @QuarkusTest
 @TestProfile(ArchivesProfile.class)
 class ArchivedGroupsTest {
@@ -44,7 +44,7 @@ class ArchivedGroupsTest {
   }
 
   @Test
-  void groupsOfABroker_listed() {
+  void listGroups_returnsTheBrokersGroups() {
     assertThat(
             client
                 .groups
@@ -56,7 +56,7 @@ class ArchivedGroupsTest {
   }
 
   @Test
-  void offsetOfABroker_shown() {
+  void fetchOffset_returnsTheBrokersCommit() {
     OffsetResult fetched =
         client
             .groups
@@ -76,7 +76,7 @@ class ArchivedGroupsTest {
   }
 
   @Test
-  void writing_refusedAsReadOnly() {
+  void commitAndDelete_areRejectedAsReadOnly() {
     CommitOffsetRequest commit =
         CommitOffsetRequest.newBuilder()
             .setSource(SOURCE)

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The real server with every recorded log directory as an archive, and nothing else. */
+/** Configures the server with every fixture as an archive source, and no embedded source. */
 public class ArchivesProfile implements QuarkusTestProfile {
   @Override
   public Map<String, String> getConfigOverrides() {

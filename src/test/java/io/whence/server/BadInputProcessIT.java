@@ -38,7 +38,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Bad input for a real server with little memory: each is refused with its field, none harms. */
+/**
+ * Sends bad input to a server with a small heap. Each error names its field, and the server
+ * survives.
+ */
 @Tag(Tags.SLOW)
 class BadInputProcessIT {
   private static final String RESOLVE = "whence.v1.ResolverService/ResolveTimestamp";
@@ -78,9 +81,9 @@ class BadInputProcessIT {
   }
 
   @AfterEach
-  void serverGoesOn() throws InterruptedException {
+  void assertStillServing() throws InterruptedException {
     TimestampAnswer answer =
-        ask("orders", 0, TimePoint.newBuilder().setEpochMs(T + 1).build())
+        resolve("orders", 0, TimePoint.newBuilder().setEpochMs(T + 1).build())
             .getResults(0)
             .getAnswers(0);
     assertThat(answer.getOffset()).isEqualTo(1);
@@ -97,16 +100,19 @@ class BadInputProcessIT {
   }
 
   @Test
-  void hugeRequest_refusedWithBothSizes() {
+  void hugeRequest_isRejectedWithSizeAndLimit() {
     AppendRequest request = append(ByteString.copyFrom(new byte[100_000_000]));
     StatusRuntimeException failure = Client.failure(() -> client.log.append(request));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(failure).hasMessageContaining("4194304").hasMessageContaining("1000000");
   }
 
-  /** Compressed, millions of messages take a few thousand bytes: too many must not be made. */
+  /**
+   * Millions of nested messages compress to a few kilobytes, so the server must count before it
+   * parses.
+   */
   @Test
-  void compressedRequestsOfTooManyMessages_refusedBeforeTheyAreMade() throws Exception {
+  void compressedRequestWithTooManyMessages_isRejectedBeforeParsing() throws Exception {
     ByteString empty = ByteString.copyFrom(new byte[] {0x22, 0}); // An empty query.
     ByteString request = ByteString.EMPTY;
     for (ByteString part = empty; request.size() + part.size() < 4_000_000; ) {
@@ -127,7 +133,7 @@ class BadInputProcessIT {
   }
 
   @Test
-  void compressedRequest_answered_tooLargeOne_refusedWithTheSize() {
+  void compressedRequest_isServedUnlessItExpandsBeyondTheLimit() {
     TimePoint time = TimePoint.newBuilder().setEpochMs(T).build();
     assertThat(
             client
@@ -147,13 +153,13 @@ class BadInputProcessIT {
   }
 
   @Test
-  void badTimes_refusedByField() {
-    assertRefused(TimePoint.newBuilder().setEpochMs(-5), "epoch_ms: ", "negative");
-    assertRefused(TimePoint.newBuilder().setEpochMs(T / 1000), "epoch_ms: ", "seconds");
-    assertRefused(TimePoint.newBuilder().setRfc3339("2024-03-09T14:00:00"), "rfc3339: ", "offset");
-    assertRefused(local("2024-03-31T02:30:00", "Europe/Berlin"), "local_time", "2024-03-31T02:30");
-    assertRefused(local("2024-02-30T00:00:00", "Asia/Shanghai"), "local_time", "2024-02-30");
-    assertRefused(local("2024-03-09T14:00:00", "Mars/Olympus"), "local_time", "Mars/Olympus");
+  void invalidTimes_areRejectedWithTheirField() {
+    assertRejected(TimePoint.newBuilder().setEpochMs(-5), "epoch_ms: ", "negative");
+    assertRejected(TimePoint.newBuilder().setEpochMs(T / 1000), "epoch_ms: ", "seconds");
+    assertRejected(TimePoint.newBuilder().setRfc3339("2024-03-09T14:00:00"), "rfc3339: ", "offset");
+    assertRejected(local("2024-03-31T02:30:00", "Europe/Berlin"), "local_time", "2024-03-31T02:30");
+    assertRejected(local("2024-02-30T00:00:00", "Asia/Shanghai"), "local_time", "2024-02-30");
+    assertRejected(local("2024-03-09T14:00:00", "Mars/Olympus"), "local_time", "Mars/Olympus");
   }
 
   private static TimePoint.Builder local(String dateTime, String zone) {
@@ -161,8 +167,8 @@ class BadInputProcessIT {
         .setLocalTime(LocalTime.newBuilder().setDateTime(dateTime).setZone(zone));
   }
 
-  private void assertRefused(TimePoint.Builder time, String field, String rule) {
-    StatusRuntimeException failure = Client.failure(() -> ask("orders", 0, time.build()));
+  private void assertRejected(TimePoint.Builder time, String field, String rule) {
+    StatusRuntimeException failure = Client.failure(() -> resolve("orders", 0, time.build()));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure.getStatus().getDescription())
         .startsWith("queries[0].position.at_or_after." + field)
@@ -170,18 +176,18 @@ class BadInputProcessIT {
   }
 
   @Test
-  void unknownPlaces_failAlone() {
+  void unknownTopicOrPartition_failsOnlyThatResult() {
     TimePoint time = TimePoint.newBuilder().setEpochMs(T).build();
-    ResolveTimestampResponse partition = ask("orders", 99, time);
+    ResolveTimestampResponse partition = resolve("orders", 99, time);
     assertThat(partition.getResults(0).getAnswers(0).getError().getReason())
         .isEqualTo(ErrorReason.ERROR_REASON_UNKNOWN_PARTITION);
     assertThat(partition.getResults(0).getAnswers(0).getError().getMessage()).contains("99");
-    ResolveTimestampResponse topic = ask("nowhere", 0, time);
+    ResolveTimestampResponse topic = resolve("nowhere", 0, time);
     assertThat(topic.getResults(0).getAnswers(0).getError().getMessage()).contains("nowhere");
   }
 
   @Test
-  void otherProtocols_leaveServerAlone() throws IOException {
+  void otherProtocols_areDisconnected() throws IOException {
     for (String greeting :
         new String[] {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", "\u0016\u0003\u0001", "junk"}) {
       try (Socket socket = new Socket("127.0.0.1", server.grpcPort())) {
@@ -214,14 +220,14 @@ class BadInputProcessIT {
 
     assertThat(server.metric("jvm_threads_live_threads")).isLessThanOrEqualTo(threads + 5);
     assertThat(server.metric("jvm_buffer_memory_used_bytes")).isLessThan(direct + (16 << 20));
-    // A call counts until its answer is sent.
+    // A call is in flight until its response is sent.
     await()
         .atMost(Duration.ofSeconds(30))
         .until(() -> server.metric("whence_calls_in_flight") == 0);
     assertThat(server.log().length()).isLessThan(100_000);
   }
 
-  /** Sends requests that are refused for different reasons, in turn. */
+  /** Sends four kinds of invalid request in rotation. */
   private void sendBad(int count) throws Exception {
     byte[] truncated = {10, 127, 1};
     try (RawHttp2 connection = new RawHttp2(server.grpcPort())) {
@@ -231,12 +237,12 @@ class BadInputProcessIT {
               assertThat(connection.call(RESOLVE, truncated).status().get(60, TimeUnit.SECONDS))
                   .isEqualTo("3");
           case 1 ->
-              assertRefused(TimePoint.newBuilder().setEpochMs(-i - 1), "epoch_ms: ", "negative");
+              assertRejected(TimePoint.newBuilder().setEpochMs(-i - 1), "epoch_ms: ", "negative");
           case 2 ->
-              assertRefused(TimePoint.newBuilder().setRfc3339("x".repeat(i)), "rfc3339: ", "x");
+              assertRejected(TimePoint.newBuilder().setRfc3339("x".repeat(i)), "rfc3339: ", "x");
           default ->
               assertThat(
-                      ask("orders", 99, TimePoint.newBuilder().setEpochMs(T).build())
+                      resolve("orders", 99, TimePoint.newBuilder().setEpochMs(T).build())
                           .getResults(0)
                           .getAnswers(0)
                           .hasError())
@@ -246,7 +252,7 @@ class BadInputProcessIT {
     }
   }
 
-  private ResolveTimestampResponse ask(String topic, int partition, TimePoint time) {
+  private ResolveTimestampResponse resolve(String topic, int partition, TimePoint time) {
     return client.resolver.resolveTimestamp(request(topic, partition, time));
   }
 

@@ -37,11 +37,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code whence_calls_seconds} has the status that the client saw, whatever way a call ends. */
+/** {@code whence_calls_seconds} records the status that the client saw, however a call ends. */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class CallStatusTest {
-  /** Neither a tag nor a length that fits. */
+  /** A field whose length exceeds the message. */
   private static final byte[] GARBAGE = {10, 127, 1};
 
   private static final byte[] OVERSIZED = new byte[5 << 20];
@@ -85,7 +85,7 @@ class CallStatusTest {
 
   @ParameterizedTest
   @MethodSource("methods")
-  void callsGivenUp_areCountedAsTheClientSawThem(MethodDescriptor<?, ?> method) {
+  void expiredAndCancelledCalls_areCountedAsTheClientSawThem(MethodDescriptor<?, ?> method) {
     Map<String, Long> before = counts(method);
     Call late = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(SHORT));
     reachServer();
@@ -93,31 +93,31 @@ class CallStatusTest {
     requireCounted(method, before, late.status());
 
     before = counts(method);
-    Call given = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1)));
+    Call cancelled = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1)));
     reachServer();
-    given.call.cancel("wanted no longer", null);
-    assertThat(given.status()).isEqualTo(Status.Code.CANCELLED);
-    requireCounted(method, before, given.status());
+    cancelled.call.cancel("cancelled by the test", null);
+    assertThat(cancelled.status()).isEqualTo(Status.Code.CANCELLED);
+    requireCounted(method, before, cancelled.status());
   }
 
-  /** A call begins on the wire with its first message, or with another one on its connection. */
+  /** gRPC buffers a call's headers until the connection is flushed, which this call does. */
   private void reachServer() {
     assertThat(client.health.check(HealthCheckRequest.getDefaultInstance())).isNotNull();
   }
 
   @Test
-  void answers_areCountedAsTheClientSawThem() {
+  void responses_areCountedAsTheClientSawThem() {
     assertThat(counted(LogServiceGrpc.getListTopicsMethod(), new byte[0]))
         .isEqualTo(Status.Code.OK);
     assertThat(counted(GroupOffsetsServiceGrpc.getListGroupsMethod(), new byte[0]))
         .isEqualTo(Status.Code.OK);
     assertThat(describe("there-is-none")).isEqualTo(Status.Code.NOT_FOUND);
-    assertThat(describe(FakeSource.AWAY)).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(describe(FakeSource.UNAVAILABLE_TOPIC)).isEqualTo(Status.Code.UNAVAILABLE);
     assertThat(describe(FakeSource.EXPLODING)).isEqualTo(Status.Code.INTERNAL);
   }
 
   @Test
-  void methodsThatAreNotThere_areNotTold() {
+  void unknownMethod_isCountedAsOther() {
     Call call =
         new Call(
             LogServiceGrpc.getListTopicsMethod().toBuilder()
@@ -138,7 +138,7 @@ class CallStatusTest {
         DescribeTopicRequest.newBuilder().setTopic(topic).build().toByteArray());
   }
 
-  /** Makes a call; returns what its client saw, once that is counted and nothing else is. */
+  /** Runs a call, asserts that exactly its status is counted, and returns that status. */
   private Status.Code counted(MethodDescriptor<?, ?> method, byte[] message) {
     Map<String, Long> before = counts(method);
     Call call = new Call(method, CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1)));
@@ -178,7 +178,7 @@ class CallStatusTest {
         .until(condition);
   }
 
-  /** A call whose messages are bytes. */
+  /** A call with raw byte messages. */
   private final class Call extends ClientCall.Listener<byte[]> {
     private final ClientCall<byte[], byte[]> call;
     private final CompletableFuture<Status.Code> ended = new CompletableFuture<>();

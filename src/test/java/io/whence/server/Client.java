@@ -59,13 +59,13 @@ final class Client implements AutoCloseable {
     health = HealthGrpc.newBlockingStub(channel);
   }
 
-  /** Makes a client that doesn't wait until the server says that it serves. */
+  /** Creates a client without waiting for the health status SERVING. */
   static Client impatient(int port) {
     return new Client(
         NettyChannelBuilder.forAddress("127.0.0.1", port, InsecureChannelCredentials.create()));
   }
 
-  /** Makes a topic whose partition 0 has one record for each timestamp, from offset 0. */
+  /** Creates a topic and appends one record per timestamp to partition 0. */
   void topic(String name, int partitions, long... timestampsMs) {
     log.createTopic(
         CreateTopicRequest.newBuilder().setTopic(name).setPartitionCount(partitions).build());
@@ -78,7 +78,7 @@ final class Client implements AutoCloseable {
     }
   }
 
-  /** Gives calls a deadline that the server keeps, and the client doesn't. */
+  /** Sets a deadline that only the server enforces. */
   static ClientInterceptor deadlineOfServer(String timeout) {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER), timeout);
@@ -90,7 +90,6 @@ final class Client implements AutoCloseable {
     return catchThrowableOfType(StatusRuntimeException.class, call::run);
   }
 
-  /** Returns a detail of a failure. */
   static <M extends Message> M detail(StatusRuntimeException failure, Class<M> type) {
     try {
       for (Any any : StatusProto.fromThrowable(failure).getDetailsList()) {
@@ -104,7 +103,6 @@ final class Client implements AutoCloseable {
     throw new AssertionError("no " + type.getSimpleName() + " in " + failure);
   }
 
-  /** Returns the reason of a failure. */
   static String reason(StatusRuntimeException failure) {
     return detail(failure, ErrorInfo.class).getReason();
   }

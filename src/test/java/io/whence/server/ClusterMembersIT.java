@@ -77,8 +77,8 @@ class ClusterMembersIT {
             "whence.cluster.node-id=" + id,
             "whence.cluster.zone=zone-" + id,
             "whence.cluster.replication-factor=1",
-            "whence.cluster.session-timeout=45s", // The restart must find the killed member still
-            // there.
+            "whence.cluster.session-timeout=45s", // The killed member must still be in the group
+            // when it restarts.
             "whence.cluster.reassign-delay=10m");
     servers.add(server);
     return server;

@@ -32,7 +32,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A server that is killed while it acknowledges appends, and what the next one finds. */
+/** Kills a server during appends, and checks that every acknowledged record survives. */
 class CrashProcessIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 4;
@@ -43,7 +43,7 @@ class CrashProcessIT {
   private final Path data = Directories.temporary("whence-crash");
   private final SplittableRandom random = new SplittableRandom(SEED);
 
-  /** What was acknowledged: timestamps by offset, for each partition. */
+  /** The acknowledged timestamps of each partition, by offset. */
   private final List<ConcurrentSkipListMap<Long, Long>> acknowledged = new ArrayList<>();
 
   @AfterEach
@@ -52,7 +52,7 @@ class CrashProcessIT {
   }
 
   @Test
-  void killDuringAppends_everyAcknowledgedRecordIsThere() throws Exception {
+  void killDuringAppends_losesNoAcknowledgedRecord() throws Exception {
     System.out.println("seed " + SEED);
     for (int partition = 0; partition < PARTITIONS; partition++) {
       acknowledged.add(new ConcurrentSkipListMap<>());
@@ -135,7 +135,7 @@ class CrashProcessIT {
       if (!found.isEmpty()) {
         assertThat(found.firstKey()).isZero();
         assertThat(found.lastKey()).isEqualTo(found.size() - 1L);
-        verifyAnswers(client, partition, found);
+        verifyLookups(client, partition, found);
       }
     }
   }
@@ -143,8 +143,8 @@ class CrashProcessIT {
   private static TreeMap<Long, Long> readAll(Client client, int partition) {
     TreeMap<Long, Long> found = new TreeMap<>();
     long next = 0;
-    boolean isMore = true;
-    while (isMore) {
+    boolean hasMore = true;
+    while (hasMore) {
       ReadResponse page =
           client.log.read(
               ReadRequest.newBuilder()
@@ -156,32 +156,32 @@ class CrashProcessIT {
         found.put(record.getInfo().getOffset(), record.getInfo().getTimestampMs());
       }
       next = page.getNextOffset();
-      isMore = next < page.getBounds().getEndOffset();
+      hasMore = next < page.getBounds().getEndOffset();
     }
     return found;
   }
 
-  private void verifyAnswers(Client client, int partition, TreeMap<Long, Long> log) {
+  private void verifyLookups(Client client, int partition, TreeMap<Long, Long> log) {
     for (int i = 0; i < 20; i++) {
-      long wantedMs = START_MS + random.nextInt(1_000_000);
-      TimestampAnswer answer = ask(client, partition, wantedMs);
+      long targetMs = START_MS + random.nextInt(1_000_000);
+      TimestampAnswer answer = resolve(client, partition, targetMs);
       assertThat(answer.hasOffset() ? answer.getOffset() : -1L)
-          .as("partition %s at or after %s", partition, wantedMs)
-          .isEqualTo(firstAtOrAfter(log, wantedMs));
+          .as("partition %s at or after %s", partition, targetMs)
+          .isEqualTo(firstAtOrAfter(log, targetMs));
     }
   }
 
-  private static long firstAtOrAfter(TreeMap<Long, Long> log, long wantedMs) {
+  private static long firstAtOrAfter(TreeMap<Long, Long> log, long targetMs) {
     return log.entrySet().stream()
-        .filter(record -> record.getValue() >= wantedMs)
+        .filter(record -> record.getValue() >= targetMs)
         .mapToLong(Map.Entry::getKey)
         .findFirst()
         .orElse(-1);
   }
 
-  private static TimestampAnswer ask(Client client, int partition, long wantedMs) {
+  private static TimestampAnswer resolve(Client client, int partition, long targetMs) {
     Position position =
-        Position.newBuilder().setAtOrAfter(TimePoint.newBuilder().setEpochMs(wantedMs)).build();
+        Position.newBuilder().setAtOrAfter(TimePoint.newBuilder().setEpochMs(targetMs)).build();
     return client
         .resolver
         .resolveTimestamp(

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A file of the embedded source that is damaged while the server runs. */
+/** Corrupts a segment of the embedded source while the server runs. */
 class DamageProcessIT {
   private static final String TOPIC = "orders";
   private static final long TIME_MS = 1_717_200_000_000L;
@@ -27,7 +27,7 @@ class DamageProcessIT {
   }
 
   @Test
-  void flippedByte_oneLineAndMetrics_whoeverReadsIt() throws Exception {
+  void corruptBatchReadRepeatedly_isLoggedAndCountedOnce() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
       client.topic(TOPIC, 1, LongStream.range(0, 100).map(i -> TIME_MS + i).toArray());

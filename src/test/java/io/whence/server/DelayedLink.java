@@ -11,7 +11,7 @@ import java.util.concurrent.DelayQueue;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
 
-/** A way to a local port on which every byte takes its time. Thread safety: thread-safe. */
+/** A loopback TCP relay that adds latency. Thread-safe. */
 final class DelayedLink implements AutoCloseable {
   private static final int CHUNK = 64 << 10;
 
@@ -19,11 +19,7 @@ final class DelayedLink implements AutoCloseable {
   private final int target;
   private final long delayNanos;
 
-  /**
-   * Opens the link.
-   *
-   * @param roundTripMs how long bytes take there and back
-   */
+  /** Starts relaying to the target port. */
   DelayedLink(int target, int roundTripMs) throws IOException {
     this.listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     this.target = target;
@@ -41,33 +37,33 @@ final class DelayedLink implements AutoCloseable {
       Socket far = new Socket(InetAddress.getLoopbackAddress(), target);
       near.setTcpNoDelay(true);
       far.setTcpNoDelay(true);
-      carry(near, far);
-      carry(far, near);
+      relay(near, far);
+      relay(far, near);
     }
   }
 
-  private void carry(Socket from, Socket to) {
-    DelayQueue<Chunk> onTheWay = new DelayQueue<>();
-    daemon(() -> read(from.getInputStream(), onTheWay));
-    daemon(() -> write(onTheWay, to));
+  private void relay(Socket from, Socket to) {
+    DelayQueue<Chunk> inTransit = new DelayQueue<>();
+    daemon(() -> read(from.getInputStream(), inTransit));
+    daemon(() -> write(inTransit, to));
   }
 
-  private void read(InputStream from, DelayQueue<Chunk> onTheWay) throws IOException {
+  private void read(InputStream from, DelayQueue<Chunk> inTransit) throws IOException {
     byte[] buffer = new byte[CHUNK];
     int read = 0;
     while (read >= 0) {
       read = from.read(buffer);
       byte[] bytes = Arrays.copyOf(buffer, Math.max(read, 0));
-      onTheWay.add(new Chunk(bytes, System.nanoTime() + delayNanos));
+      inTransit.add(new Chunk(bytes, System.nanoTime() + delayNanos));
     }
   }
 
-  /** An empty chunk is the end. */
-  private static void write(DelayQueue<Chunk> onTheWay, Socket to)
+  /** An empty chunk marks EOF. */
+  private static void write(DelayQueue<Chunk> inTransit, Socket to)
       throws IOException, InterruptedException {
     try (to) {
       OutputStream out = to.getOutputStream();
-      for (Chunk chunk = onTheWay.take(); chunk.bytes().length > 0; chunk = onTheWay.take()) {
+      for (Chunk chunk = inTransit.take(); chunk.bytes().length > 0; chunk = inTransit.take()) {
         out.write(chunk.bytes());
       }
     }
@@ -92,18 +88,12 @@ final class DelayedLink implements AutoCloseable {
     listening.close();
   }
 
-  /** What a thread does. */
   @FunctionalInterface
   private interface Work {
     void run() throws IOException, InterruptedException;
   }
 
-  /**
-   * Bytes on the way. Chunks of one way have different times, so they stay in order.
-   *
-   * @param bytes the bytes
-   * @param dueNanos when they arrive
-   */
+  /** Bytes in transit. Chunks in one direction have distinct due times, so they stay in order. */
   private record Chunk(byte[] bytes, long dueNanos) implements Delayed {
     @Override
     public long getDelay(TimeUnit unit) {

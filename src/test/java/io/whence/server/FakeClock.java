@@ -5,7 +5,7 @@ import jakarta.inject.Singleton;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** A clock that stands still. */
+/** A fixed clock. */
 @Alternative
 @Singleton
 class FakeClock implements InstantSource {

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A server with one embedded source, in a directory that is gone afterwards. */
+/** Gives the server one embedded source in a temporary directory. */
 @Alternative
 @Singleton
 class FakePlan implements SourcePlan {
@@ -32,7 +32,7 @@ class FakePlan implements SourcePlan {
     return List.of(embedded);
   }
 
-  /** Returns what groups have committed. */
+  /** Returns the source's group offsets. */
   EmbeddedGroupOffsets groups() {
     return Objects.requireNonNull(embedded.groups, "opened");
   }

@@ -17,11 +17,10 @@ import jakarta.inject.Singleton;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The real resolver, but lookups in topic "gate" wait for the gate to open. */
+/** The real resolver, except that lookups in the topic {@link #GATE} block until the gate opens. */
 @Alternative
 @Singleton
 class FakeResolver implements PartitionResolver {
-  /** Lookups in it wait. */
   static final String GATE = "gate";
 
   final Gate gate = new Gate();
@@ -81,7 +80,7 @@ class FakeResolver implements PartitionResolver {
     return real.resolveOffset(log, offset, isolation, cancellation);
   }
 
-  /** Opens and closes. Thread safety: thread-safe. */
+  /** A latch that can be closed again. Thread-safe. */
   static final class Gate {
     private boolean open;
 
@@ -94,10 +93,10 @@ class FakeResolver implements PartitionResolver {
       open = false;
     }
 
-    synchronized boolean isOpen(long patienceMs) {
+    synchronized boolean isOpen(long timeoutMs) {
       if (!open) {
         try {
-          TimeUnit.MILLISECONDS.timedWait(this, patienceMs);
+          TimeUnit.MILLISECONDS.timedWait(this, timeoutMs);
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
           throw new IllegalStateException(e);

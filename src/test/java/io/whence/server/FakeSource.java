@@ -34,30 +34,28 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A real embedded source with topics that go wrong on purpose. Thread safety: thread-safe. */
+/** A real embedded source in which certain topic names inject faults. Thread-safe. */
 final class FakeSource implements WritableLogSource, AutoCloseable {
-  /** Its logs fail with an exception that nobody expects. */
+  /** Snapshots and appends throw an unexpected exception. */
   static final String BROKEN = "broken";
 
-  /** Its logs are damaged. */
+  /** Snapshots fail with DAMAGED_LOG. */
   static final String DAMAGED = "damaged";
 
-  /** Asking for it is a fault of the whole call. */
+  /** Looking up the topic throws an unexpected exception, which fails the whole call. */
   static final String EXPLODING = "exploding";
 
-  /** Asking for it fails the whole call, as what knows it is away. */
-  static final String AWAY = "away";
+  /** Looking up the topic fails the whole call with NOT_READY. */
+  static final String UNAVAILABLE_TOPIC = "unavailable";
 
-  /** Its appends never end. */
+  /** Appends never complete. */
   static final String STUCK = "stuck";
 
-  /** Its trims wait for {@link #TRIMS} to open. */
+  /** Trims block until {@link #TRIMS} opens. */
   static final String GATED_TRIMS = "gated-trims";
 
-  /** What trims of that topic wait for. */
   static final FakeResolver.Gate TRIMS = new FakeResolver.Gate();
 
-  /** How many trims wait. */
   static final AtomicInteger TRIMS_WAITING = new AtomicInteger();
 
   /** Snapshots of topic {@link FakeResolver#GATE}. */
@@ -118,8 +116,8 @@ final class FakeSource implements WritableLogSource, AutoCloseable {
     if (topic.equals(EXPLODING)) {
       throw new IllegalStateException("a secret of the server");
     }
-    if (topic.equals(AWAY)) {
-      throw WhenceException.of(ErrorReason.NOT_READY, "is away");
+    if (topic.equals(UNAVAILABLE_TOPIC)) {
+      throw WhenceException.of(ErrorReason.NOT_READY, "the source is unavailable");
     }
     return real.topic(topic);
   }
@@ -197,12 +195,7 @@ final class FakeSource implements WritableLogSource, AutoCloseable {
     threads.shutdownNow();
   }
 
-  /**
-   * Logs that go wrong on purpose.
-   *
-   * @param topic the topic
-   * @param real the logs
-   */
+  /** Injects the faults of a topic's snapshots. */
   private record FakeLogs(String topic, PartitionLogs real) implements PartitionLogs {
     @Override
     public int count() {

@@ -48,7 +48,7 @@ class FaultsTest {
 
   @Inject GrpcServerHandle server;
   @Inject FakeResolver resolver;
-  @Inject Dispatcher runner;
+  @Inject Dispatcher dispatcher;
 
   private Client client;
 
@@ -64,7 +64,7 @@ class FaultsTest {
   @AfterEach
   void openGate() throws InterruptedException {
     resolver.gate.open();
-    await(() -> runner.callsInFlight() == 0);
+    await(() -> dispatcher.callsInFlight() == 0);
     client.close();
   }
 
@@ -86,7 +86,7 @@ class FaultsTest {
   }
 
   @Test
-  void faultOfCall_internalWithoutDetails() {
+  void unexpectedException_failsTheCallWithoutDetails() {
     StatusRuntimeException failure =
         Client.failure(
             () ->
@@ -98,23 +98,23 @@ class FaultsTest {
   }
 
   @Test
-  void fullServer_turnsCallsAway() throws Exception {
-    int room = ServerTestProfile.THREADS + ServerTestProfile.QUEUE;
+  void fullQueue_rejectsCallsAsOverloaded() throws Exception {
+    int capacity = ServerTestProfile.THREADS + ServerTestProfile.QUEUE;
     try (Client other = new Client(server.port())) {
-      fill(room, other);
+      fill(capacity, other);
     }
   }
 
-  private void fill(int room, Client other) throws Exception {
+  private void fill(int capacity, Client other) throws Exception {
     List<ListenableFuture<ResolveTimestampResponse>> calls = new ArrayList<>();
-    for (int i = 0; i < room; i++) {
+    for (int i = 0; i < capacity; i++) {
       Client either = i % 2 == 0 ? client : other;
       calls.add(ResolverServiceGrpc.newFutureStub(either.channel).resolveTimestamp(gated()));
-      // The queue must not be full before the workers have taken theirs out of it.
+      // Let each worker take a call first, or the queue would fill early.
       int busy = Math.min(i + 1, ServerTestProfile.THREADS);
       await(() -> resolver.waiting.get() == busy);
     }
-    await(() -> runner.callsInFlight() == room);
+    await(() -> dispatcher.callsInFlight() == capacity);
     StatusRuntimeException failure =
         Client.failure(() -> client.resolver.resolveTimestamp(gated()));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
@@ -137,7 +137,7 @@ class FaultsTest {
                     .withDeadlineAfter(150, TimeUnit.MILLISECONDS)
                     .resolveTimestamp(gated()));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-    await(() -> resolver.waiting.get() == 0 && runner.callsInFlight() == 0);
+    await(() -> resolver.waiting.get() == 0 && dispatcher.callsInFlight() == 0);
     assertThat(resolver.stopped.get() - before).isLessThanOrEqualTo(1);
   }
 
@@ -147,14 +147,14 @@ class FaultsTest {
     for (int i = 0; i < 20; i++) {
       calls.add(ResolverServiceGrpc.newFutureStub(client.channel).resolveTimestamp(gated()));
     }
-    await(() -> runner.callsInFlight() == 20);
+    await(() -> dispatcher.callsInFlight() == 20);
     calls.forEach(call -> call.cancel(true));
-    await(() -> runner.callsInFlight() == 0);
+    await(() -> dispatcher.callsInFlight() == 0);
     assertThat(resolver.waiting.get()).isZero();
   }
 
   @Test
-  void resetStreams_leaveNeighboursAlone() throws Exception {
+  void resetStreams_doNotAffectOtherCalls() throws Exception {
     try (RawHttp2 connection = new RawHttp2(server.port())) {
       for (Http2Error error :
           List.of(Http2Error.NO_ERROR, Http2Error.CANCEL, Http2Error.INTERNAL_ERROR)) {
@@ -163,11 +163,11 @@ class FaultsTest {
         for (int i = 0; i < 22; i++) {
           calls.add(connection.call(RESOLVE, gated().toByteArray()));
         }
-        await(() -> runner.callsInFlight() == 22);
-        // One that is in work, and one that waits.
+        await(() -> dispatcher.callsInFlight() == 22);
+        // Reset one queued call and one running call.
         calls.remove(11).reset(error);
         calls.remove(0).reset(error);
-        await(() -> runner.callsInFlight() <= 21);
+        await(() -> dispatcher.callsInFlight() <= 21);
         resolver.gate.open();
         for (RawHttp2.Call call : calls) {
           assertThat(call.status().get(60, TimeUnit.SECONDS)).isEqualTo("0");
@@ -178,7 +178,7 @@ class FaultsTest {
   }
 
   @Test
-  void oversizedRequest_refusedWithBothNumbers() {
+  void oversizedRequest_isRejectedWithSizeAndLimit() {
     AppendRequest request =
         AppendRequest.newBuilder()
             .addEntries(
@@ -197,7 +197,7 @@ class FaultsTest {
   }
 
   @Test
-  void garbageRequest_refused() {
+  void malformedRequest_isRejected() {
     StatusRuntimeException failure = Client.failure(() -> raw(RESOLVE, new byte[] {10, 127, 1}));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(Client.reason(failure)).isEqualTo("INVALID_ARGUMENT");

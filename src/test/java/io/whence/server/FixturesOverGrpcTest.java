@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every recorded answer about the directories of a real broker, asked for over gRPC. */
+/** Runs every recorded fixture query over gRPC. */
 @QuarkusTest
 @TestProfile(ArchivesProfile.class)
 class FixturesOverGrpcTest {
@@ -54,17 +54,18 @@ class FixturesOverGrpcTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void everyRecordedQuery_answeredAsByBruteForce(String name) {
+  void everyRecordedQuery_equalsBruteForce(String name) {
     Fixture fixture = Fixtures.load(name);
     for (Partition partition : fixture.partitions()) {
       for (IsolationLevel isolation : IsolationLevel.values()) {
-        compare(name, partition, isolation, ask(name, partition, isolation));
+        compare(name, partition, isolation, resolve(name, partition, isolation));
       }
     }
   }
 
-  /** Asks for earliest and latest, and at each recorded time for three positions, in one call. */
-  private List<TimestampAnswer> ask(String name, Partition partition, IsolationLevel isolation) {
+  /** Requests earliest, latest, and three positions for each recorded timestamp, in one call. */
+  private List<TimestampAnswer> resolve(
+      String name, Partition partition, IsolationLevel isolation) {
     ResolveTimestampRequest.Builder request =
         ResolveTimestampRequest.newBuilder()
             .setSource(name)

@@ -54,18 +54,18 @@ class FullDiskProcessIT {
   }
 
   @Test
-  void fullDisk_refusesAppendsUntilThereIsRoom() throws Exception {
+  void fullDisk_rejectsAppendsUntilSpaceIsFreed() throws Exception {
     Path filler = Files.write(disk.resolve("filler"), new byte[FILLER_BYTES]);
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
       client.topic(TOPIC, 2);
 
-      AppendResult refused = appendUntilRefused(client);
+      AppendResult rejected = appendUntilRejected(client);
 
-      assertThat(refused.getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_STORAGE_FULL);
-      assertThat(refused.getError().getMessage())
+      assertThat(rejected.getError().getReason()).isEqualTo(ErrorReason.ERROR_REASON_STORAGE_FULL);
+      assertThat(rejected.getError().getMessage())
           .contains("no space left to write " + data, "nothing was written; free disk space");
-      assertThat(refused.getError().getMetadataMap().get("path")).startsWith(data.toString());
+      assertThat(rejected.getError().getMetadataMap().get("path")).startsWith(data.toString());
       assertThat(acknowledged).isNotEmpty();
       assertThat(append(client).getError().getReason())
           .isEqualTo(ErrorReason.ERROR_REASON_STORAGE_FULL);
@@ -75,8 +75,8 @@ class FullDiskProcessIT {
           .isEqualTo(acknowledged.size());
 
       Files.delete(filler);
-      AppendResult taken = append(client);
-      assertThat(taken.hasError()).as("%s", taken).isFalse();
+      AppendResult accepted = append(client);
+      assertThat(accepted.hasError()).as("%s", accepted).isFalse();
       verify(client);
       server.terminate();
       assertThat(server.exitCode()).isZero();
@@ -91,7 +91,7 @@ class FullDiskProcessIT {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
       client.topic(TOPIC, 2);
-      appendUntilRefused(client);
+      appendUntilRejected(client);
       server.kill();
     }
     Files.delete(filler);
@@ -107,7 +107,7 @@ class FullDiskProcessIT {
     }
   }
 
-  private AppendResult appendUntilRefused(Client client) {
+  private AppendResult appendUntilRejected(Client client) {
     for (int i = 0; i < 100; i++) {
       AppendResult result = append(client);
       if (result.hasError()) {

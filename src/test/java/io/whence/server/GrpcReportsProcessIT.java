@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What went wrong in other gRPC servers, as reported in public, on ours as it ships. */
+/** Checks the packaged server for failures that were publicly reported in other gRPC servers. */
 @Tag(Tags.ENDURANCE)
 class GrpcReportsProcessIT {
   private static final long T = 1_717_200_000_000L;
@@ -52,7 +52,7 @@ class GrpcReportsProcessIT {
   }
 
   @Test
-  void requestForTwentyThousandPartitions_answered() throws Exception {
+  void requestForTwentyThousandPartitions_isServed() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
       client.topic("orders", 1, T);
@@ -74,7 +74,7 @@ class GrpcReportsProcessIT {
   }
 
   @Test
-  void largeAnswerOverLongWay_isNotHeldUpByWindows() throws Exception {
+  void largeResponseOverHighLatencyLink_isNotLimitedByFlowControl() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
       client.topic("large", 1);
@@ -93,14 +93,14 @@ class GrpcReportsProcessIT {
           best = Math.max(best, megabytesPerSecond(channel));
         }
         channel.shutdownNow();
-        // Windows of 64 KiB would allow 3.
+        // A 64 KiB flow-control window would allow only 3 MB/s.
         assertThat(best).isGreaterThan(10);
       }
     }
   }
 
   private static double megabytesPerSecond(ManagedChannel channel) {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     int bytes =
         LogServiceGrpc.newBlockingStub(channel)
             .withDeadlineAfter(60, TimeUnit.SECONDS)
@@ -111,7 +111,7 @@ class GrpcReportsProcessIT {
                     .build())
             .getSerializedSize();
     assertThat(bytes).isGreaterThanOrEqualTo(RECORDS * RECORD_BYTES);
-    return bytes / 1e6 / ((System.nanoTime() - begun) / 1e9);
+    return bytes / 1e6 / ((System.nanoTime() - startNanos) / 1e9);
   }
 
   private static void appendLarge(Client client) {
@@ -128,7 +128,7 @@ class GrpcReportsProcessIT {
   }
 
   @Test
-  void cancelledWatches_areGoneSoon() throws Exception {
+  void cancelledWatches_areReleased() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
       client.topic("orders", 1, T);
@@ -148,8 +148,8 @@ class GrpcReportsProcessIT {
   }
 
   /**
-   * The check for blocked loops is Vert.x' own; a loaded machine may make a loop wait, but not each
-   * time.
+   * Uses Vert.x's blocked thread checker. A loaded machine can trigger it too, so one clean round
+   * of three passes.
    */
   @Test
   void fiveThousandCallsCancelledAtOnce_blockNoEventLoop() throws Exception {
@@ -197,7 +197,7 @@ class GrpcReportsProcessIT {
     }
   }
 
-  /** Starts a call whose request never comes; returns when its headers are on their way. */
+  /** Starts a call that never sends its request message. */
   private static <Q, A> ClientCall<Q, A> halfOpen(Client client, MethodDescriptor<Q, A> method) {
     ClientCall<Q, A> call = client.channel.newCall(method, CallOptions.DEFAULT);
     call.start(new ClientCall.Listener<>() {}, new Metadata());
@@ -206,8 +206,9 @@ class GrpcReportsProcessIT {
   }
 
   @Test
-  void clientsThatPing_areNotCutOff() throws Exception {
-    // A client may ping every 10 s at the most, by gRPC's documentation; the default allows 5 s.
+  void permittedKeepalivePings_keepTheConnectionOpen() throws Exception {
+    // The default permits a ping every 5 s, and gRPC clients ping at most every 10 s. This test
+    // scales both down.
     try (ServerProcess server =
             ServerProcess.start(data, "whence.grpc.permit-keep-alive-time=50ms");
         RawHttp2 idle = new RawHttp2(server.grpcPort())) {
@@ -220,7 +221,7 @@ class GrpcReportsProcessIT {
   }
 
   @Test
-  void clientsThatPingTooOften_areToldSo() throws Exception {
+  void excessivePings_getGoAway() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         RawHttp2 idle = new RawHttp2(server.grpcPort())) {
       for (int ping = 1; ping <= 10 && !idle.goAway().isDone(); ping++) {
@@ -231,7 +232,7 @@ class GrpcReportsProcessIT {
   }
 
   @Test
-  void start_tellsPortAndMode() throws Exception {
+  void startup_logsPortAndMode() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
       assertThat(client.log.listTopics(ListTopicsRequest.getDefaultInstance())).isNotNull();

@@ -35,20 +35,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What went wrong in other gRPC servers, as reported in public, where it takes faults made on
- * purpose; the rest is in {@link GrpcReportsProcessIT}.
+ * Checks for failures that were publicly reported in other gRPC servers and need injected faults.
+ * {@link GrpcReportsProcessIT} has the others.
  */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class GrpcReportsTest {
   private static final int TRIES = 10;
 
-  /** Far below the deadline of a call that gives none. */
-  private static final Duration AT_ONCE = Duration.ofSeconds(2);
+  /** Far below the server's default deadline. */
+  private static final Duration PROMPTLY = Duration.ofSeconds(2);
 
   @Inject GrpcServerHandle server;
   @Inject FakeResolver resolver;
-  @Inject Dispatcher runner;
+  @Inject Dispatcher dispatcher;
 
   @TestHTTPResource("/q/metrics")
   URI metrics;
@@ -70,12 +70,12 @@ class GrpcReportsTest {
   @AfterEach
   void openGate() throws InterruptedException {
     resolver.gate.open();
-    await(() -> runner.callsInFlight() == 0);
+    await(() -> dispatcher.callsInFlight() == 0);
     client.close();
   }
 
   @Test
-  void resetOfOneCall_countedCancelled() throws Exception {
+  void resetStream_isCountedAsCancelled() throws Exception {
     double before = cancelled();
     try (RawHttp2 connection = new RawHttp2(server.port())) {
       RawHttp2.Call call =
@@ -95,7 +95,7 @@ class GrpcReportsTest {
   void deadline_endsWorkInTime() {
     long best = Long.MAX_VALUE;
     for (int i = 0; i < TRIES; i++) {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       StatusRuntimeException failure =
           Client.failure(
               () ->
@@ -104,46 +104,46 @@ class GrpcReportsTest {
                       .withDeadlineAfter(50, TimeUnit.MILLISECONDS)
                       .resolveTimestamp(gated()));
       assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-      await(() -> resolver.waiting.get() == 0 && runner.callsInFlight() == 0);
-      best = Math.min(best, System.nanoTime() - begun);
+      await(() -> resolver.waiting.get() == 0 && dispatcher.callsInFlight() == 0);
+      best = Math.min(best, System.nanoTime() - startNanos);
     }
-    assertThat(Duration.ofNanos(best)).isBetween(Duration.ofMillis(49), AT_ONCE);
+    assertThat(Duration.ofNanos(best)).isBetween(Duration.ofMillis(49), PROMPTLY);
   }
 
   @Test
-  void faultOfLookups_toldAtOnce() {
-    assertInternalAtOnce(
+  void lookupFailure_isReportedBeforeTheDeadline() {
+    assertFailsPromptly(
         () ->
             client.log.describeTopic(
                 DescribeTopicRequest.newBuilder().setTopic(FakeSource.EXPLODING).build()));
   }
 
-  private void assertInternalAtOnce(Runnable call) {
+  private void assertFailsPromptly(Runnable call) {
     long best = Long.MAX_VALUE;
     for (int i = 0; i < TRIES; i++) {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       StatusRuntimeException failure = Client.failure(call);
-      best = Math.min(best, System.nanoTime() - begun);
+      best = Math.min(best, System.nanoTime() - startNanos);
       assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INTERNAL);
     }
-    assertThat(Duration.ofNanos(best)).isLessThan(AT_ONCE);
+    assertThat(Duration.ofNanos(best)).isLessThan(PROMPTLY);
   }
 
   @Test
-  void faultOfWrites_toldAtOnce() {
+  void appendFailure_isReportedBeforeTheDeadline() {
     AppendRequest append = append(new byte[1], FakeSource.BROKEN);
     long best = Long.MAX_VALUE;
     for (int i = 0; i < TRIES; i++) {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       assertThat(client.log.append(append).getResults(0).getError().getReason().name())
           .isEqualTo("ERROR_REASON_INTERNAL");
-      best = Math.min(best, System.nanoTime() - begun);
+      best = Math.min(best, System.nanoTime() - startNanos);
     }
-    assertThat(Duration.ofNanos(best)).isLessThan(AT_ONCE);
+    assertThat(Duration.ofNanos(best)).isLessThan(PROMPTLY);
   }
 
   @Test
-  void tooLargeRequest_isNotToBeRetried() {
+  void oversizedRequest_hasNoRetryInfo() {
     AppendRequest append = append(new byte[5_000_000], FakeResolver.GATE);
 
     StatusRuntimeException failure = Client.failure(() -> client.log.append(append));
@@ -152,7 +152,7 @@ class GrpcReportsTest {
     assertThat(failure)
         .hasMessageContaining("4194304")
         .hasMessageContaining(String.valueOf(append.getSerializedSize()));
-    // Who wants it tried again says when, in a RetryInfo.
+    // A RetryInfo detail would tell clients to retry.
     assertThat(StatusProto.fromThrowable(failure).getDetailsList()).isEmpty();
   }
 

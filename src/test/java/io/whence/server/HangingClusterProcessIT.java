@@ -33,21 +33,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * A cluster that accepts and never answers: calls that wait for it keep no other source waiting.
- */
+/** Calls that wait for an unresponsive Kafka cluster must not block other sources. */
 @Tag(Tags.SLOW)
 class HangingClusterProcessIT {
   private static final int CALLERS = 24;
 
-  /** More than may wait at once. */
+  /** Exceeds the limit on concurrent broker waits. */
   private static final int MANY_CALLS = 300;
 
   private static final int MAX_WAITS = 256;
-  private static final int QUESTIONS = 30;
+  private static final int EMBEDDED_LOOKUPS = 30;
   private static final long T = 1_700_000_000_000L;
 
-  /** For how long calls wait: long enough for a slow machine to ask something else meanwhile. */
+  /** Long enough for a slow machine to query the embedded source while the calls wait. */
   private static final String WAIT = "whence.kafka.prod.request-timeout=20s";
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -64,7 +62,7 @@ class HangingClusterProcessIT {
   }
 
   @Test
-  void callsThatWaitForIt_keepNoOtherSourceWaiting() throws Exception {
+  void unresponsiveBroker_doesNotBlockTheEmbeddedSource() throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
       KafkaTopics.create(admin, "orders", 1);
@@ -72,42 +70,44 @@ class HangingClusterProcessIT {
               ServerProcess.start(
                   directory, "whence.kafka.prod.bootstrap=" + broker.bootstrapServers(), WAIT);
           Client client = server.client()) {
-        fillOwnTopic(client);
+        fillEmbeddedTopic(client);
         for (int i = 0; i < CALLERS; i++) {
           callers.add(server.client());
         }
         broker.pause();
 
-        Calls few = askCluster(CALLERS);
-        await().atMost(LIMIT).until(() -> callsInWork(server) == CALLERS);
-        askOwnTopic(client);
-        assertThat(few.ended).as("ended before the others were answered").hasValue(0);
+        Calls few = fetchOffsetsFromKafka(CALLERS);
+        await().atMost(LIMIT).until(() -> callsInFlight(server) == CALLERS);
+        queryEmbeddedTopic(client);
+        assertThat(few.ended).as("Kafka calls that ended during the embedded lookups").hasValue(0);
         await().atMost(LIMIT).until(() -> few.ended.get() == CALLERS);
 
-        Calls many = askCluster(MANY_CALLS);
+        Calls many = fetchOffsetsFromKafka(MANY_CALLS);
         await().atMost(LIMIT).until(() -> many.ended.get() >= MANY_CALLS - MAX_WAITS);
-        askOwnTopic(client);
-        assertThat(many.refused).hasValueGreaterThanOrEqualTo(MANY_CALLS - MAX_WAITS);
-        assertThat(many.ended).as("ended, and not refused").hasValue(many.refused.get());
+        queryEmbeddedTopic(client);
+        assertThat(many.rejected).hasValueGreaterThanOrEqualTo(MANY_CALLS - MAX_WAITS);
+        assertThat(many.ended)
+            .as("only the rejected calls have ended")
+            .hasValue(many.rejected.get());
         await().atMost(LIMIT).until(() -> many.ended.get() == MANY_CALLS);
         broker.resume();
       }
     }
   }
 
-  /** Not those that ask for metrics: these are no calls of gRPC. */
-  private static double callsInWork(ServerProcess server) {
+  /** Scraping the metrics uses HTTP, so it does not change this count. */
+  private static double callsInFlight(ServerProcess server) {
     return server.metric("whence_calls_in_flight\\{lane=\"lookups\"}");
   }
 
-  private static void askOwnTopic(Client client) {
-    for (int i = 0; i < QUESTIONS; i++) {
-      ResolveWindowResponse answer = client.resolver.resolveWindow(window());
-      assertThat(answer.getResults(0).getAnswers(0).getRecordCount()).isEqualTo(2);
+  private static void queryEmbeddedTopic(Client client) {
+    for (int i = 0; i < EMBEDDED_LOOKUPS; i++) {
+      ResolveWindowResponse response = client.resolver.resolveWindow(window());
+      assertThat(response.getResults(0).getAnswers(0).getRecordCount()).isEqualTo(2);
     }
   }
 
-  private static void fillOwnTopic(Client client) {
+  private static void fillEmbeddedTopic(Client client) {
     client.log.createTopic(
         CreateTopicRequest.newBuilder()
             .setSource("embedded")
@@ -133,15 +133,15 @@ class HangingClusterProcessIT {
         .build();
   }
 
-  /** Calls about the cluster. */
+  /** Counts the outcomes of calls to the Kafka source. */
   private static final class Calls implements StreamObserver<FetchOffsetResponse> {
     private final AtomicInteger ended = new AtomicInteger();
-    private final AtomicInteger refused = new AtomicInteger();
+    private final AtomicInteger rejected = new AtomicInteger();
 
     @Override
-    public void onNext(FetchOffsetResponse answer) {
-      if (answer.getResults(0).getError().getReason() == ErrorReason.ERROR_REASON_OVERLOADED) {
-        refused.incrementAndGet();
+    public void onNext(FetchOffsetResponse response) {
+      if (response.getResults(0).getError().getReason() == ErrorReason.ERROR_REASON_OVERLOADED) {
+        rejected.incrementAndGet();
       }
     }
 
@@ -156,7 +156,7 @@ class HangingClusterProcessIT {
     }
   }
 
-  private Calls askCluster(int count) {
+  private Calls fetchOffsetsFromKafka(int count) {
     Calls calls = new Calls();
     for (int i = 0; i < count; i++) {
       GroupOffsetsServiceGrpc.newStub(callers.get(i % CALLERS).channel)

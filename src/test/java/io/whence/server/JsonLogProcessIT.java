@@ -14,7 +14,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Logs of {@code whence.log.json=true}: every line of a life is an object. */
+/** With {@code whence.log.json=true}, every line from startup to shutdown is a JSON object. */
 class JsonLogProcessIT {
   private static final String JSON = "whence.log.json=true";
 
@@ -27,7 +27,7 @@ class JsonLogProcessIT {
   }
 
   @Test
-  void startAndStop_oneObjectForEachChange() throws JsonProcessingException {
+  void startupAndShutdown_logOneObjectPerEvent() throws JsonProcessingException {
     try (ServerProcess server = ServerProcess.launch(home.resolve("data"), JSON)) {
       Awaitility.await()
           .atMost(Duration.ofSeconds(60))
@@ -48,7 +48,7 @@ class JsonLogProcessIT {
   }
 
   @Test
-  void refusal_isAnObject() throws JsonProcessingException {
+  void startupFailure_isLoggedAsJson() throws JsonProcessingException {
     String log = ServerProcess.refusal(home.resolve("data"), JSON, "whence.workers.queue=0");
     assertThat(messages(log)).contains("not started: whence.workers.queue: 0 is not positive");
     assertThat(json.readTree(log.lines().findFirst().orElseThrow()).get("level").asText())
@@ -56,7 +56,7 @@ class JsonLogProcessIT {
   }
 
   @Test
-  void asUsersWriteIt_isJson() throws JsonProcessingException {
+  void capitalizedTrue_enablesJson() throws JsonProcessingException {
     assertThat(
             messages(
                 ServerProcess.refusal(

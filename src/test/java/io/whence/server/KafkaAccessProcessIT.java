@@ -59,12 +59,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The packaged server in front of a broker that wants TLS, a password, and rights. */
+/** The packaged server against a broker that requires TLS, SASL and ACLs. */
 @Tag(Tags.SLOW)
 class KafkaAccessProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final String OPEN = "orders";
-  private static final String CLOSED = "salaries";
+  private static final String ALLOWED_TOPIC = "orders";
+  private static final String DENIED_TOPIC = "salaries";
   private static final String GROUP = "billing";
   private static final int RECORDS = 100;
   private static final long BASE_MS = 1_700_000_000_000L;
@@ -80,13 +80,13 @@ class KafkaAccessProcessIT {
     broker = startBroker();
     try (Admin admin = Admin.create(security.clientSettings(broker, "admin"))) {
       KafkaCoordinators.await(admin);
-      KafkaTopics.create(admin, OPEN, 2);
-      KafkaTopics.create(admin, CLOSED, 1);
+      KafkaTopics.create(admin, ALLOWED_TOPIC, 2);
+      KafkaTopics.create(admin, DENIED_TOPIC, 1);
       KafkaAcls.create(
           admin,
           List.of(
-              allowed(ResourceType.TOPIC, OPEN, AclOperation.READ),
-              allowed(ResourceType.TOPIC, CLOSED, AclOperation.DESCRIBE),
+              allowed(ResourceType.TOPIC, ALLOWED_TOPIC, AclOperation.READ),
+              allowed(ResourceType.TOPIC, DENIED_TOPIC, AclOperation.DESCRIBE),
               allowed(ResourceType.GROUP, GROUP, AclOperation.READ),
               allowed(ResourceType.TRANSACTIONAL_ID, "whence-", AclOperation.WRITE),
               allowed(ResourceType.TRANSACTIONAL_ID, "whence-", AclOperation.DESCRIBE)));
@@ -99,9 +99,9 @@ class KafkaAccessProcessIT {
       for (int i = 0; i < RECORDS; i++) {
         byte[] value = ("v" + i).getBytes(StandardCharsets.UTF_8);
         long ms = BASE_MS + 1000L * i;
-        producer.send(new ProducerRecord<>(OPEN, 0, ms, null, value));
-        producer.send(new ProducerRecord<>(OPEN, 1, ms, null, value));
-        producer.send(new ProducerRecord<>(CLOSED, 0, ms, null, value));
+        producer.send(new ProducerRecord<>(ALLOWED_TOPIC, 0, ms, null, value));
+        producer.send(new ProducerRecord<>(ALLOWED_TOPIC, 1, ms, null, value));
+        producer.send(new ProducerRecord<>(DENIED_TOPIC, 0, ms, null, value));
       }
     }
   }
@@ -162,12 +162,12 @@ class KafkaAccessProcessIT {
         .ignoreException(StatusRuntimeException.class)
         .until(
             () ->
-                resolve(client, BASE_MS, OPEN).get(0).getAnswersList().stream()
+                resolve(client, BASE_MS, ALLOWED_TOPIC).get(0).getAnswersList().stream()
                     .allMatch(a -> a.hasOffset() && a.getOrigin() != Origin.ORIGIN_BROKER));
   }
 
   @Test
-  void passwordAndRights_whatIsAllowedIsDone_andTheRestFailsAlone() throws Exception {
+  void partialAcls_failOnlyTheDeniedTopic() throws Exception {
     Path file = DATA.resolve("reader.properties");
     security.writeClientFile(file, broker, "reader");
     try (ServerProcess server = server(file);
@@ -178,12 +178,16 @@ class KafkaAccessProcessIT {
       assertReset(client);
       ReadResponse read =
           client.log.read(
-              ReadRequest.newBuilder().setTopic(OPEN).setPartition(1).setOffset(42).build());
+              ReadRequest.newBuilder()
+                  .setTopic(ALLOWED_TOPIC)
+                  .setPartition(1)
+                  .setOffset(42)
+                  .build());
       assertThat(read.getRecords(0).getValue().toStringUtf8()).isEqualTo("v42");
       await()
           .atMost(LIMIT)
           .until(() -> server.log().contains("following with errors: source=prod partitions=3"));
-      assertThat(server.log()).contains(CLOSED + "-0: ").doesNotContain("reader-secret");
+      assertThat(server.log()).contains(DENIED_TOPIC + "-0: ").doesNotContain("reader-secret");
     }
   }
 
@@ -253,7 +257,7 @@ class KafkaAccessProcessIT {
       assertLookups(client);
       assertCommits(client);
       assertReset(client);
-      ReadRequest read = ReadRequest.newBuilder().setTopic(OPEN).setOffset(42).build();
+      ReadRequest read = ReadRequest.newBuilder().setTopic(ALLOWED_TOPIC).setOffset(42).build();
       assertThat(client.log.read(read).getRecords(0).getValue().toStringUtf8()).isEqualTo("v42");
     }
   }
@@ -263,8 +267,8 @@ class KafkaAccessProcessIT {
         await()
             .atMost(LIMIT)
             .until(
-                () -> resolve(client, BASE_MS + 41_500, OPEN, CLOSED),
-                // Its broker may be asked about it until it refuses to let it be fetched.
+                () -> resolve(client, BASE_MS + 41_500, ALLOWED_TOPIC, DENIED_TOPIC),
+                // The broker fallback serves the topic until the first Fetch is denied.
                 all ->
                     all.get(1).getAnswersCount() > 0
                         && all.get(1).getAnswers(0).getError().getReason()
@@ -286,7 +290,11 @@ class KafkaAccessProcessIT {
   private static void assertCommits(Client client) {
     GroupClient group = new GroupClient(client, GROUP);
     CommitOffsetResponse response =
-        group.commit(group.request(entry(OPEN, 0, 90), entry(OPEN, 1, 90), entry(CLOSED, 0, 5)));
+        group.commit(
+            group.request(
+                entry(ALLOWED_TOPIC, 0, 90),
+                entry(ALLOWED_TOPIC, 1, 90),
+                entry(DENIED_TOPIC, 0, 5)));
     assertThat(response.getResultsList().subList(0, 2))
         .allSatisfy(
             result ->
@@ -295,7 +303,7 @@ class KafkaAccessProcessIT {
         .isEqualTo(ErrorReason.ERROR_REASON_NOT_AUTHORIZED);
     assertThat(group.fetch().getOffsetsList())
         .extracting(offset -> offset.getTopic() + " " + offset.getCommitted().getNextOffset())
-        .containsExactly(OPEN + " 90", OPEN + " 90");
+        .containsExactly(ALLOWED_TOPIC + " 90", ALLOWED_TOPIC + " 90");
   }
 
   private static void assertReset(Client client) {
@@ -325,7 +333,7 @@ class KafkaAccessProcessIT {
   }
 
   @Test
-  void wrongPassword_isToldAndNeverPrinted_andARightOneHeals() throws Exception {
+  void wrongPassword_isReportedWithoutLeakingIt_andACorrectOneRecovers() throws Exception {
     Path file = DATA.resolve("corrected.properties");
     security.writeClientFile(file, broker, "stranger");
     try (ServerProcess server = ServerProcess.startUnready(DATA.resolve("own"), settings(file));
@@ -335,7 +343,7 @@ class KafkaAccessProcessIT {
           .ignoreException(StatusRuntimeException.class)
           .untilAsserted(
               () ->
-                  assertThat(resolve(client, BASE_MS, OPEN).get(0).getError().getReason())
+                  assertThat(resolve(client, BASE_MS, ALLOWED_TOPIC).get(0).getError().getReason())
                       .isEqualTo(ErrorReason.ERROR_REASON_NOT_AUTHORIZED));
       await()
           .atMost(LIMIT)
@@ -353,7 +361,7 @@ class KafkaAccessProcessIT {
     try (ServerProcess server = server(file);
         Client client = server.client()) {
       awaitFollowed(client);
-      assertThat(resolve(client, BASE_MS + 41_500, OPEN).get(0).getAnswersList())
+      assertThat(resolve(client, BASE_MS + 41_500, ALLOWED_TOPIC).get(0).getAnswersList())
           .allSatisfy(answer -> assertThat(answer.getOffset()).isEqualTo(42));
     }
   }

@@ -44,8 +44,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A group is put to the beginning of a time window, and real consumers of two kinds go on there:
- * each reads the records of the window, all of them and no others.
+ * Resets groups to the start of a time window. A Java and a librdkafka consumer must then read
+ * exactly the window's records.
  */
 @Tag(Tags.EXTERNAL_TOOLS)
 class KafkaConsumersProcessIT {
@@ -63,7 +63,7 @@ class KafkaConsumersProcessIT {
 
   private final Path data = Directories.temporary("whence-consumers");
 
-  /** What is to be read: {@code PARTITION KEY} of each committed record in the window. */
+  /** The expected output: {@code PARTITION KEY} for each committed record in the window. */
   private final Set<String> window = new TreeSet<>();
 
   private KafkaBroker broker;
@@ -84,7 +84,7 @@ class KafkaConsumersProcessIT {
     Directories.delete(data);
   }
 
-  /** Each third transaction is aborted; between all there are markers. */
+  /** Aborts every third transaction. */
   private void produce() {
     Map<String, Object> config =
         Map.of("bootstrap.servers", broker.bootstrapServers(), "transactional.id", "orders");
@@ -117,7 +117,7 @@ class KafkaConsumersProcessIT {
   }
 
   @Test
-  void groupsPutToAWindow_consumersReadExactlyIt() throws Exception {
+  void groupResetToAWindow_consumesExactlyItsRecords() throws Exception {
     try (ServerProcess server =
             ServerProcess.start(
                 data.resolve("own"),
@@ -139,7 +139,7 @@ class KafkaConsumersProcessIT {
     }
   }
 
-  /** Asks until all is followed. */
+  /** Retries until every partition has a result. */
   private static Map<Integer, WindowAnswer> window(Client client) {
     ResolveWindowRequest request =
         ResolveWindowRequest.newBuilder()

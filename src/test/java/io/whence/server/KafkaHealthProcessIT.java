@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What gRPC's health and readiness over HTTP say of a cluster that comes and goes: the same. */
+/** gRPC health and HTTP readiness must agree while Kafka becomes reachable and then fails. */
 @Tag(Tags.SLOW)
 class KafkaHealthProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -41,7 +41,7 @@ class KafkaHealthProcessIT {
   }
 
   @Test
-  void cluster_awayAtStart_comes_andGoes_bothHealthsSayTheSame() throws Exception {
+  void kafkaAppearsAndFails_grpcHealthMatchesReadiness() throws Exception {
     Files.writeString(hosts, "127.0.0.1 localhost\n");
     try (KafkaBroker broker = KafkaBroker.start(Map.of());
         Admin admin = broker.admin()) {
@@ -89,7 +89,7 @@ class KafkaHealthProcessIT {
     return client.health.check(RESOLVER).getStatus();
   }
 
-  /** Returns what is pushed, as it comes. */
+  /** Starts a health watch and returns the growing list of its updates. */
   private static List<ServingStatus> watch(Client client) {
     List<ServingStatus> pushed = new CopyOnWriteArrayList<>();
     HealthGrpc.newStub(client.channel)
@@ -103,12 +103,12 @@ class KafkaHealthProcessIT {
 
               @Override
               public void onError(Throwable failure) {
-                // The server has ended.
+                // The server has stopped.
               }
 
               @Override
               public void onCompleted() {
-                // The server has ended.
+                // The server has stopped.
               }
             });
     await().atMost(LIMIT).until(() -> !pushed.isEmpty());

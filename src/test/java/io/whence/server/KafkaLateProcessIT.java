@@ -23,7 +23,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A server that is up before anybody knows the cluster's name, and follows it from its end on. */
+/** Starts a server with {@code start=latest} before its bootstrap host name resolves. */
 @Tag(Tags.SLOW)
 class KafkaLateProcessIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -31,7 +31,7 @@ class KafkaLateProcessIT {
   private static final int RECORDS = 10;
 
   @Test
-  void nameThatNobodyKnowsYet_isWaitedFor_andFollowingBeginsAtTheEnd() throws Exception {
+  void unresolvedBootstrapName_isRetried_andIndexingStartsAtTheLogEnd() throws Exception {
     Path directory = Directories.temporary("whence-late");
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
     try (KafkaBroker broker = KafkaBroker.start(Map.of())) {

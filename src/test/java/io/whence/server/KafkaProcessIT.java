@@ -50,7 +50,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The packaged server in front of a real broker. */
+/** The packaged server against a real broker. */
 class KafkaProcessIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 3;
@@ -98,7 +98,7 @@ class KafkaProcessIT {
         "whence.kafka.prod.refresh=1s");
   }
 
-  /** A partition is answered for as soon as it is followed; until then the server says so. */
+  /** Waits until the index, and not the broker fallback, serves every partition. */
   private static void awaitFollowed(Client client) {
     await()
         .atMost(60, TimeUnit.SECONDS)
@@ -126,7 +126,7 @@ class KafkaProcessIT {
   }
 
   @Test
-  void followedCluster_answersReadsAndCommits() throws Exception {
+  void kafkaSource_servesLookupsReadsAndCommits() throws Exception {
     try (ServerProcess server = server();
         Client client = server.client()) {
       awaitFollowed(client);
@@ -142,7 +142,7 @@ class KafkaProcessIT {
 
       produce(RECORDS, RECORDS + 1);
       assertThat(resolve(client, BASE_MS + 1000L * RECORDS))
-          .as("what a producer was told is there is found at once")
+          .as("an acknowledged record is found immediately")
           .allSatisfy(answer -> assertThat(answer.getOffset()).isEqualTo(RECORDS));
 
       ReadResponse read =
@@ -158,7 +158,7 @@ class KafkaProcessIT {
   }
 
   @Test
-  void group_isResetByTime_andItsLagToldExactly() throws Exception {
+  void group_hasExactLagAndIsResetByTime() throws Exception {
     try (ServerProcess server = server();
         Client client = server.client()) {
       awaitFollowed(client);
@@ -210,7 +210,7 @@ class KafkaProcessIT {
   }
 
   @Test
-  void restartedServer_goesOnWhereItWas() throws Exception {
+  void killedServer_catchesUpAfterRestart() throws Exception {
     try (ServerProcess server = server();
         Client client = server.client()) {
       awaitFollowed(client);
@@ -226,7 +226,7 @@ class KafkaProcessIT {
     }
   }
 
-  /** A real consumer begins where the group was put. */
+  /** Returns the first value that a real consumer in the group reads from partition 1. */
   private String firstRecordOf(String group) {
     Map<String, Object> config =
         Map.of(

@@ -47,8 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What went wrong with commits and lags elsewhere, asked of a server in front of a real cluster;
- * each test names the report.
+ * Checks a server and a real broker for commit and lag errors that were reported in other tools.
  */
 @Tag(Tags.SLOW)
 class KafkaReportsProcessIT {
@@ -87,7 +86,7 @@ class KafkaReportsProcessIT {
     Directories.delete(DATA);
   }
 
-  /** Makes a topic of one partition and waits until it is followed. */
+  /** Creates a one-partition topic and waits until it is indexed. */
   private static void create(String topic) throws ExecutionException, InterruptedException {
     KafkaTopics.create(admin, topic, 1);
     await()
@@ -143,7 +142,7 @@ class KafkaReportsProcessIT {
     return new GroupClient(client, group).commit(entry);
   }
 
-  /** Report 115: the last offset is that of a marker, which nobody can read. */
+  /** The last offset holds a transaction marker, which no consumer reads. */
   @Test
   void onlyMarkerIsLeft_lagIsCaughtUp() throws Exception {
     create("markers");
@@ -166,7 +165,7 @@ class KafkaReportsProcessIT {
     }
   }
 
-  /** Report 116: what is behind the last stable offset is no lag of who reads committed records. */
+  /** Records after the last stable offset are not lag for a read committed consumer. */
   @Test
   void openTransaction_isLagOfUncommittedReadersOnly() throws Exception {
     create("open");
@@ -190,9 +189,9 @@ class KafkaReportsProcessIT {
     assertThat(lag("open", COMMITTED).getRecordLag()).as("all of it was aborted").isZero();
   }
 
-  /** Reports 67 and 91: the end of an empty partition is the offset 0, and 0 is a commit. */
+  /** An empty partition ends at offset 0, and committing 0 differs from having no commit. */
   @Test
-  void endOfEmptyTopic_isACommitThatReadsTheFirstRecord() throws Exception {
+  void commitAtEndOfEmptyTopic_letsAConsumerReadTheFirstRecord() throws Exception {
     create("idle");
     TimestampAnswer end = latest("idle");
     assertThat(end.hasOffset()).isTrue();
@@ -227,9 +226,11 @@ class KafkaReportsProcessIT {
         new StringDeserializer());
   }
 
-  /** Report 92: an offset from elsewhere is no negative lag, and isn't taken unless allowed. */
+  /**
+   * An offset copied from another cluster needs allow_out_of_range, and never yields negative lag.
+   */
   @Test
-  void offsetAboveTheEnd_isRefusedOrSaidToBeAhead() throws Exception {
+  void offsetBeyondLogEnd_isRejectedOrReportedAsAhead() throws Exception {
     create("mirrored");
     assertThat(commit("mirrored", entry("mirrored", 0, 100)).getError().getReason())
         .isEqualTo(ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE);
@@ -241,7 +242,7 @@ class KafkaReportsProcessIT {
     assertThat(lag.getRecordLag()).isZero();
   }
 
-  /** Report 112: commits and ends are read at different times, and from different places. */
+  /** Committed offsets and log ends are read at different times and from different places. */
   @Test
   void commitsAtTheEndUnderLoad_areNeverAheadOfIt() throws Exception {
     create("busy");
@@ -265,7 +266,7 @@ class KafkaReportsProcessIT {
     assertThat(load.get()).isPositive();
   }
 
-  /** Each record is committed as soon as it was written; the group has no members. */
+  /** Commits after each record, as a group without members. */
   private static long writeAndCommit(TopicPartition partition, AtomicBoolean ended) {
     long next = 0;
     try (KafkaProducer<String, String> producer = producer(Map.of())) {

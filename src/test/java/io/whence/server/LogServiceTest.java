@@ -50,7 +50,7 @@ class LogServiceTest {
   private String topic;
 
   @BeforeEach
-  void makeTopic() {
+  void createTopic() {
     client = new Client(server.port());
     topic = "log-" + topics++;
     client.topic(topic, 2, T - 2, T - 1, T + 1);
@@ -63,18 +63,18 @@ class LogServiceTest {
 
   @Test
   void createTopic_defaultsToOnePartition() {
-    TopicSummary made =
+    TopicSummary created =
         client
             .log
             .createTopic(CreateTopicRequest.newBuilder().setTopic("one-" + topic).build())
             .getTopic();
-    assertThat(made.getPartitionCount()).isEqualTo(1);
-    assertThat(made.getTopicId()).hasSize(22);
-    assertThat(made.getSource()).isEqualTo("embedded");
+    assertThat(created.getPartitionCount()).isEqualTo(1);
+    assertThat(created.getTopicId()).hasSize(22);
+    assertThat(created.getSource()).isEqualTo("embedded");
   }
 
   @Test
-  void createTopicAgain_exists() {
+  void createExistingTopic_failsWithTopicExists() {
     StatusRuntimeException failure =
         Client.failure(
             () -> client.log.createTopic(CreateTopicRequest.newBuilder().setTopic(topic).build()));
@@ -83,22 +83,22 @@ class LogServiceTest {
   }
 
   @Test
-  void badTopics_refusedByField() {
-    assertRefused(CreateTopicRequest.newBuilder().setTopic("a/b").build(), "topic: 'a/b' has ");
-    assertRefused(CreateTopicRequest.newBuilder().setTopic("..").build(), "topic: '..' ");
-    assertRefused(
+  void invalidTopics_areRejectedWithTheirField() {
+    assertRejected(CreateTopicRequest.newBuilder().setTopic("a/b").build(), "topic: 'a/b' has ");
+    assertRejected(CreateTopicRequest.newBuilder().setTopic("..").build(), "topic: '..' ");
+    assertRejected(
         CreateTopicRequest.newBuilder().setTopic("x").setPartitionCount(0).build(),
         "partition_count: 0 is not between 1 and 10000");
   }
 
-  private void assertRefused(CreateTopicRequest request, String start) {
+  private void assertRejected(CreateTopicRequest request, String start) {
     StatusRuntimeException failure = Client.failure(() -> client.log.createTopic(request));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure.getStatus().getDescription()).startsWith(start);
   }
 
   @Test
-  void deleteTopic_onlyWithItsId() {
+  void deleteTopic_rejectsAWrongTopicId() {
     DeleteTopicRequest request = DeleteTopicRequest.newBuilder().setTopic(topic).build();
     StatusRuntimeException garbage =
         Client.failure(() -> client.log.deleteTopic(request.toBuilder().setTopicId("x!").build()));
@@ -185,7 +185,7 @@ class LogServiceTest {
   }
 
   @Test
-  void append_resultsInOrderAndErrorsAlone() {
+  void append_keepsEntryOrderAndIsolatesErrors() {
     AppendResponse response =
         client.log.append(
             AppendRequest.newBuilder()
@@ -202,7 +202,7 @@ class LogServiceTest {
   }
 
   @Test
-  void appendFault_toldWithoutDetails() {
+  void appendFailure_isReportedWithoutDetails() {
     createOnce(FakeSource.BROKEN);
     AppendResponse response =
         client.log.append(
@@ -233,31 +233,31 @@ class LogServiceTest {
   }
 
   @Test
-  void badAppends_refusedByField() {
-    assertRefused(AppendRequest.getDefaultInstance(), "entries: ");
-    assertRefused(append(entry(topic, 0, 0)), "entries[0].records: ");
-    assertRefused(append(entry(topic, -1, 1)), "entries[0].partition: ");
-    assertRefused(
+  void invalidAppends_areRejectedWithTheirField() {
+    assertRejected(AppendRequest.getDefaultInstance(), "entries: ");
+    assertRejected(append(entry(topic, 0, 0)), "entries[0].records: ");
+    assertRejected(append(entry(topic, -1, 1)), "entries[0].partition: ");
+    assertRejected(
         append(entry(topic, 0, 1001)), "entries[0].records: 1001 records exceed the limit of 1000");
-    assertRefused(
+    assertRejected(
         append(
             entry(topic, 0, 1).toBuilder()
                 .addRecords(RecordData.newBuilder().setTimestampMs(-1))
                 .build()),
         "entries[0].records[1].timestamp_ms: ");
-    assertRefused(
+    assertRejected(
         append(entry(topic, 0, 1).toBuilder().setCompressionValue(77).build()),
         "entries[0].compression: ");
   }
 
-  private void assertRefused(AppendRequest request, String start) {
+  private void assertRejected(AppendRequest request, String start) {
     StatusRuntimeException failure = Client.failure(() -> client.log.append(request));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure.getStatus().getDescription()).startsWith(start);
   }
 
   @Test
-  void read_recordsWithContents() {
+  void read_returnsKeysValuesAndHeaders() {
     client.log.append(
         append(
             AppendEntry.newBuilder()
@@ -281,7 +281,7 @@ class LogServiceTest {
   }
 
   @Test
-  void readOutside_outOfRange() {
+  void readBeyondLogEnd_isOutOfRange() {
     ReadRequest.Builder request = ReadRequest.newBuilder().setTopic(topic);
     StatusRuntimeException failure =
         Client.failure(() -> client.log.read(request.setOffset(4).build()));
@@ -312,7 +312,7 @@ class LogServiceTest {
   }
 
   @Test
-  void trimWithoutOffset_refused() {
+  void trimWithoutOffset_isRejected() {
     StatusRuntimeException failure =
         Client.failure(
             () ->

@@ -14,19 +14,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A stream of lookups that goes on meanwhile. Thread safety: thread-safe. */
+/** A StreamResolveTimestamp call that queues its responses. Thread-safe. */
 final class OpenStream implements StreamObserver<StreamResolveTimestampResponse> {
-  private final BlockingQueue<StreamResolveTimestampResponse> answers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<StreamResolveTimestampResponse> responses =
+      new LinkedBlockingQueue<>();
   private final CompletableFuture<StatusRuntimeException> end = new CompletableFuture<>();
   private final StreamObserver<StreamResolveTimestampRequest> requests;
 
-  /** Starts a stream. */
   OpenStream(ResolverServiceStub stub) {
     requests = stub.streamResolveTimestamp(this);
   }
 
-  /** Asks for a moment in partition 0 of a topic. */
-  void ask(long tag, String topic, long epochMs) {
+  /** Sends an at_or_after lookup for partition 0 of a topic. */
+  void send(long tag, String topic, long epochMs) {
     requests.onNext(
         StreamResolveTimestampRequest.newBuilder()
             .setTag(tag)
@@ -43,21 +43,21 @@ final class OpenStream implements StreamObserver<StreamResolveTimestampResponse>
             .build());
   }
 
-  /** Waits for the next answer. */
+  /** Waits for the next response. */
   StreamResolveTimestampResponse next() throws InterruptedException {
-    StreamResolveTimestampResponse answer = answers.poll(20, TimeUnit.SECONDS);
-    if (answer == null) {
-      throw new AssertionError("no answer; " + end);
+    StreamResolveTimestampResponse response = responses.poll(20, TimeUnit.SECONDS);
+    if (response == null) {
+      throw new AssertionError("no response; " + end);
     }
-    return answer;
+    return response;
   }
 
-  /** Waits a little for an answer, and takes it. */
+  /** Discards one response, if it arrives within 10 ms. */
   void poll() throws InterruptedException {
-    StreamResolveTimestampResponse unused = answers.poll(10, TimeUnit.MILLISECONDS);
+    StreamResolveTimestampResponse unused = responses.poll(10, TimeUnit.MILLISECONDS);
   }
 
-  /** Waits for the failure that it ends with. */
+  /** Waits for the call to fail. */
   StatusRuntimeException failure() throws Exception {
     return end.get(60, TimeUnit.SECONDS);
   }
@@ -67,8 +67,8 @@ final class OpenStream implements StreamObserver<StreamResolveTimestampResponse>
   }
 
   @Override
-  public void onNext(StreamResolveTimestampResponse answer) {
-    answers.add(answer);
+  public void onNext(StreamResolveTimestampResponse response) {
+    responses.add(response);
   }
 
   @Override

@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A watch that goes on meanwhile, with its events. Thread safety: thread-safe. */
+/** A WatchTimestamp call that queues its events. Thread-safe. */
 final class OpenWatch implements StreamObserver<WatchTimestampResponse> {
   private final BlockingQueue<WatchTimestampResponse> events = new LinkedBlockingQueue<>();
   private final CompletableFuture<StatusRuntimeException> end = new CompletableFuture<>();
   private final Context.CancellableContext context = Context.ROOT.withCancellation();
 
-  /** Starts to watch partition 0 of a topic. */
+  /** Starts to watch a topic of the embedded source. */
   static OpenWatch start(ResolverServiceStub stub, String topic, long epochMs) {
     OpenWatch watch = new OpenWatch();
     WatchTimestampRequest request =
@@ -43,7 +43,7 @@ final class OpenWatch implements StreamObserver<WatchTimestampResponse> {
     return event;
   }
 
-  /** Waits for the failure that it ends with. */
+  /** Waits for the call to fail. */
   StatusRuntimeException failure() throws Exception {
     return end.get(60, TimeUnit.SECONDS);
   }

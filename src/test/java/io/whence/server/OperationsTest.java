@@ -113,12 +113,12 @@ class OperationsTest {
 
   @Test
   void reflection_listsServices() throws Exception {
-    CompletableFuture<ServerReflectionResponse> answer = new CompletableFuture<>();
+    CompletableFuture<ServerReflectionResponse> listing = new CompletableFuture<>();
     StreamObserver<ServerReflectionRequest> requests =
-        ServerReflectionGrpc.newStub(client.channel).serverReflectionInfo(first(answer));
+        ServerReflectionGrpc.newStub(client.channel).serverReflectionInfo(first(listing));
     requests.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
     List<String> names =
-        answer.get(60, TimeUnit.SECONDS).getListServicesResponse().getServiceList().stream()
+        listing.get(60, TimeUnit.SECONDS).getListServicesResponse().getServiceList().stream()
             .map(ServiceResponse::getName)
             .toList();
     requests.onCompleted();
@@ -134,21 +134,21 @@ class OperationsTest {
   }
 
   private static StreamObserver<ServerReflectionResponse> first(
-      CompletableFuture<ServerReflectionResponse> answer) {
+      CompletableFuture<ServerReflectionResponse> listing) {
     return new StreamObserver<>() {
       @Override
       public void onNext(ServerReflectionResponse response) {
-        answer.complete(response);
+        listing.complete(response);
       }
 
       @Override
       public void onError(Throwable failure) {
-        answer.completeExceptionally(failure);
+        listing.completeExceptionally(failure);
       }
 
       @Override
       public void onCompleted() {
-        answer.completeExceptionally(new IllegalStateException("no answer"));
+        listing.completeExceptionally(new IllegalStateException("no response"));
       }
     };
   }
@@ -160,7 +160,7 @@ class OperationsTest {
     assertThat(response.body()).containsPattern("\"embedded\"\\s*:\\s*\"ready\"");
   }
 
-  /** {@link io.whence.ops} checks that the document is the one of the code. */
+  /** The tests of {@link io.whence.ops} check that the document matches the code's definitions. */
   @Test
   void documentedMetrics_areTheRegisteredOnes() throws Exception {
     metrics.ended("ResolveTimestamp", "OK", 1);
@@ -176,24 +176,24 @@ class OperationsTest {
     logMetrics.retentionBlocked(PARTITION, 0, 1);
     logMetrics.warned(PARTITION, "a test");
     groupMetrics.warned("embedded", "a test");
-    follow();
+    registerKafkaMetrics();
     peerMetrics.onUnreachable("prod", 0);
     String scraped = get(prometheus).body();
     assertThat(labelsByName(scraped))
         .isEqualTo(documented(Files.readString(Path.of("docs/metrics.md"))));
     assertThat(scraped)
         .doesNotContain("grpc_server_")
-        .as("what the dashboard shows beside ours")
+        .as("the JVM metrics that the dashboard uses")
         .containsPattern("(?m)^jvm_memory_used_bytes\\{area=\"heap\",id=")
         .containsPattern("(?m)^jvm_threads_live_threads ")
         .containsPattern("(?m)^process_cpu_usage ")
         .containsPattern("(?m)^process_files_open_files ")
         .containsPattern("(?m)^process_files_max_files ")
-        .as("what tells alerts how old a server is")
+        .as("the uptime metric that alerts use")
         .containsPattern("(?m)^process_uptime_seconds ");
   }
 
-  /** Of a histogram, the name is the one of all its series. */
+  /** Groups a histogram's series under its base name. */
   private static Map<String, Set<String>> labelsByName(String scraped) {
     Map<String, Set<String>> labels = new TreeMap<>();
     Pattern.compile("(?m)^(whence_\\w+?)(?:_bucket|_count|_sum|_max)?(?:\\{(.*)})? \\S+$")
@@ -223,8 +223,8 @@ class OperationsTest {
     return labels;
   }
 
-  /** What a source of a cluster registers. */
-  private void follow() {
+  /** Registers the metrics of a Kafka source. */
+  private void registerKafkaMetrics() {
     KafkaEvents events = kafkaMetrics.events("prod");
     events.fetchSent("prod-0", 1);
     events.membershipChanged("group", List.of());

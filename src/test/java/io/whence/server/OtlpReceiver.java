@@ -83,7 +83,7 @@ final class OtlpReceiver extends TraceServiceGrpc.TraceServiceImplBase implement
         .toList();
   }
 
-  /** Returns an attribute; empty if it isn't there. */
+  /** Returns an attribute's value, or the empty string if it is absent. */
   static String value(List<KeyValue> attributes, String key) {
     return attributes.stream()
         .filter(attribute -> attribute.getKey().equals(key))

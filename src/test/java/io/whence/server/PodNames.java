@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * What a headless service is to clients: a name with an address for each server that is ready. Like
- * DNS it tells of a change only when it is asked again. Thread safety: thread-safe.
+ * Simulates a Kubernetes headless service: one name with an address per ready server. As with DNS,
+ * clients see a change only when they resolve the name again. Thread-safe.
  */
 final class PodNames extends NameResolverProvider {
   private static final String SCHEME = "pods";
@@ -67,8 +67,8 @@ final class PodNames extends NameResolverProvider {
       }
 
       @Override
-      public void start(Listener2 asks) {
-        listener = asks;
+      public void start(Listener2 subscriber) {
+        listener = subscriber;
         refresh();
       }
 

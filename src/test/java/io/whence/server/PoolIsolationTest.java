@@ -35,16 +35,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Lookups beside writes, and one client beside another, on a server that has enough to do. */
+/** Under overload, lookups and writes must not starve each other, and neither must connections. */
 @QuarkusTest
 @TestProfile(ServerTestProfile.class)
 class PoolIsolationTest {
-  private static final int ROOM = ServerTestProfile.THREADS + ServerTestProfile.QUEUE;
+  private static final int CAPACITY = ServerTestProfile.THREADS + ServerTestProfile.QUEUE;
   private static final String QUIET = "quiet";
 
   @Inject GrpcServerHandle server;
   @Inject FakeResolver resolver;
-  @Inject Dispatcher runner;
+  @Inject Dispatcher dispatcher;
 
   private Client greedy;
   private Client second;
@@ -66,19 +66,19 @@ class PoolIsolationTest {
   void openGates() throws InterruptedException {
     resolver.gate.open();
     FakeSource.TRIMS.open();
-    await(() -> runner.callsInFlight() == 0);
+    await(() -> dispatcher.callsInFlight() == 0);
     greedy.close();
     second.close();
     modest.close();
   }
 
   @Test
-  void lookupsFillTheirLane_writesAreAnswered() {
+  void fullLookupPool_stillServesWrites() {
     List<ListenableFuture<?>> calls = new ArrayList<>();
-    for (int i = 0; i < ROOM; i++) {
+    for (int i = 0; i < CAPACITY; i++) {
       calls.add(ResolverServiceGrpc.newFutureStub(either(i).channel).resolveTimestamp(gated()));
       int waiting = i + 1;
-      await(() -> runner.callsInFlight(WorkerPool.LOOKUPS) == waiting);
+      await(() -> dispatcher.callsInFlight(WorkerPool.LOOKUPS) == waiting);
       int busy = Math.min(waiting, ServerTestProfile.THREADS);
       await(() -> resolver.waiting.get() == busy);
     }
@@ -104,12 +104,12 @@ class PoolIsolationTest {
   }
 
   @Test
-  void writesFillTheirLane_lookupsAreAnswered() {
+  void fullWritePool_stillServesLookups() {
     List<ListenableFuture<?>> calls = new ArrayList<>();
-    for (int i = 0; i < ROOM; i++) {
+    for (int i = 0; i < CAPACITY; i++) {
       calls.add(LogServiceGrpc.newFutureStub(either(i).channel).trimLog(trim()));
       int waiting = i + 1;
-      await(() -> runner.callsInFlight(WorkerPool.WRITES) == waiting);
+      await(() -> dispatcher.callsInFlight(WorkerPool.WRITES) == waiting);
       int busy = Math.min(waiting, ServerTestProfile.THREADS);
       await(() -> FakeSource.TRIMS_WAITING.get() == busy);
     }
@@ -129,21 +129,21 @@ class PoolIsolationTest {
   }
 
   @Test
-  void greedyConnection_isTurnedAwayAndAModestOneIsAnswered() throws Exception {
+  void connectionAtItsLimit_isRejectedWhileOthersAreServed() throws Exception {
     for (int i = 0; i < ServerTestProfile.CALLS_PER_CONNECTION; i++) {
       ListenableFuture<?> unused =
           ResolverServiceGrpc.newFutureStub(greedy.channel).resolveTimestamp(gated());
     }
-    await(() -> runner.callsInFlight() == ServerTestProfile.CALLS_PER_CONNECTION);
+    await(() -> dispatcher.callsInFlight() == ServerTestProfile.CALLS_PER_CONNECTION);
 
     assertOverloaded(() -> greedy.resolver.resolveTimestamp(gated()));
     assertOverloaded(() -> greedy.log.append(append()));
-    ListenableFuture<?> asked =
+    ListenableFuture<?> admitted =
         ResolverServiceGrpc.newFutureStub(modest.channel).resolveTimestamp(gated());
-    await(() -> runner.callsInFlight() == ServerTestProfile.CALLS_PER_CONNECTION + 1);
+    await(() -> dispatcher.callsInFlight() == ServerTestProfile.CALLS_PER_CONNECTION + 1);
     resolver.gate.open();
 
-    assertThat(asked.get(60, TimeUnit.SECONDS)).isNotNull();
+    assertThat(admitted.get(60, TimeUnit.SECONDS)).isNotNull();
   }
 
   private Client either(int number) {

@@ -62,7 +62,7 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void lookups_allAnswered(HttpProxy.Kind kind) throws Exception {
+  void concurrentLookups_allSucceed(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       String topic = topic(client);
       List<ListenableFuture<ResolveTimestampResponse>> calls = new ArrayList<>();
@@ -93,13 +93,13 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void stream_answeredOneByOne(HttpProxy.Kind kind) throws Exception {
+  void streamResponses_areNotBuffered(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       String topic = topic(client);
       OpenStream stream = new OpenStream(ResolverServiceGrpc.newStub(client.channel));
       for (int tag = 0; tag < 50; tag++) {
-        stream.ask(tag, topic, T);
-        // Each is waited for: nothing on the way may hold answers back.
+        stream.send(tag, topic, T);
+        // Wait for each response, to show that the proxy does not buffer them.
         assertThat(stream.next().getTag()).isEqualTo(tag);
       }
       assertThat(stream.isOpen()).isTrue();
@@ -108,7 +108,7 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void deadlineThatTheServerKeeps_keepsItsStatus(HttpProxy.Kind kind) throws Exception {
+  void serverEnforcedDeadline_keepsItsStatus(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       ResolverServiceGrpc.ResolverServiceStub stub =
           ResolverServiceGrpc.newStub(client.channel)
@@ -122,7 +122,7 @@ class ProxyProcessIT {
 
   @ParameterizedTest
   @EnumSource
-  void cancelsAndDeadlines_leaveNeighboursAlone(HttpProxy.Kind kind) throws Exception {
+  void cancelsAndDeadlines_doNotAffectOtherCalls(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       String topic = topic(client);
       ResolverServiceGrpc.ResolverServiceStub stub = ResolverServiceGrpc.newStub(client.channel);
@@ -139,7 +139,7 @@ class ProxyProcessIT {
       Awaitility.await()
           .atMost(Duration.ofSeconds(10))
           .until(() -> server.metric("whence_watches") == NEIGHBOURS);
-      stream.ask(7, topic, T);
+      stream.send(7, topic, T);
       assertThat(stream.next().getTag()).isEqualTo(7);
       append(client, topic, T + 100);
       for (OpenWatch watch : neighbours) {
@@ -152,10 +152,12 @@ class ProxyProcessIT {
     assertThat(server.log()).doesNotContain("\tat ", "ERROR");
   }
 
-  /** Frames behind a reset are an error of the connection to HAProxy, which ends all its calls. */
+  /**
+   * HAProxy treats frames after RST_STREAM as a connection error, which would fail all its calls.
+   */
   @ParameterizedTest
   @EnumSource
-  void manyShortDeadlines_leaveNeighboursAlone(HttpProxy.Kind kind) throws Exception {
+  void manyShortDeadlines_doNotAffectOtherCalls(HttpProxy.Kind kind) throws Exception {
     try (Client client = client(kind)) {
       String topic = topic(client);
       ResolverServiceGrpc.ResolverServiceStub stub = ResolverServiceGrpc.newStub(client.channel);
@@ -174,7 +176,10 @@ class ProxyProcessIT {
     }
   }
 
-  /** That of the server alone; nginx waits for that of the client when it gets a reset at once. */
+  /**
+   * Sets a server-only deadline. After an early reset, nginx waits for the client's deadline, so it
+   * gets an ordinary one.
+   */
   private static ResolverServiceGrpc.ResolverServiceStub withDeadline(
       ResolverServiceGrpc.ResolverServiceStub stub, HttpProxy.Kind kind, int ms) {
     return kind == HttpProxy.Kind.NGINX
@@ -182,7 +187,7 @@ class ProxyProcessIT {
         : stub.withInterceptors(Client.deadlineOfServer(ms + "m"));
   }
 
-  /** Starts watches of a moment to come; returns when the server has all. */
+  /** Starts watches for a future timestamp, and waits until all have started. */
   private static List<OpenWatch> watches(ResolverServiceGrpc.ResolverServiceStub stub, String topic)
       throws InterruptedException {
     List<OpenWatch> watches = new ArrayList<>();

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** One HTTP/2 connection whose frames a test decides on. Thread safety: thread-safe. */
+/** An HTTP/2 connection on which a test sends individual frames. Thread-safe. */
 final class RawHttp2 implements AutoCloseable {
   private final NioEventLoopGroup group = new NioEventLoopGroup(1);
   private final Channel connection;
@@ -82,25 +82,24 @@ final class RawHttp2 implements AutoCloseable {
     return new Call(stream, status);
   }
 
-  /** Sends a ping. */
   void ping() throws InterruptedException {
     connection.writeAndFlush(new DefaultHttp2PingFrame(1)).await();
   }
 
-  /** Sends a ping after a while; returns what completes when it is answered. */
+  /** Sends a ping after a delay. The future completes with its acknowledgement. */
   CompletableFuture<Void> pingAfter(Duration delay) {
-    CompletableFuture<Void> answered = new CompletableFuture<>();
-    pinged.set(answered);
+    CompletableFuture<Void> acknowledged = new CompletableFuture<>();
+    pinged.set(acknowledged);
     connection
         .eventLoop()
         .schedule(
             () -> connection.writeAndFlush(new DefaultHttp2PingFrame(1)),
             delay.toNanos(),
             TimeUnit.NANOSECONDS);
-    return answered;
+    return acknowledged;
   }
 
-  /** Returns what completes with the server's reason to end the connection. */
+  /** Returns a future for the debug data of the server's GOAWAY frame. */
   CompletableFuture<String> goAway() {
     return goAway;
   }
@@ -126,7 +125,7 @@ final class RawHttp2 implements AutoCloseable {
     }
   }
 
-  /** Reads what belongs to no call. */
+  /** Reads connection-level frames. */
   private final class ConnectionReader extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {

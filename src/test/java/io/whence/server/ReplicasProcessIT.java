@@ -43,8 +43,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Several servers behind one name: clients with {@code round_robin} spread over all, hear of a new
- * one when a connection has reached its age, and leave one that goes.
+ * Several servers share one DNS name. Clients with {@code round_robin} spread their calls over all,
+ * discover a new server when a connection reaches its maximum age, and stop using one that shuts
+ * down.
  */
 @Tag(Tags.ENDURANCE)
 class ReplicasProcessIT {
@@ -83,12 +84,13 @@ class ReplicasProcessIT {
   }
 
   @Test
-  void serverThatComes_hasItsShareWithinTheAgeOfConnections_noCallFails() throws Exception {
+  void addedServer_getsItsShareAfterConnectionsExpire_andNoCallFails() throws Exception {
     begin(2);
 
     int added = start();
 
-    // All clients know it once each had a connection end, which is after its age and 10 % at most.
+    // Each client resolves the name again when a connection expires, within its maximum age plus
+    // 10% jitter.
     await()
         .atMost(LIMIT)
         .until(() -> callers.stream().allMatch(caller -> caller.ports.contains(added)));
@@ -98,15 +100,15 @@ class ReplicasProcessIT {
   }
 
   @Test
-  void serverThatGoes_othersHaveItsShare_noCallFails() throws Exception {
+  void stoppedServer_losesItsShareToTheOthers_andNoCallFails() throws Exception {
     begin(3);
-    ServerProcess gone = servers.get(0);
-    int port = gone.grpcPort();
+    ServerProcess stopped = servers.get(0);
+    int port = stopped.grpcPort();
 
     names.remove(port);
-    gone.terminate();
+    stopped.terminate();
 
-    assertThat(gone.exitCode()).isZero();
+    assertThat(stopped.exitCode()).isZero();
     observe();
     assertThat(failures).isEmpty();
     assertThat(callsByPort).doesNotContainKey(port);
@@ -124,23 +126,23 @@ class ReplicasProcessIT {
     await().atMost(LIMIT).until(() -> calls() > 100 && callsByPort.size() == serverCount);
   }
 
-  /** Counts anew, for longer than connections live. */
+  /** Resets the counts and collects calls for three connection lifetimes. */
   private void observe() {
     callsByPort.clear();
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     await()
         .atMost(LIMIT)
-        .until(() -> calls() > 1_000 && System.nanoTime() - begun > 3 * AGE.toNanos());
+        .until(() -> calls() > 1_000 && System.nanoTime() - startNanos > 3 * AGE.toNanos());
   }
 
   private void assertShares(int serverCount) {
-    // Connections end all the time, and not all servers have run for long.
+    // The bound is loose, because connections keep expiring and a new server is not warm.
     double least = 0.5 * calls() / serverCount;
     assertThat(callsByPort).hasSize(serverCount);
     assertThat(callsByPort.values()).allMatch(count -> count.sum() > least);
   }
 
-  /** Starts a server, and tells clients of it once it is ready. */
+  /** Starts a server and publishes its address once it is ready. */
   private int start() throws InterruptedException {
     ServerProcess server =
         ServerProcess.start(
@@ -159,7 +161,7 @@ class ReplicasProcessIT {
     return callsByPort.values().stream().mapToLong(LongAdder::sum).sum();
   }
 
-  /** One client with a channel of its own, which asks up to 100 times a second. */
+  /** A client with its own channel, which sends up to 100 lookups per second. */
   private final class Caller implements ClientInterceptor, AutoCloseable {
     private final Set<Integer> ports = ConcurrentHashMap.newKeySet();
     private final ManagedChannel channel =
@@ -172,10 +174,10 @@ class ReplicasProcessIT {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     Caller() {
-      timer.scheduleWithFixedDelay(this::ask, 0, 10, TimeUnit.MILLISECONDS);
+      timer.scheduleWithFixedDelay(this::lookUp, 0, 10, TimeUnit.MILLISECONDS);
     }
 
-    private void ask() {
+    private void lookUp() {
       try {
         TimestampAnswer answer =
             stub.withDeadlineAfter(LIMIT.toSeconds(), TimeUnit.SECONDS)
@@ -198,9 +200,9 @@ class ReplicasProcessIT {
           super.start(
               new SimpleForwardingClientCallListener<>(listener) {
                 @Override
-                public void onHeaders(Metadata answered) {
+                public void onHeaders(Metadata responseHeaders) {
                   count(call);
-                  super.onHeaders(answered);
+                  super.onHeaders(responseHeaders);
                 }
               },
               headers);

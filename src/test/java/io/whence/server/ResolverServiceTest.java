@@ -51,7 +51,7 @@ class ResolverServiceTest {
   private String topic;
 
   @BeforeEach
-  void makeTopic() {
+  void createTopic() {
     client = new Client(server.port());
     topic = "resolver-" + topics++;
     client.topic(topic, 3, T, T + 10, T + 5, T + 20, T + 60_000);
@@ -63,7 +63,7 @@ class ResolverServiceTest {
   }
 
   @Test
-  void atOrAfter_firstRecordWithEverything() {
+  void atOrAfter_returnsTheFirstMatchWithAllFields() {
     TimestampAnswer answer = answer(atOrAfter(T + 6));
     assertThat(answer.getOutcome()).isEqualTo(Outcome.OUTCOME_FOUND);
     assertThat(answer.getOffset()).isEqualTo(1);
@@ -135,7 +135,7 @@ class ResolverServiceTest {
 
   @Test
   void query_echoesTargetKindAndCount() {
-    ResolveTimestampResponse response = ask(query(topic, atOrAfter(T)));
+    ResolveTimestampResponse response = resolve(query(topic, atOrAfter(T)));
     assertThat(response.getSource()).isEqualTo("embedded");
     assertThat(response.getServerTimeMs()).isEqualTo(ServerTestProfile.NOW_MS);
     assertThat(response.getResults(0).getTargetTimestampMs()).isEqualTo(T);
@@ -148,9 +148,9 @@ class ResolverServiceTest {
   }
 
   @Test
-  void duplicates_answeredInRequestOrder() {
+  void duplicateQueries_keepRequestOrder() {
     ResolveTimestampResponse response =
-        ask(
+        resolve(
             query(topic, atOrAfter(T + 15), 0, 0),
             query(topic, atOrAfter(T + 15), 0),
             query(topic, atOrAfter(T + 25), 0));
@@ -168,7 +168,7 @@ class ResolverServiceTest {
   @Test
   void badPartitions_failAlone() {
     ResolveTimestampResponse response =
-        ask(query(topic, atOrAfter(T), 7, 0), query("nowhere", atOrAfter(T), 0, 1));
+        resolve(query(topic, atOrAfter(T), 7, 0), query("nowhere", atOrAfter(T), 0, 1));
     TimestampAnswer unknown = response.getResults(0).getAnswers(0);
     assertThat(unknown.getOutcome()).isEqualTo(Outcome.OUTCOME_FAILED);
     assertThat(unknown.getError().getReason())
@@ -186,7 +186,7 @@ class ResolverServiceTest {
   @Test
   void unknownTopicWithoutPartitions_failsQuery() {
     ResolveTimestampResponse response =
-        ask(query("nowhere", atOrAfter(T)), query(topic, atOrAfter(T), 0));
+        resolve(query("nowhere", atOrAfter(T)), query(topic, atOrAfter(T), 0));
     assertThat(response.getResults(0).getError().getReason())
         .isEqualTo(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC);
     assertThat(response.getResults(0).getAnswersCount()).isZero();
@@ -194,9 +194,9 @@ class ResolverServiceTest {
   }
 
   @Test
-  void otherPartitionCount_failsQuery() {
+  void unexpectedPartitionCount_failsQuery() {
     ResolveTimestampResponse response =
-        ask(query(topic, atOrAfter(T)).toBuilder().setExpectPartitionCount(2).build());
+        resolve(query(topic, atOrAfter(T)).toBuilder().setExpectPartitionCount(2).build());
     assertThat(response.getResults(0).getError().getReason())
         .isEqualTo(ErrorReason.ERROR_REASON_PARTITION_COUNT_CHANGED);
     assertThat(response.getResults(0).getError().getMetadataMap())
@@ -214,15 +214,15 @@ class ResolverServiceTest {
   }
 
   @Test
-  void tenThousandPartitions_answeredInOneCall() {
-    ResolveTimestampResponse response = ask(query(wideTopic(), atOrAfter(T)));
+  void tenThousandPartitions_resolveInOneCall() {
+    ResolveTimestampResponse response = resolve(query(wideTopic(), atOrAfter(T)));
     assertThat(response.getResults(0).getAnswersList())
         .hasSize(10_000)
         .allMatch(answer -> answer.getOutcome() == Outcome.OUTCOME_EMPTY);
   }
 
   @Test
-  void tenThousandQueries_answeredInOneCall() {
+  void tenThousandQueries_resolveInOneCall() {
     ResolveTimestampRequest.Builder request = ResolveTimestampRequest.newBuilder();
     for (int i = 0; i < 10_000; i++) {
       request.addQueries(query(topic, atOrAfter(T + i % 20), 0));
@@ -234,9 +234,9 @@ class ResolverServiceTest {
   }
 
   @Test
-  void tooManyPartitions_refusedWithBothNumbers() {
+  void tooManyPartitions_areRejectedWithCountAndLimit() {
     TimestampQuery all = query(wideTopic(), atOrAfter(T));
-    StatusRuntimeException failure = Client.failure(() -> ask(all, all, all));
+    StatusRuntimeException failure = Client.failure(() -> resolve(all, all, all));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure)
         .hasMessageContaining("queries[2]: 30000 partitions exceed the limit of 20000");
@@ -244,13 +244,13 @@ class ResolverServiceTest {
   }
 
   @Test
-  void zonelessTime_refusedWithFieldAndAdvice() {
+  void timeWithoutZone_isRejectedWithFieldAndRemedy() {
     Position position =
         Position.newBuilder()
             .setAtOrAfter(TimePoint.newBuilder().setRfc3339("2024-03-09T14:00:00"))
             .build();
     StatusRuntimeException failure =
-        Client.failure(() -> ask(query(topic, atOrAfter(T)), query(topic, position)));
+        Client.failure(() -> resolve(query(topic, atOrAfter(T)), query(topic, position)));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure.getStatus().getDescription())
         .isEqualTo(
@@ -267,22 +267,22 @@ class ResolverServiceTest {
   }
 
   @Test
-  void brokenRules_refusedByField() {
-    assertRefused(request(), "queries: ");
-    assertRefused(request(query("", atOrAfter(T))), "queries[0].topic: ");
-    assertRefused(request(query(topic, atOrAfter(T), 0, -1)), "queries[0].partitions[1]: ");
-    assertRefused(request(query(topic, Position.getDefaultInstance())), "queries[0].position: ");
-    assertRefused(
+  void invalidRequests_areRejectedWithTheirField() {
+    assertRejected(request(), "queries: ");
+    assertRejected(request(query("", atOrAfter(T))), "queries[0].topic: ");
+    assertRejected(request(query(topic, atOrAfter(T), 0, -1)), "queries[0].partitions[1]: ");
+    assertRejected(request(query(topic, Position.getDefaultInstance())), "queries[0].position: ");
+    assertRejected(
         request(
             query(
                 topic, Position.newBuilder().setAllAfter(TimePoint.getDefaultInstance()).build())),
         "queries[0].position.all_after: ");
-    assertRefused(
+    assertRejected(
         request(query(topic, atOrAfter(T))).toBuilder().setIsolationLevelValue(9).build(),
         "isolation_level: ");
   }
 
-  private void assertRefused(ResolveTimestampRequest request, String start) {
+  private void assertRejected(ResolveTimestampRequest request, String start) {
     StatusRuntimeException failure =
         Client.failure(() -> client.resolver.resolveTimestamp(request));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
@@ -291,12 +291,12 @@ class ResolverServiceTest {
   }
 
   @Test
-  void hugeValue_cutInError() {
+  void hugeValue_isTruncatedInTheError() {
     Position position =
         Position.newBuilder()
             .setAtOrAfter(TimePoint.newBuilder().setRfc3339("x".repeat(1_000_000)))
             .build();
-    StatusRuntimeException failure = Client.failure(() -> ask(query(topic, position)));
+    StatusRuntimeException failure = Client.failure(() -> resolve(query(topic, position)));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure).hasMessageContaining("(1000000 characters)");
   }
@@ -327,21 +327,21 @@ class ResolverServiceTest {
   }
 
   @Test
-  void windowWithNothing_noRange() {
+  void emptyWindow_hasNoRange() {
     WindowAnswer answer = window(T + 11, T + 12).getResults(0).getAnswers(0);
     assertThat(answer.getOutcome()).isEqualTo(Outcome.OUTCOME_NONE_IN_WINDOW);
     assertThat(answer.hasRange()).isFalse();
   }
 
   @Test
-  void windowBackwards_refused() {
+  void windowEndingBeforeItsStart_isRejected() {
     StatusRuntimeException failure = Client.failure(() -> window(T + 1, T));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(failure.getStatus().getDescription()).startsWith("queries[0].to: ");
   }
 
   @Test
-  void offsets_toRecords() {
+  void resolveOffset_returnsTheRecordAtEachOffset() {
     ResolveOffsetResponse response =
         client.resolver.resolveOffset(
             ResolveOffsetRequest.newBuilder()
@@ -374,10 +374,10 @@ class ResolverServiceTest {
   }
 
   private TimestampAnswer answer(Position position) {
-    return ask(query(topic, position, 0)).getResults(0).getAnswers(0);
+    return resolve(query(topic, position, 0)).getResults(0).getAnswers(0);
   }
 
-  private ResolveTimestampResponse ask(TimestampQuery... queries) {
+  private ResolveTimestampResponse resolve(TimestampQuery... queries) {
     return client.resolver.resolveTimestamp(request(queries));
   }
 

@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
 /**
- * The packaged server in a process of its own, on free loopback ports. Killed when closed, and with
- * this JVM at the latest.
+ * The packaged server in a child process, on free loopback ports. It is killed on close, or when
+ * this JVM exits.
  */
 public final class ServerProcess implements AutoCloseable {
   private static final Path JAR =
@@ -35,7 +35,7 @@ public final class ServerProcess implements AutoCloseable {
           .toAbsolutePath();
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** Processes live for seconds: full compilation doesn't pay, and no test may need much memory. */
+  /** Test servers are too short-lived to repay C2 compilation, and must fit a small heap. */
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx128m",
@@ -48,7 +48,7 @@ public final class ServerProcess implements AutoCloseable {
           "-XX:TieredStopAtLevel=1",
           "-XX:+ExitOnOutOfMemoryError");
 
-  /** One for all: each has threads of its own, and what is polled is polled often. */
+  /** Shared, because each client starts its own threads and tests poll often. */
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -103,7 +103,7 @@ public final class ServerProcess implements AutoCloseable {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_OPTIONS);
     command.addAll(options);
-    // The last one of a name counts.
+    // Later settings override these.
     command.addAll(List.of("-Dwhence.grpc.port=0", "-Dwhence.http.port=0"));
     command.add("-Dwhence.data=" + data);
     Arrays.stream(settings).map(setting -> "-D" + setting).forEach(command::add);
@@ -156,7 +156,7 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Starts a server that must refuse; returns what it printed. */
+  /** Asserts that startup fails with exit code 1, and returns the output. */
   static String refusal(Path data, String... settings) {
     try (ServerProcess server = launch(data, settings)) {
       assertThat(server.exitCode()).as(server.log()).isEqualTo(1);
@@ -164,12 +164,12 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Opens a client. */
+  /** Opens a client and waits for the health status SERVING. */
   Client client() {
     return new Client(grpcPort());
   }
 
-  /** Opens a client, ready or not. */
+  /** Opens a client without waiting for readiness. */
   Client impatientClient() {
     return Client.impatient(grpcPort());
   }
@@ -202,7 +202,7 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Returns the sum of a metric over all its labels that match. */
+  /** Returns the sum of all series that match a regular expression. */
   public double metric(String pattern) {
     Matcher matcher =
         Pattern.compile("(?m)^" + pattern + "(?:\\{[^}]*})? (\\S+)$")
@@ -217,7 +217,7 @@ public final class ServerProcess implements AutoCloseable {
     return sum;
   }
 
-  /** Returns all that it printed. */
+  /** Returns the standard output and error so far. */
   public String log() {
     try {
       return Files.readString(log);
@@ -235,12 +235,12 @@ public final class ServerProcess implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Asks it to stop (SIGTERM). */
+  /** Sends SIGTERM. */
   public void terminate() {
     process.destroy();
   }
 
-  /** Waits for the end. */
+  /** Waits for the process to exit. */
   public int exitCode() {
     try {
       assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as(log()).isTrue();
@@ -251,7 +251,7 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Kills it (SIGKILL) and waits until it is gone. */
+  /** Sends SIGKILL and waits for the exit. */
   public void kill() {
     process.destroyForcibly();
     exitCode();
@@ -266,7 +266,7 @@ public final class ServerProcess implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      return; // This JVM ends, and the hook with it.
+      return; // The JVM is already shutting down.
     }
   }
 }

@@ -4,7 +4,7 @@ import io.quarkus.test.junit.QuarkusTestProfile;
 import java.util.Map;
 import java.util.Set;
 
-/** The real server on free ports, with one source in memory. */
+/** Configures the server with free ports, small limits and one temporary embedded source. */
 public class ServerTestProfile implements QuarkusTestProfile {
   /** 2024-06-01T00:00:00Z. */
   static final long NOW_MS = 1_717_200_000_000L;

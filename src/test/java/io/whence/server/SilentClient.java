@@ -23,8 +23,8 @@ import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A connection that asks and never reads: after its first bytes nothing is taken from the socket,
- * though HTTP/2's windows say that everything may be sent. Thread safety: single-writer.
+ * An HTTP/2 client that sends requests but stops reading its socket, while its flow-control windows
+ * stay wide open. Not thread-safe.
  */
 final class SilentClient implements AutoCloseable {
   private static final int WINDOW = 1 << 30;
@@ -58,15 +58,15 @@ final class SilentClient implements AutoCloseable {
     connection.writeAndFlush(new DefaultHttp2WindowUpdateFrame(WINDOW)).sync();
   }
 
-  /** Makes a call and reads its answer, and nothing from the socket any more. */
-  void askAndStopReading(String method, byte[] message) throws Exception {
-    // With its answer come the windows of the server, so that requests have room.
-    assertThat(ask(method, message).closeFuture().await(60, TimeUnit.SECONDS)).isTrue();
+  /** Completes one call, and then stops reading from the socket. */
+  void callAndStopReading(String method, byte[] message) throws Exception {
+    // The round trip delivers the server's flow-control windows, which later requests need.
+    assertThat(send(method, message).closeFuture().await(60, TimeUnit.SECONDS)).isTrue();
     connection.config().setAutoRead(false);
   }
 
   /** Starts a call with one message. */
-  Http2StreamChannel ask(String method, byte[] message) throws Exception {
+  Http2StreamChannel send(String method, byte[] message) throws Exception {
     Http2StreamChannel stream =
         new Http2StreamChannelBootstrap(connection)
             .handler(new ChannelInboundHandlerAdapter())

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Starts that can't succeed: exit code 1, and one line that names setting, path and rule. */
+/**
+ * A failed startup exits with code 1 and logs one line that names the setting, the value and the
+ * rule.
+ */
 @Tag(Tags.SLOW)
 class StartProcessIT {
   private final Path home = Directories.temporary("whence-start");
@@ -25,7 +28,7 @@ class StartProcessIT {
   }
 
   @Test
-  void dataBelowFile_refused() throws IOException {
+  void dataDirectoryBelowAFile_failsStartup() throws IOException {
     Path file = Files.createFile(home.resolve("file"));
     assertThat(ServerProcess.refusal(data, "whence.data=" + file.resolve("data")))
         .containsPattern(
@@ -34,10 +37,10 @@ class StartProcessIT {
   }
 
   @Test
-  void dataOfBroker_refused() throws IOException {
+  void brokerLogDirectoryAsData_failsStartup() throws IOException {
     Files.createDirectories(data);
     Files.writeString(data.resolve("meta.properties"), "version=1\n");
-    assertRefused(
+    assertStartupFails(
         "whence.data: "
             + data
             + ": is the log directory of a Kafka broker (it contains meta.properties); open it"
@@ -46,17 +49,17 @@ class StartProcessIT {
   }
 
   @Test
-  void archiveMissing_refused() {
-    assertRefused(
+  void missingArchive_failsStartup() {
+    assertStartupFails(
         "whence.archive.old.dirs: archive directory /no/such/dir: does not exist; expected a log"
             + " directory (log.dirs) of a stopped broker, or a copy",
         "whence.archive.old.dirs=/no/such/dir");
   }
 
   @Test
-  void archiveOfSomethingElse_refused() throws IOException {
+  void archiveWithoutPartitions_failsStartup() throws IOException {
     Path other = Files.createDirectories(home.resolve("photos"));
-    assertRefused(
+    assertStartupFails(
         "whence.archive.old.dirs: archive directory "
             + other
             + ": contains neither meta.properties nor partitions (<topic>-<number>); expected a log"
@@ -66,7 +69,7 @@ class StartProcessIT {
 
   @Test
   void badValues_allNamedInOneLine() {
-    assertRefused(
+    assertStartupFails(
         "whence.limits.calls-in-flight: 0 is not positive; whence.workers.queue: 0 is"
             + " not positive; whence.grpc.host: 0.0.0.0 is reachable from other machines and"
             + " the connection is not encrypted; set whence.grpc.tls.certificate and"
@@ -77,16 +80,16 @@ class StartProcessIT {
   }
 
   @Test
-  void wordThatIsNeitherTrueNorFalse_refused() {
-    assertRefused(
+  void invalidBoolean_failsStartup() {
+    assertStartupFails(
         "whence.log.json: 'text' is neither true nor false; whence.workers.queue: 0 is not positive",
         "whence.log.json=text",
         "whence.workers.queue=0");
   }
 
   @Test
-  void nothingToServe_refused() {
-    assertRefused(
+  void noSource_failsStartup() {
+    assertStartupFails(
         "whence.embedded.enabled: is false and no other source is configured; set"
             + " whence.archive.NAME.dirs or whence.kafka.NAME.bootstrap",
         "whence.embedded.enabled=false");
@@ -106,17 +109,17 @@ class StartProcessIT {
   }
 
   @Test
-  void portsTaken_refused() throws IOException {
+  void portInUse_failsStartup() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String rule =
           ": cannot listen on 127.0.0.1:" + taken.getLocalPort() + ": Address already in use";
-      assertRefused("whence.grpc.port" + rule, "whence.grpc.port=" + taken.getLocalPort());
-      assertRefused("whence.http.port" + rule, "whence.http.port=" + taken.getLocalPort());
+      assertStartupFails("whence.grpc.port" + rule, "whence.grpc.port=" + taken.getLocalPort());
+      assertStartupFails("whence.http.port" + rule, "whence.http.port=" + taken.getLocalPort());
     }
     assertThat(data.resolve("topics")).doesNotExist();
   }
 
-  private void assertRefused(String problem, String... settings) {
+  private void assertStartupFails(String problem, String... settings) {
     assertThat(ServerProcess.refusal(data, settings))
         .containsOnlyOnce("FATAL")
         .contains("not started: " + problem + "\n")

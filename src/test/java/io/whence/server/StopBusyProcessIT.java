@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The orderly stop with everything open that a server may have, and with its cluster away. */
+/** Graceful shutdown with open streams and watches, and an unreachable Kafka cluster. */
 @Tag(Tags.SLOW)
 class StopBusyProcessIT {
   private static final long T = 1_717_200_000_000L;
@@ -42,46 +42,46 @@ class StopBusyProcessIT {
     Directories.delete(data);
   }
 
-  /** Clients that follow the health of servers have such a watch for as long as they live. */
+  /** Clients with health checking keep such a watch open for their whole lifetime. */
   @Test
-  void sigterm_onlyWatchesOfHealthOpen_theyEndAndNothingWaitsForThem() throws Exception {
+  void sigterm_endsHealthWatchesWithoutWaitingForTheGracePeriod() throws Exception {
     try (ServerProcess server =
             ServerProcess.start(data, "whence.shutdown.delay=1s", "whence.shutdown.grace=5m");
         Client client = server.client()) {
-      BlockingQueue<Object> told = new LinkedBlockingQueue<>();
+      BlockingQueue<Object> updates = new LinkedBlockingQueue<>();
       HealthGrpc.newStub(client.channel)
           .watch(
               HealthCheckRequest.getDefaultInstance(),
               new StreamObserver<HealthCheckResponse>() {
                 @Override
                 public void onNext(HealthCheckResponse response) {
-                  told.add(response.getStatus());
+                  updates.add(response.getStatus());
                 }
 
                 @Override
                 public void onError(Throwable failure) {
-                  told.add(failure);
+                  updates.add(failure);
                 }
 
                 @Override
                 public void onCompleted() {
-                  told.add("completed");
+                  updates.add("completed");
                 }
               });
-      assertThat(told.poll(60, TimeUnit.SECONDS)).isEqualTo(ServingStatus.SERVING);
+      assertThat(updates.poll(60, TimeUnit.SECONDS)).isEqualTo(ServingStatus.SERVING);
 
       server.terminate();
 
-      assertThat(told.poll(60, TimeUnit.SECONDS)).isEqualTo(ServingStatus.NOT_SERVING);
-      assertThat(told.poll(60, TimeUnit.SECONDS))
+      assertThat(updates.poll(60, TimeUnit.SECONDS)).isEqualTo(ServingStatus.NOT_SERVING);
+      assertThat(updates.poll(60, TimeUnit.SECONDS))
           .isInstanceOfSatisfying(StatusRuntimeException.class, StopBusyProcessIT::assertDraining);
       assertThat(server.exitCode()).as("long before the grace ends").isZero();
-      assertThat(told).isEmpty();
+      assertThat(updates).isEmpty();
     }
   }
 
   @Test
-  void sigterm_streamsWithTrafficWatchesAndNoCluster_exit0InTime() throws Exception {
+  void sigterm_withBusyStreamsWatchesAndKafkaDown_exitsCleanlyInTime() throws Exception {
     try (ServerProcess server = start();
         Client client = server.impatientClient()) {
       client.log.createTopic(
@@ -101,7 +101,7 @@ class StopBusyProcessIT {
         traffic.add(Traffic.start(new OpenStream(stub)));
       }
 
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       server.terminate();
 
       for (OpenWatch watch : watches) {
@@ -111,7 +111,7 @@ class StopBusyProcessIT {
         assertDraining(stream.failure());
       }
       assertThat(server.exitCode()).isZero();
-      assertThat(Duration.ofNanos(System.nanoTime() - begun))
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
           .isBetween(DELAY, DELAY.plus(GRACE).plus(CLOSING));
       assertThat(server.log()).contains(" stopped").doesNotContain("\tat ", "ERROR");
     }
@@ -130,25 +130,20 @@ class StopBusyProcessIT {
     assertThat(Client.reason(failure)).isEqualTo("DRAINING");
   }
 
-  /**
-   * Asks without a pause, until the stream ends.
-   *
-   * @param stream the stream
-   * @param thread asks
-   */
+  /** Sends lookups on its thread until the stream ends. */
   private record Traffic(OpenStream stream, Thread thread) {
     static Traffic start(OpenStream stream) throws InterruptedException {
-      stream.ask(0, "orders", T);
+      stream.send(0, "orders", T);
       assertThat(stream.next().getTag()).isZero();
-      Thread thread = new Thread(() -> ask(stream));
+      Thread thread = new Thread(() -> sendLookups(stream));
       thread.start();
       return new Traffic(stream, thread);
     }
 
-    private static void ask(OpenStream stream) {
+    private static void sendLookups(OpenStream stream) {
       try {
         for (long tag = 1; stream.isOpen(); tag++) {
-          stream.ask(tag, "orders", T);
+          stream.send(tag, "orders", T);
           stream.poll();
         }
       } catch (InterruptedException e) {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The orderly stop, and who may have a data directory. */
+/** Graceful shutdown, and the lock on the data directory. */
 @Tag(Tags.SLOW)
 class StopProcessIT {
   private static final Path CLEAN = Path.of(".kafka_cleanshutdown");
@@ -56,7 +56,7 @@ class StopProcessIT {
         Client client = server.client()) {
       client.topic("orders", 1);
       PendingAppend pending = new PendingAppend(client);
-      // A round trip on the same connection: the server knows of the call before it.
+      // A round trip on the same connection ensures that the server has the pending call.
       assertThat(server.get("/q/health/ready").statusCode()).isEqualTo(200);
       assertThat(client.log.listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsCount())
           .isEqualTo(1);
@@ -66,7 +66,7 @@ class StopProcessIT {
 
       awaitNotServing(client);
       assertThat(server.get("/q/health/ready").statusCode()).isEqualTo(503);
-      // Who has not noticed yet is answered.
+      // Calls still succeed during the shutdown delay.
       assertThat(client.log.listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsCount())
           .isEqualTo(1);
       Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> isRefused(server.grpcPort()));
@@ -97,8 +97,8 @@ class StopProcessIT {
               .streamResolveTimestamp(
                   new StreamObserver<>() {
                     @Override
-                    public void onNext(StreamResolveTimestampResponse answer) {
-                      first.complete(answer);
+                    public void onNext(StreamResolveTimestampResponse response) {
+                      first.complete(response);
                     }
 
                     @Override
@@ -124,7 +124,7 @@ class StopProcessIT {
   }
 
   @Test
-  void sigterm_endsWatchesAtOnceAndKeepsNoGraceForThem() throws Exception {
+  void sigterm_endsWatchesWithoutWaitingForTheGracePeriod() throws Exception {
     try (ServerProcess server = ServerProcess.start(data, "whence.shutdown.grace=10m");
         Client client = server.client()) {
       client.topic("orders", 1);
@@ -153,7 +153,7 @@ class StopProcessIT {
   }
 
   @Test
-  void secondServerOnDirectory_refusedAndFirstGoesOn() throws Exception {
+  void secondServerOnTheSameDirectory_failsWithoutAffectingTheFirst() throws Exception {
     try (ServerProcess first = ServerProcess.start(data);
         Client client = first.client()) {
       client.topic("orders", 1, 1_717_200_000_000L);
@@ -197,7 +197,7 @@ class StopProcessIT {
     }
   }
 
-  /** An append whose request is still on its way. */
+  /** An append that has sent its headers but not its request message. */
   private static final class PendingAppend extends ClientCall.Listener<AppendResponse> {
     private final ClientCall<AppendRequest, AppendResponse> call;
     private final CompletableFuture<AppendResponse> response = new CompletableFuture<>();

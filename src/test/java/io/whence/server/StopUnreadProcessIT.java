@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The stop while thousands of answers wait for clients that read nothing. */
+/** Shuts down while thousands of responses are pending for clients that do not read. */
 @Tag(Tags.SLOW)
 class StopUnreadProcessIT {
   private static final String RESOLVE =
@@ -27,8 +27,8 @@ class StopUnreadProcessIT {
   private static final int CALLS = 900;
   private static final int PARTITIONS = 900;
 
-  /** More than a connection takes that nobody reads. */
-  private static final int MIN_ANSWERED = 100;
+  /** More responses than the socket buffers of an unread connection can hold. */
+  private static final int MIN_SERVED = 100;
 
   private static final long T = 1_717_200_000_000L;
 
@@ -42,7 +42,7 @@ class StopUnreadProcessIT {
   }
 
   @Test
-  void sigterm_thousandsOfUnreadAnswers_endsWithinGrace() throws Exception {
+  void sigterm_withThousandsOfUnreadResponses_exitsAfterTheGracePeriod() throws Exception {
     Duration grace = Duration.ofSeconds(3);
     try (ServerProcess server =
             ServerProcess.start(data, "whence.shutdown.grace=" + grace.toSeconds() + "s");
@@ -51,28 +51,28 @@ class StopUnreadProcessIT {
       for (int i = 0; i < CONNECTIONS; i++) {
         SilentClient connection = new SilentClient(server.grpcPort());
         silent.add(connection);
-        connection.askAndStopReading(RESOLVE, request());
+        connection.callAndStopReading(RESOLVE, request());
         for (int call = 0; call < CALLS; call++) {
-          connection.ask(RESOLVE, request());
+          connection.send(RESOLVE, request());
         }
       }
-      // All are asked, and those that there was room for are answered; the rest was refused.
+      // Wait until every call has been served or rejected as overloaded.
       Awaitility.await()
           .atMost(Duration.ofSeconds(60))
           .during(Duration.ofSeconds(1))
           .until(
               () ->
-                  // Not those that ended: unread ones have not.
+                  // Count lookups, because a call with an unread response never completes.
                   server.metric("whence_partitions_per_call_count\\{rpc=\"ResolveTimestamp\"}")
-                          >= MIN_ANSWERED
+                          >= MIN_SERVED
                       && server.metric("whence_calls_in_flight") == 0);
 
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       server.terminate();
       assertThat(server.exitCode()).isZero();
-      Duration taken = Duration.ofNanos(System.nanoTime() - begun);
+      Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
 
-      assertThat(taken).isLessThan(grace.plusSeconds(30));
+      assertThat(elapsed).isLessThan(grace.plusSeconds(30));
       assertThat(server.log())
           .contains("closed remaining connections: ")
           .contains(" stopped")

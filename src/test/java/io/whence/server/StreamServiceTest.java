@@ -45,13 +45,13 @@ class StreamServiceTest {
 
   @Inject GrpcServerHandle server;
   @Inject FakeResolver resolver;
-  @Inject Dispatcher runner;
+  @Inject Dispatcher dispatcher;
   @Inject TimestampStreams streams;
 
   private Client client;
 
   @BeforeEach
-  void makeTopics() {
+  void createTopics() {
     client = new Client(server.port());
     createOnce(TOPIC, T, T + 10);
     createOnce(FakeResolver.GATE);
@@ -62,11 +62,11 @@ class StreamServiceTest {
   void close() throws InterruptedException {
     resolver.gate.open();
     client.close();
-    await(() -> runner.callsInFlight() == 0 && streams.openCount() == 0);
+    await(() -> dispatcher.callsInFlight() == 0 && streams.openCount() == 0);
   }
 
   @Test
-  void deadline_isToldByTheServer() throws Exception {
+  void deadline_isEnforcedByTheServer() throws Exception {
     Stream stream = new Stream("2S");
     stream.call.request(2);
     stream.send(message(1, request(TOPIC)));
@@ -78,7 +78,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void manyRequests_answeredInOrder_likeSingleCalls() throws Exception {
+  void manyRequests_getTheUnaryResponsesInOrder() throws Exception {
     ResolveTimestampRequest request = request(TOPIC);
     ResolveTimestampResponse single = client.resolver.resolveTimestamp(request);
     Stream stream = new Stream();
@@ -89,20 +89,20 @@ class StreamServiceTest {
     stream.call.halfClose();
 
     for (int tag = 0; tag < 500; tag++) {
-      StreamResolveTimestampResponse answer = stream.next();
-      assertThat(answer.getTag()).isEqualTo(tag);
+      StreamResolveTimestampResponse response = stream.next();
+      assertThat(response.getTag()).isEqualTo(tag);
       if (tag % 7 == 3) {
-        assertThat(answer.getResponse().getResults(0).getAnswers(0).getError().getReason())
+        assertThat(response.getResponse().getResults(0).getAnswers(0).getError().getReason())
             .isEqualTo(ErrorReason.ERROR_REASON_UNKNOWN_TOPIC);
       } else {
-        assertThat(answer.getResponse()).isEqualTo(single);
+        assertThat(response.getResponse()).isEqualTo(single);
       }
     }
     assertThat(stream.status.get(10, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.OK);
   }
 
   @Test
-  void badRequest_isToldAndTheNextIsAnswered() throws Exception {
+  void invalidRequest_failsWithoutEndingTheStream() throws Exception {
     Stream stream = new Stream();
     stream.call.request(2);
     stream.send(message(1, ResolveTimestampRequest.getDefaultInstance()));
@@ -115,7 +115,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void bytesThatAreNoMessage_endTheStream_whileAnotherRequestIsInWork() throws Exception {
+  void malformedMessage_endsTheStreamWhileARequestIsRunning() throws Exception {
     resolver.gate.close();
     Stream stream = new Stream();
     stream.call.request(2);
@@ -127,11 +127,11 @@ class StreamServiceTest {
     assertThat(stream.status.get(10, TimeUnit.SECONDS).getCode())
         .isEqualTo(Status.Code.INVALID_ARGUMENT);
     resolver.gate.open();
-    await(() -> runner.callsInFlight() == 0 && streams.openCount() == 0);
+    await(() -> dispatcher.callsInFlight() == 0 && streams.openCount() == 0);
   }
 
   @Test
-  void clientThatReadsNothing_fillsNoMemory_andGetsEverythingLater() throws Exception {
+  void clientThatDoesNotRead_isBackpressuredAndLosesNoResponse() throws Exception {
     Stream stream = new Stream();
     ResolveTimestampRequest.Builder large = ResolveTimestampRequest.newBuilder();
     for (int i = 0; i < 2_000; i++) {
@@ -140,8 +140,8 @@ class StreamServiceTest {
     for (int tag = 0; tag < 200; tag++) {
       stream.send(message(tag, large.build()));
     }
-    // What the connection takes is answered; then a request or two wait, and nothing piles up.
-    await(() -> runner.callsInFlight() > 0 && runner.callsInFlight() <= 2);
+    // Once the transport's buffers are full, at most two requests are pending.
+    await(() -> dispatcher.callsInFlight() > 0 && dispatcher.callsInFlight() <= 2);
     assertThat(client.log.listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsCount())
         .isPositive();
     assertThat(stream.messages).isEmpty();
@@ -155,7 +155,7 @@ class StreamServiceTest {
   }
 
   @Test
-  void clientThatLeaves_stopsTheWork() {
+  void cancelledStream_stopsTheRunningLookup() {
     resolver.gate.close();
     int before = resolver.stopped.get();
     Stream stream = new Stream();
@@ -192,7 +192,7 @@ class StreamServiceTest {
         .until(condition);
   }
 
-  /** A stream whose client decides on every message. */
+  /** A stream with manual flow control. */
   private final class Stream extends ClientCall.Listener<StreamResolveTimestampResponse> {
     private final BlockingQueue<StreamResolveTimestampResponse> messages =
         new LinkedBlockingQueue<>();
@@ -203,7 +203,7 @@ class StreamServiceTest {
       this(client.channel);
     }
 
-    /** One with a deadline that the server keeps, and the client doesn't. */
+    /** Sets a deadline that only the server enforces. */
     Stream(String timeout) {
       this(ClientInterceptors.intercept(client.channel, Client.deadlineOfServer(timeout)));
     }
@@ -213,7 +213,7 @@ class StreamServiceTest {
           ResolverServiceGrpc.getStreamResolveTimestampMethod();
       call =
           channel.newCall(
-              method.toBuilder(new Sent(), method.getResponseMarshaller()).build(),
+              method.toBuilder(new RawRequests(), method.getResponseMarshaller()).build(),
               CallOptions.DEFAULT);
       call.start(this, new Metadata());
     }
@@ -229,7 +229,7 @@ class StreamServiceTest {
     StreamResolveTimestampResponse next() throws InterruptedException {
       StreamResolveTimestampResponse message = messages.poll(20, TimeUnit.SECONDS);
       if (message == null) {
-        throw new AssertionError("no answer; status " + status.getNow(Status.UNKNOWN));
+        throw new AssertionError("no response; status " + status.getNow(Status.UNKNOWN));
       }
       return message;
     }
@@ -245,7 +245,7 @@ class StreamServiceTest {
     }
   }
 
-  private static final class Sent implements MethodDescriptor.Marshaller<byte[]> {
+  private static final class RawRequests implements MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] message) {
       return new ByteArrayInputStream(message);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Spans of calls, as a receiver gets them. */
+/** Checks the spans that an OTLP collector receives. */
 @Tag(Tags.SLOW)
 class TracesProcessIT {
   private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
@@ -42,7 +42,7 @@ class TracesProcessIT {
   }
 
   @Test
-  void call_isSpanBelowTheOneOfItsCaller() throws Exception {
+  void call_createsAChildOfTheCallersSpan() throws Exception {
     try (OtlpReceiver receiver = new OtlpReceiver();
         ServerProcess server = ServerProcess.start(home.resolve("data"), receiver.setting());
         Client client = server.client()) {
@@ -81,7 +81,7 @@ class TracesProcessIT {
   }
 
   @Test
-  void callerThatDoesNotSample_isNotTraced_othersAreByRatio() throws Exception {
+  void unsampledParentOrZeroRatio_exportsNoSpans() throws Exception {
     try (OtlpReceiver receiver = new OtlpReceiver();
         ServerProcess server =
             ServerProcess.start(
@@ -135,10 +135,10 @@ class TracesProcessIT {
   }
 
   @Test
-  void receiverThatIsAway_costsSpansOnly() throws Exception {
-    OtlpReceiver away = new OtlpReceiver();
-    away.close();
-    try (ServerProcess server = ServerProcess.start(home.resolve("data"), away.setting());
+  void unreachableCollector_doesNotAffectCalls() throws Exception {
+    OtlpReceiver closed = new OtlpReceiver();
+    closed.close();
+    try (ServerProcess server = ServerProcess.start(home.resolve("data"), closed.setting());
         Client client = server.client()) {
       client.topic("orders", 3, TIME_MS);
       resolve(client, "orders", "-01");
@@ -148,7 +148,7 @@ class TracesProcessIT {
   }
 
   @Test
-  void endpointThatIsNone_refused() {
+  void invalidEndpointAndRatio_failStartup() {
     assertThat(
             ServerProcess.refusal(
                 home.resolve("data"),
@@ -159,7 +159,7 @@ class TracesProcessIT {
                 + " http://localhost:4317; whence.traces.ratio: 1.5 is not between 0 and 1");
   }
 
-  /** Of one partition found, two empty ones, and one that isn't there. */
+  /** Looks up one partition with a match, two empty ones and one that does not exist. */
   private static void resolve(Client client, String topic, String flags) {
     ResolveTimestampResponse response =
         client

@@ -50,20 +50,20 @@ class WatchServiceTest {
   private String topic;
 
   @BeforeEach
-  void makeTopic() {
+  void createTopic() {
     client = new Client(server.port());
     topic = "watched-" + topics++;
     client.topic(topic, 3, T - 1, T + 5);
   }
 
   @AfterEach
-  void nothingIsLeft() throws InterruptedException {
+  void assertNoWatchRemains() throws InterruptedException {
     client.close();
     awaitNoWatch();
   }
 
   @Test
-  void watch_tellsWhatIsReachedThenWhatGetsReachedThenDone() {
+  void watch_reportsExistingMatchesThenNewOnesThenDone() {
     Iterator<WatchTimestampResponse> events =
         client.resolver.withDeadlineAfter(30, TimeUnit.SECONDS).watchTimestamp(request(T));
 
@@ -80,7 +80,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void topicDeletedMeanwhile_failsItsPartitions() {
+  void topicDeletedDuringTheWatch_failsItsPartitions() {
     Iterator<WatchTimestampResponse> events =
         client.resolver.withDeadlineAfter(30, TimeUnit.SECONDS).watchTimestamp(request(T + 60));
     events.next();
@@ -96,7 +96,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void progress_isToldMeanwhile() {
+  void progress_isReportedWhileWaiting() {
     Iterator<WatchTimestampResponse> events =
         client
             .resolver
@@ -124,7 +124,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void deadline_isToldByTheServer() {
+  void deadline_isEnforcedByTheServer() {
     Iterator<WatchTimestampResponse> events =
         client.resolver.withInterceptors(Client.deadlineOfServer("2S")).watchTimestamp(request(T));
 
@@ -137,7 +137,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void manyClientsLeave_nothingIsLeft() {
+  void cancelledWatches_areReleased() {
     List<Reader> readers = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       readers.add(watch(request(T + 60), Integer.MAX_VALUE));
@@ -150,7 +150,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void connectionBreaks_nothingIsLeft() throws Exception {
+  void closedConnection_releasesItsWatch() throws Exception {
     Client other = new Client(server.port());
     Reader reader = new Reader(1);
     ResolverServiceGrpc.newStub(other.channel).watchTimestamp(request(T + 60), reader);
@@ -177,7 +177,7 @@ class WatchServiceTest {
       append.addEntries(entry(wide, i, T + 1_000));
     }
     client.log.append(append.build());
-    // Others are served meanwhile.
+    // Other watches are still served.
     Iterator<WatchTimestampResponse> neighbour =
         client.resolver.withDeadlineAfter(10, TimeUnit.SECONDS).watchTimestamp(request(T - 1));
     assertThat(neighbour.next().hasStarted()).isTrue();
@@ -197,7 +197,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void fault_isInternalWithoutDetailsAndAtOnce() {
+  void unexpectedException_failsTheWatchWithoutDetails() {
     WatchTimestampRequest exploding =
         WatchTimestampRequest.newBuilder()
             .addQueries(
@@ -220,7 +220,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void halfOpenCall_isNoWatch() {
+  void callCancelledBeforeItsRequest_registersNoWatch() {
     ClientCall<WatchTimestampRequest, WatchTimestampResponse> call =
         client.channel.newCall(ResolverServiceGrpc.getWatchTimestampMethod(), CallOptions.DEFAULT);
     call.start(new ClientCall.Listener<>() {}, new Metadata());
@@ -263,7 +263,10 @@ class WatchServiceTest {
         .until(() -> watches.watchCount() == 0 && watches.partitionCount() == 0);
   }
 
-  /** Reads as many events as it is told to. Thread safety: a thread reads what has ended. */
+  /**
+   * Requests only {@code first} events initially. Read {@code events} only after the call has
+   * ended.
+   */
   private static final class Reader
       implements ClientResponseObserver<WatchTimestampRequest, WatchTimestampResponse> {
     private final int first;

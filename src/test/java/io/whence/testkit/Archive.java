@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Archives packed and unpacked by the {@code tar} command, which alone keeps sparse files sparse
- * and modification times as they were. Thread safety: thread-safe.
+ * Packs and unpacks archives with {@code tar}, which preserves sparse files and modification times.
+ * Thread-safe.
  */
 public final class Archive {
   private static final Duration TIME_LIMIT = Duration.ofMinutes(2);
 
   private Archive() {}
 
-  /** Unpacks a {@code .tar.gz} into a directory, which is made if absent, and returns it. */
+  /** Unpacks a {@code .tar.gz} into a directory, creating it if necessary, and returns it. */
   public static Path unpack(Path archive, Path into) {
     try {
       Files.createDirectories(into);
@@ -29,11 +29,7 @@ public final class Archive {
     return into;
   }
 
-  /**
-   * Packs entries of a directory, sorted and owned by nobody in particular.
-   *
-   * @param entries names in the directory
-   */
+  /** Packs the named entries of a directory, sorted and with owner and group 0. */
   public static void pack(Path directory, List<String> entries, Path archive) {
     List<String> command =
         new ArrayList<>(

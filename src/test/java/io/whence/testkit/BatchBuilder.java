@@ -87,7 +87,6 @@ public final class BatchBuilder {
     return recordAt(nextOffsetDelta(), timestampMs);
   }
 
-  /** Adds a record after the last one. */
   public BatchBuilder record(SourceRecord record) {
     return recordAt(nextOffsetDelta(), record);
   }
@@ -113,19 +112,17 @@ public final class BatchBuilder {
     return this;
   }
 
-  /** Compresses the records. */
   public BatchBuilder codec(CompressionCodec codec) {
     this.codec = codec;
     return this;
   }
 
-  /** Sets the leader epoch. */
   public BatchBuilder leaderEpoch(int leaderEpoch) {
     this.leaderEpoch = leaderEpoch;
     return this;
   }
 
-  /** Makes the batch that of an idempotent producer, with base sequence 0. */
+  /** Assigns the batch to an idempotent producer, with base sequence 0. */
   public BatchBuilder producer(long producerId, int producerEpoch) {
     this.producerId = producerId;
     this.producerEpoch = (short) producerEpoch;
@@ -133,7 +130,6 @@ public final class BatchBuilder {
     return this;
   }
 
-  /** Sets the sequence number of the first record. */
   public BatchBuilder baseSequence(int baseSequence) {
     this.baseSequence = baseSequence;
     return this;
@@ -145,14 +141,13 @@ public final class BatchBuilder {
     return this;
   }
 
-  /** Makes the batch a control batch. */
   public BatchBuilder control() {
     control = true;
     baseSequence = -1;
     return this;
   }
 
-  /** Lets the batch end after its last record, as if compaction had removed the rest. */
+  /** Extends the batch beyond its last record, as if compaction had removed the rest. */
   public BatchBuilder lastOffsetDelta(int lastOffsetDelta) {
     this.lastOffsetDelta = OptionalInt.of(lastOffsetDelta);
     return this;
@@ -164,19 +159,19 @@ public final class BatchBuilder {
     return this;
   }
 
-  /** Puts a delete horizon where the base timestamp is; the records keep their timestamps. */
+  /** Stores a delete horizon in the base timestamp field. The records keep their timestamps. */
   public BatchBuilder deleteHorizon(long deleteHorizonMs) {
     this.deleteHorizonMs = OptionalLong.of(deleteHorizonMs);
     return this;
   }
 
-  /** Lets the log set the timestamp; those of the records stay behind in their deltas. */
+  /** Uses LogAppendTime. The records' own timestamps remain in their deltas. */
   public BatchBuilder logAppendTime(long logAppendTimeMs) {
     this.logAppendTimeMs = OptionalLong.of(logAppendTimeMs);
     return this;
   }
 
-  /** Builds the batch with a right CRC. */
+  /** Builds the batch with a valid CRC. */
   public byte[] build() {
     long baseTimestampMs = deleteHorizonMs.orElse(entries.isEmpty() ? -1 : timestampOf(0));
     ByteBufferOutputStream out = new ByteBufferOutputStream(512);

@@ -21,10 +21,10 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Asks a real broker and somebody else the same, and tells where they differ and why. The broker is
- * known not to be exact: a difference is put down to one of the documented causes if the other
- * answer is that of the oracle and the broker's is what the cause makes of it. Every other one is
- * {@link Cause#UNEXPLAINED}, which a test must not see. Thread safety: single-writer.
+ * Sends the same queries to a real broker and to another resolver, and classifies the differences.
+ * ListOffsets is known to be inexact. A difference gets a documented cause only if the other result
+ * equals the oracle's and the broker's result is the one that the cause predicts. All others are
+ * {@link Cause#UNEXPLAINED}, which must fail the test. Not thread-safe.
  */
 public final class BrokerComparison {
   private final Admin admin;
@@ -32,14 +32,7 @@ public final class BrokerComparison {
   private final IsolationLevel isolation;
   private final BruteForce oracle;
 
-  /**
-   * Makes a comparison.
-   *
-   * @param admin a client of the broker
-   * @param partition the partition that is asked about
-   * @param isolation what may be seen
-   * @param oracle the oracle of the partition, which knows every record; {@link #oracle} makes one
-   */
+  /** The oracle must contain every record of the partition; {@link #oracle} creates one. */
   public BrokerComparison(
       Admin admin,
       io.whence.model.TopicPartition partition,
@@ -51,85 +44,80 @@ public final class BrokerComparison {
     this.oracle = oracle;
   }
 
-  /** Why the broker answers otherwise. */
+  /** Why the broker's result differs. */
   public enum Cause {
-    /** Its answer is a transaction marker, which nobody sees. */
+    /** It returns a transaction marker, which consumers never see. */
     CONTROL_MARKER,
-    /** Its answer is a record of an aborted transaction, which a committed reader never sees. */
+    /** It returns an aborted record under read committed isolation. */
     ABORTED_RECORD,
     /**
-     * It found nothing, for it looks into one segment only, and what made it choose this one is
-     * trimmed, removed by compaction, or the time of the file.
+     * It finds nothing, because it searches only one segment. It chose that segment for a deleted
+     * or compacted record, or for the file's modification time.
      */
     FIRST_SEGMENT_ONLY,
-    /** The record that it gives for the maximum is below the log start. */
+    /** Its record with the largest timestamp is below the log start offset. */
     MAX_BELOW_LOG_START,
-    /** It gives no maximum, for the record that has it is not visible yet. */
+    /** It returns no maximum, because that record is not visible yet. */
     MAX_NOT_VISIBLE,
-    /** The record that it gives for the maximum has no timestamp. */
+    /** Its record for the maximum has no timestamp. */
     MAX_WITHOUT_TIMESTAMP,
-    /** None of these: one of the two is wrong. */
+    /** One of the two results is wrong. */
     UNEXPLAINED
   }
 
   /**
-   * An answer of the broker.
+   * A ListOffsets result.
    *
-   * @param offset the offset; negative when nothing was found
-   * @param timestampMs the timestamp of the record; negative when it gives none
+   * @param offset negative if nothing was found
+   * @param timestampMs negative if the broker returned none
    */
   public record BrokerAnswer(long offset, long timestampMs) {}
 
-  /**
-   * A difference.
-   *
-   * @param position what was asked
-   * @param broker what the broker answered
-   * @param other what the other one answered
-   * @param cause why
-   */
+  /** A query for which the broker and the other resolver disagree. */
   public record Difference(Position position, BrokerAnswer broker, Resolution other, Cause cause) {}
 
-  /** Makes the oracle of a partition from the files and the bounds of a running broker. */
+  /** Creates a partition's oracle from the files and bounds of a running broker. */
   public static BruteForce oracle(
       KafkaBroker broker, Admin admin, io.whence.model.TopicPartition partition) {
-    TopicPartition asked = new TopicPartition(partition.topic(), partition.partition());
+    TopicPartition kafkaPartition = new TopicPartition(partition.topic(), partition.partition());
     return new BruteForce(
         KafkaRecords.read(broker.logDir().resolve(partition.toString())),
-        ask(admin, asked, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED).offset(),
-        ask(admin, asked, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED).offset(),
-        ask(admin, asked, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED).offset());
+        listOffset(admin, kafkaPartition, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED)
+            .offset(),
+        listOffset(admin, kafkaPartition, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED)
+            .offset(),
+        listOffset(admin, kafkaPartition, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED)
+            .offset());
   }
 
   /**
-   * Asks for the earliest, the latest and the maximum, and for every time, at or after it.
+   * Compares the earliest, latest and max-timestamp positions, and {@code at_or_after} for each
+   * timestamp.
    *
-   * @param targetTimestamps the times, in epoch milliseconds
-   * @param other who is compared with the broker
-   * @return the differences, in the order asked
+   * @return the differences, in query order
    */
   public List<Difference> compare(
       List<Long> targetTimestamps, Function<Position, Resolution> other) {
-    Map<Position, OffsetSpec> questions = new LinkedHashMap<>();
-    questions.put(new Position.Earliest(), OffsetSpec.earliest());
-    questions.put(new Position.Latest(), OffsetSpec.latest());
-    questions.put(new Position.MaxTimestamp(), OffsetSpec.maxTimestamp());
+    Map<Position, OffsetSpec> queries = new LinkedHashMap<>();
+    queries.put(new Position.Earliest(), OffsetSpec.earliest());
+    queries.put(new Position.Latest(), OffsetSpec.latest());
+    queries.put(new Position.MaxTimestamp(), OffsetSpec.maxTimestamp());
     targetTimestamps.forEach(
-        t -> questions.put(new Position.AtOrAfter(t), OffsetSpec.forTimestamp(t)));
+        t -> queries.put(new Position.AtOrAfter(t), OffsetSpec.forTimestamp(t)));
     List<Difference> differences = new ArrayList<>();
-    questions.forEach(
+    queries.forEach(
         (position, spec) -> {
-          BrokerAnswer broker = ask(admin, partition, spec, isolation);
-          Resolution answer = other.apply(position);
-          if (!agrees(broker, answer)) {
-            Cause cause = cause(position, broker, answer);
-            differences.add(new Difference(position, broker, answer, cause));
+          BrokerAnswer broker = listOffset(admin, partition, spec, isolation);
+          Resolution result = other.apply(position);
+          if (!agrees(broker, result)) {
+            Cause cause = cause(position, broker, result);
+            differences.add(new Difference(position, broker, result, cause));
           }
         });
     return differences;
   }
 
-  private static BrokerAnswer ask(
+  private static BrokerAnswer listOffset(
       Admin admin, TopicPartition partition, OffsetSpec spec, IsolationLevel isolation) {
     var level = org.apache.kafka.common.IsolationLevel.valueOf(isolation.name());
     try {
@@ -141,9 +129,9 @@ public final class BrokerComparison {
       return new BrokerAnswer(info.offset(), info.timestamp());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while asking a broker", e);
+      throw new IllegalStateException("interrupted during ListOffsets", e);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("the broker did not answer for " + partition, e);
+      throw new IllegalStateException("ListOffsets failed for " + partition, e);
     }
   }
 
@@ -151,7 +139,7 @@ public final class BrokerComparison {
     if (other.outcome() != Outcome.FOUND) {
       return broker.offset() < 0;
     }
-    // The broker gives a timestamp only where it looked for one.
+    // The broker returns a timestamp only for searches by timestamp.
     boolean isSameTime =
         broker.timestampMs() < 0
             || (other.record() != null && broker.timestampMs() == other.record().timestampMs());
@@ -168,7 +156,7 @@ public final class BrokerComparison {
     return position instanceof Position.MaxTimestamp ? causeMax(broker) : Cause.UNEXPLAINED;
   }
 
-  /** The broker takes the first record that qualifies, whoever may see it, or misses it. */
+  /** The broker returns the first matching record regardless of visibility, or misses it. */
   private Cause causeAtOrAfter(long target, BrokerAnswer broker) {
     long logStart = oracle.bounds(isolation).logStartOffset();
     Optional<OracleRecord> first =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lets the oracle stand against a real broker on the fixtures where brokers are not exact. */
+/** Compares the oracle with a real broker, on the fixtures where ListOffsets is inexact. */
 @Tag(Tags.ENDURANCE)
 class BrokerComparisonIT {
 
@@ -40,7 +40,7 @@ class BrokerComparisonIT {
   }
 
   @Test
-  void wrongAnswers_areUnexplained(@TempDir Path directory) {
+  void wrongResults_areUnexplained(@TempDir Path directory) {
     Path logDir = Fixtures.unpack("disordered", directory);
     TopicPartition partition = new TopicPartition("jitter", 0);
     try (KafkaBroker broker = KafkaAdoption.start(logDir, Map.of());
@@ -58,7 +58,7 @@ class BrokerComparisonIT {
     }
   }
 
-  /** Takes the answer for a time 20 s later. */
+  /** Moves a timestamp 20 s later, to produce a wrong result. */
   private static Position shifted(Position position) {
     return position instanceof Position.AtOrAfter p
         ? new Position.AtOrAfter(p.targetTimestampMs() + 20_000)

@@ -24,10 +24,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The oracle: answers every question by looking at every record, in the words of the definition.
- * Slow on purpose; shares no code with what it judges. Its answers say {@link Origin#LOG_SCAN} and
- * leave offsets at 0 where there is none; {@link #comparable(Resolution)} brings other answers to
- * this form. Thread safety: immutable.
+ * The oracle. It resolves each query by scanning every record, following the definitions literally,
+ * and shares no code with the resolvers. Its results have the origin {@link Origin#LOG_SCAN} and
+ * use 0 for unset offsets; {@link #comparable(Resolution)} converts other results to that form.
+ * Immutable.
  */
 public final class BruteForce {
   private final List<OracleRecord> records;
@@ -37,12 +37,9 @@ public final class BruteForce {
   private final long lastStableOffset;
 
   /**
-   * Makes an oracle of one log.
+   * Creates the oracle of one log.
    *
-   * @param records all records, by offset, also those that nobody may see
-   * @param logStart the log start offset, inclusive
-   * @param highWatermark the end of what is committed, exclusive
-   * @param lastStableOffset the end of what is decided, exclusive
+   * @param records all records in offset order, including invisible ones
    */
   public BruteForce(
       List<OracleRecord> records, long logStart, long highWatermark, long lastStableOffset) {
@@ -58,56 +55,54 @@ public final class BruteForce {
     }
   }
 
-  /**
-   * Returns the answer in the form of the oracle: origin and offsets without meaning are levelled.
-   */
-  public static Resolution comparable(Resolution answer) {
+  /** Normalizes the origin and unset offsets for comparison with the oracle. */
+  public static Resolution comparable(Resolution result) {
     return new Resolution(
-        answer.outcome(),
-        answer.outcome() == Outcome.FOUND ? answer.offset() : 0,
-        answer.record(),
-        answer.boundaryOffset(),
-        answer.bounds(),
-        answer.startCut(),
+        result.outcome(),
+        result.outcome() == Outcome.FOUND ? result.offset() : 0,
+        result.record(),
+        result.boundaryOffset(),
+        result.bounds(),
+        result.startCut(),
         Origin.LOG_SCAN);
   }
 
-  /** Returns the answer in the form of the oracle: the origin is levelled. */
-  public static WindowResolution comparable(WindowResolution answer) {
+  /** Normalizes the origin for comparison with the oracle. */
+  public static WindowResolution comparable(WindowResolution result) {
     return new WindowResolution(
-        answer.outcome(),
-        answer.range(),
-        answer.recordCount(),
-        answer.outsideCount(),
-        answer.firstRecord(),
-        answer.lastRecord(),
-        answer.bounds(),
-        answer.startCut(),
+        result.outcome(),
+        result.range(),
+        result.recordCount(),
+        result.outsideCount(),
+        result.firstRecord(),
+        result.lastRecord(),
+        result.bounds(),
+        result.startCut(),
         Origin.LOG_SCAN);
   }
 
-  /** Returns the answer in the form of the oracle: the origin is levelled. */
-  public static OffsetResolution comparable(OffsetResolution answer) {
+  /** Normalizes the origin for comparison with the oracle. */
+  public static OffsetResolution comparable(OffsetResolution result) {
     return new OffsetResolution(
-        answer.outcome(),
-        answer.exact(),
-        answer.record(),
-        answer.bounds(),
-        answer.startCut(),
+        result.outcome(),
+        result.exact(),
+        result.record(),
+        result.bounds(),
+        result.startCut(),
         Origin.LOG_SCAN);
   }
 
-  /** Returns every record, by offset, also those that nobody may see. */
+  /** Returns all records in offset order, including invisible ones. */
   public List<OracleRecord> records() {
     return records;
   }
 
-  /** Returns the records that a reader of this isolation level may see, by offset. */
+  /** Returns the records that are visible at this isolation level, in offset order. */
   public List<OracleRecord> visible(IsolationLevel isolation) {
     return visible.computeIfAbsent(isolation, level -> selectVisible(level).toList());
   }
 
-  /** Returns the bounds of what a reader of this isolation level may see. */
+  /** Returns the offset range that is visible at this isolation level. */
   public LogBounds bounds(IsolationLevel isolation) {
     return new LogBounds(
         logStart, isolation == IsolationLevel.READ_COMMITTED ? lastStableOffset : highWatermark);
@@ -134,7 +129,6 @@ public final class BruteForce {
     return counts.build().toArray();
   }
 
-  /** Answers which offset a position stands for. */
   public Resolution resolve(Position position, IsolationLevel isolation) {
     if (position instanceof Position.Earliest) {
       return found(logStart, first(isolation, r -> true), 0, isolation, false);
@@ -196,7 +190,6 @@ public final class BruteForce {
     return found(match.orElseThrow().offset(), match, 0, isolation, false);
   }
 
-  /** Answers which offsets hold the records of a window. */
   public WindowResolution resolveWindow(TimeWindow window, IsolationLevel isolation) {
     List<OracleRecord> inside =
         all(isolation).filter(r -> r.isTimed() && window.contains(r.timestampMs())).toList();
@@ -246,7 +239,7 @@ public final class BruteForce {
         Origin.LOG_SCAN);
   }
 
-  /** Answers which record lies at an offset, or next after it. */
+  /** Returns the record at an offset, or the next visible one. */
   public OffsetResolution resolveOffset(long offset, IsolationLevel isolation) {
     Optional<OracleRecord> next = first(isolation, r -> r.offset() >= offset);
     Outcome outcome;
@@ -262,7 +255,7 @@ public final class BruteForce {
         outcome, exact, stamp, bounds(isolation), startCut, Origin.LOG_SCAN);
   }
 
-  /** Sums up the records from an offset on. */
+  /** Summarizes the visible records at or after an offset. */
   public UnreadRecords unread(long fromOffset, IsolationLevel isolation) {
     List<OracleRecord> unread =
         all(isolation).filter(record -> record.offset() >= fromOffset).toList();

@@ -33,13 +33,13 @@ class BruteForceTest {
   @CsvSource(
       delimiter = ';',
       value = {
-        // Records inside a batch are neither skipped nor stand for their batch.
+        // Records inside a batch are found individually.
         "0:100 1:101 2:102 3:103 4:104 5:200 6:201; 102; 2",
         "0:100 1:101 2:102 3:103 4:104 5:200 6:201; 104; 4",
         "0:100 1:101 2:102 3:103 4:104 5:200 6:201; 105; 5",
         "0:100 1:101 2:102 3:103 4:104 5:200 6:201; 201; 6",
         "0:100 1:200 2:300; 150; 1",
-        // A time between two records is answered by the later one.
+        // A time between two records resolves to the later one.
         "0:2 1:4 2:6 3:8; 2; 0",
         "0:2 1:4 2:6 3:8; 3; 1",
         "0:2 1:4 2:6 3:8; 5; 2",
@@ -53,36 +53,36 @@ class BruteForceTest {
         "0:1000 1:2000 2:1500 3:3000 4:2500; 1001; 1",
         "0:1000 1:2000 2:1500 3:3000 4:2500; 1501; 1",
         "0:1000 1:2000 2:1500 3:3000 4:2500; 2001; 3",
-        // Gaps of compaction.
+        // Compaction gaps.
         "7:50 8:60; 0; 7",
       })
   void atOrAfter_recordQualifies_isItsOffset(String log, long target, long offset) {
-    Resolution answer = log(log).resolve(new AtOrAfter(target), READ_UNCOMMITTED);
+    Resolution result = log(log).resolve(new AtOrAfter(target), READ_UNCOMMITTED);
 
-    assertThat(answer.outcome()).isEqualTo(Outcome.FOUND);
-    assertThat(answer.offset()).isEqualTo(offset);
-    assertThat(recordOffset(answer)).isEqualTo(offset);
-    assertThat(answer.boundaryOffset()).isZero();
-    assertThat(answer.startCut()).isFalse();
+    assertThat(result.outcome()).isEqualTo(Outcome.FOUND);
+    assertThat(result.offset()).isEqualTo(offset);
+    assertThat(recordOffset(result)).isEqualTo(offset);
+    assertThat(result.boundaryOffset()).isZero();
+    assertThat(result.startCut()).isFalse();
   }
 
   @Test
   void atOrAfter_allBefore_isAfterEndWithEndAndNoOffset() {
-    Resolution answer = log("0:2 1:4 2:6 3:8").resolve(new AtOrAfter(9), READ_UNCOMMITTED);
+    Resolution result = log("0:2 1:4 2:6 3:8").resolve(new AtOrAfter(9), READ_UNCOMMITTED);
 
-    assertThat(answer.outcome()).isEqualTo(Outcome.AFTER_END);
-    assertThat(answer.record()).isNull();
-    assertThat(answer.bounds().endOffset()).isEqualTo(4);
+    assertThat(result.outcome()).isEqualTo(Outcome.AFTER_END);
+    assertThat(result.record()).isNull();
+    assertThat(result.bounds().endOffset()).isEqualTo(4);
   }
 
   @Test
   void atOrAfter_startTrimmedIntoBatch_isFirstVisibleAndStartCut() {
     BruteForce log = log("0:100 1:101 2:102 3:103 4:104 5:105 6:106 7:107 8:108 9:109", 5, 10, 10);
 
-    Resolution answer = log.resolve(new AtOrAfter(102), READ_UNCOMMITTED);
+    Resolution result = log.resolve(new AtOrAfter(102), READ_UNCOMMITTED);
 
-    assertThat(answer.offset()).isEqualTo(5);
-    assertThat(answer.startCut()).isTrue();
+    assertThat(result.offset()).isEqualTo(5);
+    assertThat(result.startCut()).isTrue();
     assertThat(log.resolve(new AtOrAfter(106), READ_UNCOMMITTED).startCut()).isFalse();
     assertThat(log.resolve(new AtOrAfter(110), READ_UNCOMMITTED).startCut()).isFalse();
   }
@@ -133,53 +133,53 @@ class BruteForceTest {
   }
 
   @Test
-  void atOrBefore_allAfter_isBeforeStartAndCutByTrim() {
+  void atOrBefore_allRecordsLater_isBeforeStartWithStartCut() {
     BruteForce log = log("4:10 5:20", 4, 6, 6);
 
-    Resolution answer = log.resolve(new AtOrBefore(9), READ_UNCOMMITTED);
+    Resolution result = log.resolve(new AtOrBefore(9), READ_UNCOMMITTED);
 
-    assertThat(answer.outcome()).isEqualTo(Outcome.BEFORE_START);
-    assertThat(answer.startCut()).isTrue();
+    assertThat(result.outcome()).isEqualTo(Outcome.BEFORE_START);
+    assertThat(result.startCut()).isTrue();
     assertThat(log.resolve(new AtOrBefore(10), READ_UNCOMMITTED).startCut()).isFalse();
   }
 
   @Test
-  void allAfter_disorder_skipsBehindTheLastEarlierRecord() {
-    Resolution answer = log("0:500 1:100 2:600").resolve(new AllAfter(300), READ_UNCOMMITTED);
+  void allAfter_disorder_startsAfterTheLastEarlierRecord() {
+    Resolution result = log("0:500 1:100 2:600").resolve(new AllAfter(300), READ_UNCOMMITTED);
 
-    assertThat(answer.outcome()).isEqualTo(Outcome.FOUND);
-    assertThat(answer.offset()).isEqualTo(2);
-    assertThat(answer.boundaryOffset()).isEqualTo(2);
+    assertThat(result.outcome()).isEqualTo(Outcome.FOUND);
+    assertThat(result.offset()).isEqualTo(2);
+    assertThat(result.boundaryOffset()).isEqualTo(2);
   }
 
   @Test
-  void allAfter_gapBehindBoundary_givesBoundaryAndNextRecord() {
-    Resolution answer = log("0:1 1:2 9:-1 10:7").resolve(new AllAfter(3), READ_UNCOMMITTED);
+  void allAfter_gapAfterBoundary_returnsBoundaryAndNextRecord() {
+    Resolution result = log("0:1 1:2 9:-1 10:7").resolve(new AllAfter(3), READ_UNCOMMITTED);
 
-    assertThat(answer.offset()).isEqualTo(2);
-    assertThat(recordOffset(answer)).isEqualTo(9);
+    assertThat(result.offset()).isEqualTo(2);
+    assertThat(recordOffset(result)).isEqualTo(9);
   }
 
   @Test
-  void allAfter_onlyUntimedBehindBoundary_isAfterEndWithBoundary() {
-    Resolution answer = log("0:1 1:2 2:-1").resolve(new AllAfter(3), READ_UNCOMMITTED);
+  void allAfter_noTimestampsAfterBoundary_isAfterEndWithBoundary() {
+    Resolution result = log("0:1 1:2 2:-1").resolve(new AllAfter(3), READ_UNCOMMITTED);
 
-    assertThat(answer.outcome()).isEqualTo(Outcome.AFTER_END);
-    assertThat(answer.boundaryOffset()).isEqualTo(2);
-    assertThat(answer.record()).isNull();
+    assertThat(result.outcome()).isEqualTo(Outcome.AFTER_END);
+    assertThat(result.boundaryOffset()).isEqualTo(2);
+    assertThat(result.record()).isNull();
   }
 
   @Test
   void allAfter_nothingEarlier_startsAtLogStartAndIsCut() {
-    Resolution answer = log("6:10 7:20", 5, 8, 8).resolve(new AllAfter(10), READ_UNCOMMITTED);
+    Resolution result = log("6:10 7:20", 5, 8, 8).resolve(new AllAfter(10), READ_UNCOMMITTED);
 
-    assertThat(answer.offset()).isEqualTo(5);
-    assertThat(recordOffset(answer)).isEqualTo(6);
-    assertThat(answer.startCut()).isTrue();
+    assertThat(result.offset()).isEqualTo(5);
+    assertThat(recordOffset(result)).isEqualTo(6);
+    assertThat(result.startCut()).isTrue();
   }
 
   @Test
-  void names_compactedStart_areBoundsAndRecords() {
+  void earliestLatestAndMax_compactedStart_returnBoundsAndRecords() {
     BruteForce log = log("7:60 8:60 9:50", 0, 12, 12);
 
     assertThat(log.resolve(new Earliest(), READ_UNCOMMITTED).offset()).isZero();
@@ -190,17 +190,17 @@ class BruteForceTest {
   }
 
   @Test
-  void empty_everyPosition_substitutesNothing() {
+  void emptyLog_everyTimePosition_isEmpty() {
     BruteForce log = log("0:1 1:2", 7, 7, 7);
 
     assertThat(log.resolve(new Earliest(), READ_UNCOMMITTED).offset()).isEqualTo(7);
     assertThat(log.resolve(new Latest(), READ_UNCOMMITTED).offset()).isEqualTo(7);
     assertThat(log.resolve(new MaxTimestamp(), READ_UNCOMMITTED).startCut()).isFalse();
     for (Position position : timePositions(0)) {
-      Resolution answer = log.resolve(position, READ_UNCOMMITTED);
-      assertThat(answer.outcome()).isEqualTo(Outcome.EMPTY);
-      assertThat(answer.boundaryOffset()).isEqualTo(position instanceof AllAfter ? 7 : 0);
-      assertThat(answer.startCut()).isEqualTo(!(position instanceof MaxTimestamp));
+      Resolution result = log.resolve(position, READ_UNCOMMITTED);
+      assertThat(result.outcome()).isEqualTo(Outcome.EMPTY);
+      assertThat(result.boundaryOffset()).isEqualTo(position instanceof AllAfter ? 7 : 0);
+      assertThat(result.startCut()).isEqualTo(!(position instanceof MaxTimestamp));
     }
   }
 
@@ -217,16 +217,16 @@ class BruteForceTest {
   }
 
   @Test
-  void window_disorder_countsRangeAndOutsiders() {
-    WindowResolution answer =
+  void window_disorder_countsRecordsOutsideTheTimeRange() {
+    WindowResolution result =
         log("0:5 1:10 2:99 3:-1 4:11 5:30").resolveWindow(new TimeWindow(10, 12), READ_UNCOMMITTED);
 
-    assertThat(answer.outcome()).isEqualTo(Outcome.FOUND);
-    assertThat(answer.range()).isEqualTo(new OffsetRange(1, 5));
-    assertThat(answer.recordCount()).isEqualTo(4);
-    assertThat(answer.outsideCount()).isEqualTo(2);
-    assertThat(Objects.requireNonNull(answer.firstRecord()).offset()).isEqualTo(1);
-    assertThat(Objects.requireNonNull(answer.lastRecord()).offset()).isEqualTo(4);
+    assertThat(result.outcome()).isEqualTo(Outcome.FOUND);
+    assertThat(result.range()).isEqualTo(new OffsetRange(1, 5));
+    assertThat(result.recordCount()).isEqualTo(4);
+    assertThat(result.outsideCount()).isEqualTo(2);
+    assertThat(Objects.requireNonNull(result.firstRecord()).offset()).isEqualTo(1);
+    assertThat(Objects.requireNonNull(result.lastRecord()).offset()).isEqualTo(4);
   }
 
   @ParameterizedTest
@@ -240,12 +240,13 @@ class BruteForceTest {
     "0, 11, FOUND, true",
     "15, 21, FOUND, false",
   })
-  void window_aroundRecords_saysWhere(long from, long to, Outcome outcome, boolean startCut) {
-    WindowResolution answer =
+  void window_beforeBetweenOrAfterRecords_hasMatchingOutcome(
+      long from, long to, Outcome outcome, boolean startCut) {
+    WindowResolution result =
         log("3:10 4:20", 3, 5, 5).resolveWindow(new TimeWindow(from, to), READ_UNCOMMITTED);
 
-    assertThat(answer.outcome()).isEqualTo(outcome);
-    assertThat(answer.startCut()).isEqualTo(startCut);
+    assertThat(result.outcome()).isEqualTo(outcome);
+    assertThat(result.startCut()).isEqualTo(startCut);
   }
 
   @ParameterizedTest
@@ -258,12 +259,12 @@ class BruteForceTest {
   })
   void offset_gapAndUntimed_isNextRecord(
       long offset, Outcome outcome, long record, boolean exact, boolean startCut) {
-    OffsetResolution answer = log("7:50 8:-1", 5, 9, 9).resolveOffset(offset, READ_UNCOMMITTED);
+    OffsetResolution result = log("7:50 8:-1", 5, 9, 9).resolveOffset(offset, READ_UNCOMMITTED);
 
-    assertThat(answer.outcome()).isEqualTo(outcome);
-    assertThat(answer.record() == null ? -1 : answer.record().offset()).isEqualTo(record);
-    assertThat(answer.exact()).isEqualTo(exact);
-    assertThat(answer.startCut()).isEqualTo(startCut);
+    assertThat(result.outcome()).isEqualTo(outcome);
+    assertThat(result.record() == null ? -1 : result.record().offset()).isEqualTo(record);
+    assertThat(result.exact()).isEqualTo(exact);
+    assertThat(result.startCut()).isEqualTo(startCut);
   }
 
   @Test
@@ -273,7 +274,7 @@ class BruteForceTest {
   }
 
   @Test
-  void records_outOfOrder_areRefused() {
+  void duplicateOffsets_areRejected() {
     assertThatThrownBy(() -> log("1:10 1:20")).hasMessageContaining("offset 1 follows 1");
   }
 
@@ -286,8 +287,8 @@ class BruteForceTest {
     return log.resolve(position, isolation).outcome();
   }
 
-  private static long recordOffset(Resolution answer) {
-    return Objects.requireNonNull(answer.record()).offset();
+  private static long recordOffset(Resolution result) {
+    return Objects.requireNonNull(result.record()).offset();
   }
 
   private static BruteForce log(String log) {

@@ -2,11 +2,11 @@ package io.whence.testkit;
 
 import java.nio.file.Path;
 
-/** Where the build keeps things. Thread safety: immutable. */
+/** Locates the project directory. */
 final class Build {
   private Build() {}
 
-  /** Returns the directory of the project. Surefire sets the property; an editor starts there. */
+  /** Surefire sets {@code basedir}. An IDE uses the project as its working directory. */
   static Path directory() {
     return Path.of(System.getProperty("basedir", "")).toAbsolutePath();
   }

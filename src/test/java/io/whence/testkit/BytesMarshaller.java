@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Messages as the bytes that they are, also those that are none. Thread safety: immutable. */
+/** Passes messages as raw bytes, so that tests can also send malformed ones. Immutable. */
 public final class BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {
   /** Returns a unary method whose messages stay bytes. */
   public static MethodDescriptor<byte[], byte[]> method(String service, String name) {

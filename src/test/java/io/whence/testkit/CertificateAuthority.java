@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** A CA that signs certificates for loopback, made by the JDK's keytool. Single-writer. */
+/** A CA that signs loopback certificates with the JDK's keytool. Not thread-safe. */
 public final class CertificateAuthority {
   private static final String PASSWORD = "certificates";
   private static final Duration TIME_LIMIT = Duration.ofSeconds(60);
@@ -28,12 +28,12 @@ public final class CertificateAuthority {
     this.name = name;
   }
 
-  /** Makes a CA; its certificate is in {@link #file}. */
+  /** Creates a CA and writes its certificate to {@link #file}. */
   public static CertificateAuthority create(Path directory, String name) {
-    CertificateAuthority made = new CertificateAuthority(directory, name);
-    made.keytool("ca", List.of("-dname", "CN=" + name, "-ext", "bc:critical=ca:true"));
-    made.write("ca", made.file(), directory.resolve(name + "-ca.key"), 1);
-    return made;
+    CertificateAuthority authority = new CertificateAuthority(directory, name);
+    authority.keytool("ca", List.of("-dname", "CN=" + name, "-ext", "bc:critical=ca:true"));
+    authority.write("ca", authority.file(), directory.resolve(name + "-ca.key"), 1);
+    return authority;
   }
 
   /** Returns the file of its certificate. */
@@ -42,10 +42,10 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Makes a key with a certificate.
+   * Issues a key and certificate.
    *
-   * @param subject the name of files and subject
-   * @param options more options of keytool, such as -validity
+   * @param subject the common name, also used in the file names
+   * @param options additional keytool options, such as -validity
    */
   public Issued issue(String subject, String... options) {
     List<String> all = new ArrayList<>(List.of("-dname", "CN=" + subject, "-signer", "ca"));
@@ -104,13 +104,12 @@ public final class CertificateAuthority {
   }
 
   /**
-   * A key with its certificate, each in a PEM file.
+   * A key and its certificate, as PEM files.
    *
-   * @param certificate the certificate, and that of the CA behind it
-   * @param key the private key
+   * @param certificate the certificate, followed by the CA's
    */
   public record Issued(Path certificate, Path key) {
-    /** Returns the certificate alone, in PEM. */
+    /** Returns the PEM certificate without the CA's. */
     public String own() throws IOException {
       String chain = Files.readString(certificate);
       return chain.substring(0, chain.lastIndexOf("-----BEGIN"));

@@ -13,10 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A JVM of our own making. It ends when this JVM does, however that ends. Thread safety:
- * thread-safe.
- */
+/** A child JVM that exits with this one, even if this one is killed. Thread-safe. */
 final class ChildJvm implements AutoCloseable {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(30);
   private static final Path SETSID = Path.of("/usr/bin/setsid");
@@ -82,12 +79,11 @@ final class ChildJvm implements AutoCloseable {
     }
   }
 
-  /** Returns the process. */
   Process process() {
     return process;
   }
 
-  /** Waits for the end. Returns whether it came within the limit. */
+  /** Returns whether the process exited within the limit. */
   boolean waitFor(Duration limit) {
     try {
       return process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -98,19 +94,19 @@ final class ChildJvm implements AutoCloseable {
     }
   }
 
-  /** Asks the process to stop (SIGTERM). Returns whether it did within the limit. */
+  /** Sends SIGTERM and returns whether the process exited within the limit. */
   boolean terminate(Duration limit) {
-    // Process.destroy would close the child's standard input, too, which ends it at once.
+    // Process.destroy would also close the child's standard input, which halts it immediately.
     process.toHandle().destroy();
     return waitFor(limit);
   }
 
-  /** Kills the process (SIGKILL) and waits until it is gone. */
+  /** Sends SIGKILL and waits for the exit. */
   void kill() {
-    // Process.destroyForcibly would close our end of its output, too, and lose its last lines.
+    // Process.destroyForcibly would also close its output pipe and lose the last lines.
     process.toHandle().destroyForcibly();
     if (!waitFor(KILL_LIMIT)) {
-      throw new IllegalStateException(process + " lives on after SIGKILL");
+      throw new IllegalStateException(process + " survived SIGKILL");
     }
   }
 
@@ -120,7 +116,6 @@ final class ChildJvm implements AutoCloseable {
         List.of("sh", "-c", "kill -" + name + " " + process.pid()), Path.of("."), KILL_LIMIT);
   }
 
-  /** Kills the process if it is still there. */
   @Override
   public void close() {
     kill();

@@ -5,8 +5,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 
 /**
- * Runs another main class and ends with the process that started it: when standard input ends, the
- * parent is gone, however it died. Uses nothing but the JDK, since it runs on foreign class paths.
+ * Runs another main class and halts when standard input closes, which means that the parent has
+ * exited. It uses only the JDK, because it also runs on the broker's class path.
  */
 final class ChildMain {
   private ChildMain() {}
@@ -35,10 +35,10 @@ final class ChildMain {
   private static void haltWhenParentIsGone() {
     try {
       while (System.in.read() >= 0) {
-        // The parent writes nothing; only the end counts.
+        // The parent writes nothing; this only waits for EOF.
       }
     } catch (IOException e) {
-      // A broken input means the same as its end.
+      // A read error also means that the parent has exited.
     }
     Runtime.getRuntime().halt(143);
   }

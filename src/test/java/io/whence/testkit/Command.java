@@ -8,19 +8,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Commands that run to their end. Thread safety: thread-safe. */
+/** Runs external commands to completion. Thread-safe. */
 public final class Command {
   private Command() {}
 
   /**
-   * Runs a command and returns what it printed, errors included.
+   * Runs a command in a directory and returns its standard output and error.
    *
-   * @param directory where it runs
-   * @throws IllegalStateException if it fails or takes longer than the limit, with its output
+   * @throws IllegalStateException with the output, if the command fails or exceeds the limit
    */
   public static String run(List<String> command, Path directory, Duration limit) {
     try {
-      // A file and not a pipe: a pipe that nobody empties would stop the command.
+      // An unread pipe would block the command, so use a file.
       Path output = Files.createTempFile("command", ".out");
       try {
         return run(command, directory, limit, output);

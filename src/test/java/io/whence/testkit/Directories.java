@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/** Whole directories made, copied and deleted. Thread safety: thread-safe. */
+/** Creates, copies and deletes directory trees. Thread-safe. */
 public final class Directories {
   private static final int MANY_FILES = 500;
   private static final int DELETING_THREADS = 16;
@@ -60,7 +60,7 @@ public final class Directories {
     }
   }
 
-  /** Copies a directory with everything in it and its modification times. */
+  /** Copies a directory tree, preserving modification times. */
   public static void copy(Path from, Path to) {
     walk(
         from,
@@ -85,7 +85,7 @@ public final class Directories {
         });
   }
 
-  /** Deletes a directory with everything in it, if it is there. */
+  /** Deletes a directory tree if it exists. */
   public static void delete(Path directory) {
     if (!Files.exists(directory)) {
       return;
@@ -111,7 +111,7 @@ public final class Directories {
     directories.forEach(Directories::deleteOne);
   }
 
-  /** Several at a time: some file systems let each deletion wait for the disk. */
+  /** Deletes in parallel, because each deletion waits for the disk on some file systems. */
   private static void deleteFiles(List<Path> files) {
     if (files.size() < MANY_FILES) {
       files.forEach(Directories::deleteOne);

@@ -17,8 +17,8 @@ import java.util.Random;
 import java.util.TreeSet;
 
 /**
- * Compares what a snapshot answers with what the oracle answers from the records that must be in
- * it: all positions around every timestamp, windows, and offsets. Thread safety: thread-safe.
+ * Compares a snapshot's results with the oracle's, for positions around the records' timestamps,
+ * windows and offsets. Thread-safe.
  */
 public final class ExactResults {
   private static final int MOST_TIMES = 40;
@@ -28,32 +28,32 @@ public final class ExactResults {
   private ExactResults() {}
 
   /**
-   * Fails if an answer differs.
+   * Fails if any result differs.
    *
-   * @param records the records of the log, by offset, also those below its start
-   * @param random chooses the questions where there are too many
+   * @param records the expected records in offset order, including those below the log start
+   * @param random samples the queries if there are too many
    */
   public static void assertExact(LogSnapshot log, List<OracleRecord> records, Random random) {
     BruteForce oracle =
         new BruteForce(records, log.logStartOffset(), log.highWatermark(), log.highWatermark());
     List<Long> times = times(records, random);
     for (Position position : positions(times)) {
-      Resolution answer = RESOLVER.resolve(log, position, ISOLATION, Cancellation.NONE);
-      assertThat(BruteForce.comparable(answer))
+      Resolution result = RESOLVER.resolve(log, position, ISOLATION, Cancellation.NONE);
+      assertThat(BruteForce.comparable(result))
           .as("%s", position)
           .isEqualTo(oracle.resolve(position, ISOLATION));
     }
     for (int i = 0; i + 1 < times.size(); i++) {
       long to = times.get(i + 1 + random.nextInt(times.size() - i - 1));
       TimeWindow window = new TimeWindow(times.get(i), to);
-      WindowResolution answer = RESOLVER.resolveWindow(log, window, ISOLATION, Cancellation.NONE);
-      assertThat(BruteForce.comparable(answer))
+      WindowResolution result = RESOLVER.resolveWindow(log, window, ISOLATION, Cancellation.NONE);
+      assertThat(BruteForce.comparable(result))
           .as("%s", window)
           .isEqualTo(oracle.resolveWindow(window, ISOLATION));
     }
     for (long offset : offsets(log, random)) {
-      OffsetResolution answer = RESOLVER.resolveOffset(log, offset, ISOLATION, Cancellation.NONE);
-      assertThat(BruteForce.comparable(answer))
+      OffsetResolution result = RESOLVER.resolveOffset(log, offset, ISOLATION, Cancellation.NONE);
+      assertThat(BruteForce.comparable(result))
           .as("offset %s", offset)
           .isEqualTo(oracle.resolveOffset(offset, ISOLATION));
     }

@@ -9,18 +9,15 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known about one recorded log directory: bounds and answers per partition, computed by
- * brute force when it was recorded, and what a real broker answered. {@code
- * src/test/resources/fixtures/README.md} explains the terms. Thread safety: immutable.
+ * The expectations for one recorded log directory: each partition's bounds and brute-force results,
+ * and the results of a real broker. {@code src/test/resources/fixtures/README.md} explains the
+ * terms. Immutable.
  *
- * @param name the name of the fixture
- * @param cleanShutdown whether the broker that wrote it stopped cleanly; else it was killed
- * @param afterRecovery whether records and answers are those that recovery keeps, not all stored
- * @param partitions the partitions, as listed
+ * @param cleanShutdown false if the broker that wrote it was killed
+ * @param afterRecovery whether the records and results cover only what survives recovery
  */
 public record Fixture(
     String name, boolean cleanShutdown, boolean afterRecovery, List<Partition> partitions) {
-  /** Copies the list. */
   public Fixture {
     partitions = List.copyOf(partitions);
   }
@@ -36,15 +33,9 @@ public record Fixture(
   /**
    * One partition.
    *
-   * @param topicPartition which one
-   * @param logStartOffset the earliest offset, inclusive
-   * @param logEndOffset the offset after the last record, exclusive
-   * @param highWatermark the end of what is committed, exclusive
-   * @param lastStableOffset the end of what is decided, exclusive
-   * @param checkpoints what the checkpoint files say
-   * @param segmentBaseOffsets the base offsets of its segments, ascending
-   * @param sentinels answers to positions by name
-   * @param queries answers to positions by time
+   * @param segmentBaseOffsets in ascending order
+   * @param sentinels the results for earliest, latest and max timestamp
+   * @param queries the results for timestamps
    */
   public record Partition(
       TopicPartition topicPartition,
@@ -56,7 +47,6 @@ public record Fixture(
       List<Long> segmentBaseOffsets,
       Sentinels sentinels,
       List<Query> queries) {
-    /** Copies the lists. */
     public Partition {
       segmentBaseOffsets = List.copyOf(segmentBaseOffsets);
       queries = List.copyOf(queries);
@@ -83,38 +73,39 @@ public record Fixture(
   }
 
   /**
-   * A record in an answer.
+   * A record in a result.
    *
-   * @param offset its offset; negative in an answer of a broker that found nothing
-   * @param timestampMs its timestamp; negative for none
-   * @param leaderEpoch its leader epoch; negative for none
+   * @param offset negative if the broker found nothing
+   * @param timestampMs negative for none
+   * @param leaderEpoch negative for none
    */
   public record Stamp(long offset, long timestampMs, int leaderEpoch) {}
 
   /**
-   * Answers to positions by name.
+   * The results for earliest, latest and max timestamp.
    *
-   * @param maxTimestamp the visible record with the largest timestamp by brute force, counting
-   *     negative ones; no entry when nothing is visible
-   * @param kafka what a broker answered, by {@code earliest}, {@code latest}, {@code max_timestamp}
+   * @param maxTimestamp the visible record with the largest timestamp, including negative ones; no
+   *     entry if nothing is visible
+   * @param kafka the broker's results, keyed by {@code earliest}, {@code latest} and {@code
+   *     max_timestamp}
    */
   public record Sentinels(
       Map<IsolationLevel, Stamp> maxTimestamp, Map<String, Map<IsolationLevel, Stamp>> kafka) {
-    /** Returns what a broker answered to a position by name. */
+    /** Returns the broker's result for a named position. */
     public Stamp kafka(String name, IsolationLevel isolation) {
       return Objects.requireNonNull(kafka.getOrDefault(name, Map.of()).get(isolation));
     }
   }
 
   /**
-   * Answers to positions by one time.
+   * The results for one timestamp.
    *
-   * @param timestampMs the time asked for
-   * @param why why this time is interesting
-   * @param numeric brute force that takes negative timestamps for numbers
-   * @param answers brute force that ignores records with negative timestamps: what Whence promises
-   * @param kafka what a broker answered; without entry for an isolation level where it failed
-   * @param kafkaDiffers why the broker's answer is not the exact one; no entry where it is
+   * @param why why this timestamp is interesting
+   * @param numeric the brute-force result if negative timestamps count as ordinary numbers
+   * @param answers the brute-force result without records that have negative timestamps, which
+   *     Whence must return
+   * @param kafka the broker's result; no entry where it failed
+   * @param kafkaDiffers why the broker's result is inexact; no entry where it is exact
    */
   public record Query(
       long timestampMs,
@@ -123,19 +114,19 @@ public record Fixture(
       Map<IsolationLevel, Answer> answers,
       Map<IsolationLevel, Stamp> kafka,
       Map<IsolationLevel, String> kafkaDiffers) {
-    /** Returns what Whence promises to answer. */
+    /** Returns the result that Whence must return. */
     public Answer answer(IsolationLevel isolation) {
       return Objects.requireNonNull(answers.get(isolation));
     }
   }
 
   /**
-   * The answers for one time and isolation level; null where there is no such record.
+   * The results for one timestamp and isolation level; null if there is no such record.
    *
-   * @param firstAtOrAfter the visible record of the lowest offset at or after the time
-   * @param lastAtOrBefore the visible record of the highest offset at or before the time
-   * @param lastBefore the visible record of the highest offset before the time
-   * @param suffixSafeOffset the lowest offset from which on no visible record is before the time
+   * @param firstAtOrAfter the first visible record at or after the timestamp
+   * @param lastAtOrBefore the last visible record at or before the timestamp
+   * @param lastBefore the last visible record before the timestamp
+   * @param suffixSafeOffset the lowest offset from which no visible record is before the timestamp
    */
   public record Answer(
       @Nullable Stamp firstAtOrAfter,

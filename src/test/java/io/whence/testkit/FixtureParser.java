@@ -73,11 +73,11 @@ final class FixtureParser {
         byIsolation(json.path("kafka_differs"), JsonNode::asText));
   }
 
-  /** Reads an answer; the preferred node overrides where it says something. */
+  /** Reads a result. Fields come from {@code preferred} if it is present. */
   private static Answer answer(JsonNode json, JsonNode preferred) {
     JsonNode from = preferred.isObject() ? preferred : json;
     return new Answer(
-        // A timestamp at or after a target that is not negative never is.
+        // A record with a negative timestamp cannot match a non-negative target.
         stamp(json.required("first_at_or_after")),
         stamp(from.required("last_at_or_before")),
         stamp(from.required("last_before")),

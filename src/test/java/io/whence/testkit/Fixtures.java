@@ -37,7 +37,7 @@ public final class Fixtures {
     }
   }
 
-  /** Reads what is known about a fixture. */
+  /** Reads a fixture's expectations. */
   public static Fixture load(String name) {
     try {
       return FixtureParser.fixture(
@@ -70,7 +70,6 @@ public final class Fixtures {
     }
   }
 
-  /** Makes the oracle of a partition. */
   public static BruteForce oracle(String name, Fixture.Partition partition) {
     return new BruteForce(
         records(name, partition.dir()),

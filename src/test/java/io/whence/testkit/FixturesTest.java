@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The oracle and the answers recorded with the fixtures were made independently; that they agree
- * proves both.
+ * The oracle and the fixtures' recorded results were produced independently, so each checks the
+ * other.
  */
 class FixturesTest {
   static Stream<String> names() {
@@ -38,7 +38,7 @@ class FixturesTest {
   }
 
   @Test
-  void names_listed_areAllSeventeen() {
+  void names_listAllSeventeenFixtures() {
     assertThat(Fixtures.names()).hasSize(17).contains("codecs", "transactions");
   }
 
@@ -66,7 +66,7 @@ class FixturesTest {
       for (IsolationLevel isolation : IsolationLevel.values()) {
         String what = name + " " + partition.dir() + " " + isolation;
         Stamp max = partition.sentinels().maxTimestamp().get(isolation);
-        // The recorded maximum counts negative timestamps; these are no time for Whence.
+        // The recorded maximum includes negative timestamps, which Whence treats as missing.
         Stamp timedMax = max == null || max.timestampMs() < 0 ? null : max;
         Resolution earliest = oracle.resolve(new Earliest(), isolation);
         Resolution latest = oracle.resolve(new Latest(), isolation);
@@ -83,7 +83,7 @@ class FixturesTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void kafka_whereItDoesNotDiffer_isTheExactAnswer(String name) {
+  void brokerResult_withoutRecordedDifference_isExact(String name) {
     for (Partition partition : Fixtures.load(name).partitions()) {
       for (Query query : partition.queries()) {
         for (IsolationLevel isolation : IsolationLevel.values()) {

@@ -8,9 +8,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Ports for servers that listen later, or again after a restart. They are below those that Linux
- * gives to connections, from 32768 on: any client could get such a port meanwhile, even one that
- * tries to connect to it. Thread safety: thread-safe.
+ * Ports for servers that bind later or restart. They are below Linux's ephemeral range, which
+ * starts at 32768, so no outgoing connection can take one in the meantime. Thread-safe.
  */
 public final class FreePorts {
   private static final int RANGES = 4;
@@ -26,9 +25,9 @@ public final class FreePorts {
   private FreePorts() {}
 
   /**
-   * Returns a port of loopback that is free at this moment, and never the same twice.
+   * Returns a loopback port that is currently free, and never the same one twice.
    *
-   * @throws IllegalStateException if there seems to be none
+   * @throws IllegalStateException if none is found
    */
   public static int next() {
     for (int i = 0; i < MAX_TRIES; i++) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 
-/** A source of logs that a test gives: ready, with nothing to say. */
+/** A source whose logs a test supplies. It is always ready and has no warnings. */
 public abstract class GivenSource implements LogSource {
   private final String name;
 
@@ -17,7 +17,6 @@ public abstract class GivenSource implements LogSource {
     this.name = name;
   }
 
-  /** Returns logs of partitions. */
   protected static PartitionLogs partitions(int count, IntFunction<LogSnapshot> logs) {
     return new PartitionLogs() {
       @Override

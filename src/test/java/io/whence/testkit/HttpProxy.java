@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
- * An HTTP/2 proxy of Debian's packages in front of a gRPC server, in a process of its own. It must
- * already be installed. Its settings are those of docs/transport.md. Single-writer.
+ * An HTTP/2 proxy process in front of a gRPC server, with the configuration from docs/transport.md.
+ * The proxy must already be installed. Not thread-safe.
  */
 public final class HttpProxy implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(20);
@@ -31,11 +31,11 @@ public final class HttpProxy implements AutoCloseable {
     this.port = port;
   }
 
-  /** A proxy that there is. */
+  /** The proxies that the documentation covers. */
   public enum Kind {
-    /** Takes a connection to the server for each call, and keeps it for the next. */
+    /** Uses one upstream connection per concurrent call, and reuses idle ones. */
     NGINX("nginx-light", "nginx", List.of("-p", ".", "-e", "error.log", "-c"), NGINX_SETTINGS),
-    /** Puts the calls of all clients on few connections, so that they are neighbours. */
+    /** Multiplexes the calls of all clients on a few upstream connections. */
     HAPROXY("haproxy", "haproxy", List.of("-db", "-f"), HAPROXY_SETTINGS);
 
     private final String debianPackage;
@@ -76,7 +76,7 @@ public final class HttpProxy implements AutoCloseable {
       %2$s
       """;
 
-  /** Returns what the documentation tells users to set, for these ports. */
+  /** Returns the documented configuration, with these ports. */
   private static String documented(Kind kind, int serverPort, int port) throws IOException {
     String text = Files.readString(Build.directory().resolve("docs/transport.md"));
     String fence = "```" + kind.program + "\n";
@@ -114,7 +114,6 @@ public final class HttpProxy implements AutoCloseable {
     }
   }
 
-  /** Returns the port that it listens on. */
   public int port() {
     return port;
   }

@@ -10,20 +10,14 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 
 /**
- * Creates access rules that hold at once. The controller says that a rule is there before the
- * broker goes by it, so whoever creates one waits until the broker, of which there must be one
- * alone, tells of it.
+ * Creates ACLs and waits until they take effect. The controller acknowledges an ACL before the
+ * broker applies it, so this polls the broker, which must be the cluster's only one.
  */
 public final class KafkaAcls {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   private KafkaAcls() {}
 
-  /**
-   * Creates rules.
-   *
-   * @throws Exception if one can't be created, or isn't told of in time
-   */
   public static void create(Admin admin, List<AclBinding> rules) throws Exception {
     admin.createAcls(rules).all().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     await()

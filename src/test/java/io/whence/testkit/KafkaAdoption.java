@@ -17,10 +17,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /**
- * Opens a copy of a log directory that has no cluster metadata, such as one that Whence wrote, with
- * a real broker. A broker that makes topics of the same names lends its topic ids to the copy. The
- * broker has fewer leader epochs behind it than the log may have; where that matters, use {@link
- * KafkaBroker#startOn} with the metadata of the log. Thread safety: thread-safe.
+ * Starts a real broker on a copy of a log directory that has no cluster metadata, such as one that
+ * Whence wrote. The broker first creates topics with the same names, and the copy gets their topic
+ * IDs. The log may contain higher leader epochs than the broker has reached; if that matters, use
+ * {@link KafkaBroker#startOn} with the log's metadata. Thread-safe.
  */
 public final class KafkaAdoption {
   private static final Pattern PARTITION = Pattern.compile("([a-zA-Z0-9._-]+)-(\\d+)");
@@ -40,23 +40,16 @@ public final class KafkaAdoption {
   private KafkaAdoption() {}
 
   /**
-   * Starts a broker on a copy of the partitions of a log directory, those of internal topics
-   * excepted. It recovers them if the directory has no clean marker.
+   * Starts a broker on a copy of the non-internal partitions. The broker recovers them if the
+   * directory has no clean shutdown marker.
    *
-   * @param logDir the directory; is not changed
-   * @param overrides settings of the broker that replace those of the kit
+   * @param overrides broker settings that replace the defaults
    */
   public static KafkaBroker start(Path logDir, Map<String, String> overrides) {
     return start(logDir, () -> KafkaBroker.start(overrides), name -> !name.startsWith("__"));
   }
 
-  /**
-   * Starts a broker likewise, with other options of its JVM than those for tests.
-   *
-   * @param logDir the directory; is not changed
-   * @param overrides settings of the broker that replace those of the kit
-   * @param jvmOptions memory, garbage collector, compilation
-   */
+  /** Like {@link #start(Path, Map)}, with custom JVM options. */
   public static KafkaBroker start(
       Path logDir, Map<String, String> overrides, List<String> jvmOptions) {
     return start(
@@ -64,11 +57,8 @@ public final class KafkaAdoption {
   }
 
   /**
-   * Starts a broker on a copy of the partitions of a log directory, and lets it be the coordinator
-   * of the groups whose offsets are there. There must be all partitions of the offsets topic.
-   *
-   * @param logDir the directory; is not changed
-   * @param overrides settings of the broker that replace those of the kit
+   * Like {@link #start(Path, Map)}, but also copies the offsets topic, so that the broker
+   * coordinates its groups. All partitions of that topic must be present.
    */
   public static KafkaBroker startWithGroups(Path logDir, Map<String, String> overrides) {
     Map<String, String> settings = new HashMap<>(overrides);

@@ -12,9 +12,9 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * A real broker, alone in its cluster, in a process of its own, on loopback ports that stay the
- * same when it restarts. It keeps all records of whatever year. The process ends with this JVM,
- * however that ends. Thread safety: single-writer.
+ * A real single-broker cluster in a child process, on loopback ports that stay the same when it
+ * restarts. Retention is disabled. The process exits with this JVM, even after a kill. Not
+ * thread-safe.
  *
  * <pre>{@code
  * try (KafkaBroker broker = KafkaBroker.start(Map.of("log.index.interval.bytes", "64"));
@@ -36,7 +36,7 @@ public final class KafkaBroker implements AutoCloseable {
           "-Xms64m",
           "-Xmx512m",
           "-XX:+UseSerialGC",
-          // Brokers in tests live for seconds: full compilation never pays.
+          // Test brokers are too short-lived to repay C2 compilation.
           "-XX:+IgnoreUnrecognizedVMOptions",
           "-XX:+UseTransparentHugePages",
           "-Xlog:pagesize=off",
@@ -60,20 +60,15 @@ public final class KafkaBroker implements AutoCloseable {
   }
 
   /**
-   * Starts a broker on fresh directories.
+   * Starts a broker on new directories.
    *
-   * @param overrides settings of the broker that replace those of the kit
+   * @param overrides broker settings that replace the defaults
    */
   public static KafkaBroker start(Map<String, String> overrides) {
     return start(overrides, testOptions());
   }
 
-  /**
-   * Starts a broker on fresh directories, with other options of its JVM than those for tests.
-   *
-   * @param overrides settings of the broker that replace those of the kit
-   * @param jvmOptions memory, garbage collector, compilation
-   */
+  /** Like {@link #start(Map)}, with custom JVM options. */
   public static KafkaBroker start(Map<String, String> overrides, List<String> jvmOptions) {
     Path home = Directories.temporary("whence-broker");
     KafkaDirectories directories =
@@ -82,12 +77,11 @@ public final class KafkaBroker implements AutoCloseable {
   }
 
   /**
-   * Starts a broker on given directories, which it changes. They outlive it.
+   * Starts a broker on existing directories, which it modifies and does not delete.
    *
-   * @param logDir the partitions
-   * @param metadataDir the metadata of the cluster that wrote them. Without it the broker takes the
-   *     partitions for strays: then use {@link KafkaAdoption}
-   * @param overrides settings of the broker that replace those of the kit
+   * @param metadataDir the metadata of the cluster that wrote the partitions. Without it, the
+   *     broker treats them as strays; use {@link KafkaAdoption} instead
+   * @param overrides broker settings that replace the defaults
    */
   public static KafkaBroker startOn(Path logDir, Path metadataDir, Map<String, String> overrides) {
     KafkaDirectories directories = new KafkaDirectories(logDir, metadataDir);
@@ -96,9 +90,9 @@ public final class KafkaBroker implements AutoCloseable {
   }
 
   /**
-   * Starts a broker on given directories, which outlive it.
+   * Starts a broker on directories that it does not delete.
    *
-   * @param overrides gives settings that replace those of the kit, once the ports are known
+   * @param overrides computes the settings that replace the defaults, once the ports are known
    */
   static KafkaBroker start(
       KafkaDirectories directories, Function<KafkaSettings, Map<String, String>> overrides) {
@@ -129,17 +123,15 @@ public final class KafkaBroker implements AutoCloseable {
     return "127.0.0.1:" + settings.clientPort();
   }
 
-  /** Makes a client for administration; the caller closes it. */
+  /** Creates an admin client, which the caller must close. */
   public Admin admin() {
     return Admin.create(Map.of("bootstrap.servers", bootstrapServers()));
   }
 
-  /** Returns the directory of the partitions. */
   public Path logDir() {
     return settings.directories().logDir();
   }
 
-  /** Returns the directory of the cluster's metadata. */
   public Path metadataDir() {
     return settings.directories().metadataDir();
   }
@@ -154,7 +146,7 @@ public final class KafkaBroker implements AutoCloseable {
     }
   }
 
-  /** Stops the broker cleanly, so that it writes everything and the clean marker. */
+  /** Shuts the broker down cleanly, so that it flushes its logs and writes the shutdown marker. */
   public void stop() {
     if (process.process().isAlive() && !process.terminate(STOP_LIMIT)) {
       process.kill();
@@ -167,12 +159,12 @@ public final class KafkaBroker implements AutoCloseable {
     process.kill();
   }
 
-  /** Stops the broker in its tracks (SIGSTOP): its connections stay, and nothing answers. */
+  /** Sends SIGSTOP. Connections stay open, but get no response. */
   public void pause() {
     process.signal("STOP");
   }
 
-  /** Lets a broker go on that was paused. */
+  /** Sends SIGCONT after {@link #pause}. */
   public void resume() {
     if (!process.process().isAlive()) {
       throw failure("exited while paused");
@@ -191,7 +183,7 @@ public final class KafkaBroker implements AutoCloseable {
       throw new IllegalStateException("the broker is still running");
     }
     try {
-      // The line that tells of the start must be one of the new process.
+      // awaitStart must not find the previous process's startup line.
       Files.deleteIfExists(logFile(home));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -200,7 +192,7 @@ public final class KafkaBroker implements AutoCloseable {
     awaitStart();
   }
 
-  /** Kills the broker if it is running, and removes what was not given by the caller. */
+  /** Kills the broker and deletes the directories that the caller did not supply. */
   @Override
   public void close() {
     process.close();

@@ -66,11 +66,11 @@ class KafkaBrokerIT {
     try (KafkaBroker broker = KafkaAdoption.start(logDir, Map.of());
         Admin admin = broker.admin()) {
       for (Fixture.Partition partition : fixture.partitions()) {
-        TopicPartition asked =
+        TopicPartition kafkaPartition =
             new TopicPartition(
                 partition.topicPartition().topic(), partition.topicPartition().partition());
-        var answer = admin.listOffsets(Map.of(asked, OffsetSpec.latest()));
-        assertThat(answer.partitionResult(asked).get(60, SECONDS).offset())
+        var answer = admin.listOffsets(Map.of(kafkaPartition, OffsetSpec.latest()));
+        assertThat(answer.partitionResult(kafkaPartition).get(60, SECONDS).offset())
             .isEqualTo(partition.logEndOffset());
       }
     }
@@ -92,7 +92,7 @@ class KafkaBrokerIT {
   }
 
   @Test
-  void records_readByKafkasClasses_areThoseOfTheFixture(@TempDir Path directory) {
+  void kafkaRecords_equalTheFixtureRecords(@TempDir Path directory) {
     Path logDir = Fixtures.unpack("transactions", directory);
 
     for (String dir : List.of("tx-0", "tx-1", "tx-2", "tx-old-0")) {

@@ -9,9 +9,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * A real cluster on loopback: a controller, node 1, and two brokers, nodes 2 and 3, each in a
- * process of its own. Brokers can be stopped, killed, paused and started again alone. Thread
- * safety: single-writer.
+ * A real cluster on loopback, with the controller (node 1) and two brokers (nodes 2 and 3) in
+ * separate processes. Each broker can be stopped, killed, paused and restarted. Not thread-safe.
  */
 public final class KafkaCluster implements AutoCloseable {
   /** The node ids of the brokers. */
@@ -28,9 +27,9 @@ public final class KafkaCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a cluster on fresh directories.
+   * Starts a cluster on new directories.
    *
-   * @param overrides settings of all nodes that replace those of the kit
+   * @param overrides settings that replace the defaults on all nodes
    */
   public static KafkaCluster start(Map<String, String> overrides) {
     KafkaCluster cluster = new KafkaCluster(Directories.temporary("whence-cluster"));
@@ -137,7 +136,7 @@ public final class KafkaCluster implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /** Makes a client for administration; the caller closes it. */
+  /** Creates an admin client, which the caller must close. */
   public Admin admin() {
     return Admin.create(Map.of("bootstrap.servers", bootstrapServers()));
   }

@@ -9,8 +9,8 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /**
- * Lets a broker make the topics of committed offsets and of transactions. It does so for the first
- * who needs them, which takes longer on a busy machine than a commit may.
+ * Makes a broker create its offsets and transaction state topics. It creates them on first use,
+ * which on a busy machine can exceed a commit's timeout.
  */
 public final class KafkaCoordinators {
   private static final int LIMIT_SECONDS = 120;
@@ -18,9 +18,9 @@ public final class KafkaCoordinators {
   private KafkaCoordinators() {}
 
   /**
-   * Waits until a broker answers for groups and for transactions.
+   * Waits until the group and transaction coordinators respond.
    *
-   * @throws IllegalStateException if it does not in time
+   * @throws IllegalStateException on timeout
    */
   public static void await(Admin admin) {
     try {
@@ -28,19 +28,19 @@ public final class KafkaCoordinators {
       get(admin.describeTransactions(List.of("nobody")).all());
     } catch (ExecutionException e) {
       if (!(e.getCause() instanceof TransactionalIdNotFoundException)) {
-        throw new IllegalStateException("coordinators did not answer", e);
+        throw new IllegalStateException("coordinators did not respond", e);
       }
     }
   }
 
-  private static <T> T get(KafkaFuture<T> answer) throws ExecutionException {
+  private static <T> T get(KafkaFuture<T> response) throws ExecutionException {
     try {
-      return answer.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+      return response.get(LIMIT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting for coordinators", e);
     } catch (TimeoutException e) {
-      throw new IllegalStateException("coordinators did not answer in time", e);
+      throw new IllegalStateException("coordinators did not respond in time", e);
     }
   }
 }

@@ -10,18 +10,12 @@ import java.util.Base64;
 import java.util.Properties;
 import java.util.UUID;
 
-/**
- * The directories of a broker: its logs ({@code log.dirs}) and the metadata of its cluster ({@code
- * metadata.log.dir}). Thread safety: immutable.
- *
- * @param logDir the partitions
- * @param metadataDir the metadata log
- */
+/** A broker's {@code log.dirs} and {@code metadata.log.dir}. Immutable. */
 record KafkaDirectories(Path logDir, Path metadataDir) {
 
   /**
-   * Makes the directories and writes {@code meta.properties} where there is none, of one cluster
-   * and node. This is all that formatting does for a quorum of fixed voters.
+   * Creates the directories and any missing {@code meta.properties}, with matching cluster and node
+   * IDs. Formatting needs nothing else for a static quorum.
    */
   void format() {
     Properties known = load(logDir);
@@ -31,7 +25,7 @@ record KafkaDirectories(Path logDir, Path metadataDir) {
     format(known.getProperty("cluster.id", randomId()), known.getProperty("node.id", "1"));
   }
 
-  /** Likewise, for a node of a given cluster. */
+  /** Formats the directories for a node of an existing cluster. */
   void format(String clusterId, String nodeId) {
     write(logDir, clusterId, nodeId);
     write(metadataDir, clusterId, nodeId);
@@ -70,7 +64,7 @@ record KafkaDirectories(Path logDir, Path metadataDir) {
     return properties;
   }
 
-  /** Makes an id for a cluster or a directory. */
+  /** Generates a cluster or directory ID. */
   static String randomId() {
     UUID id = UUID.randomUUID();
     ByteBuffer bytes =
@@ -78,7 +72,7 @@ record KafkaDirectories(Path logDir, Path metadataDir) {
             .putLong(id.getMostSignificantBits())
             .putLong(id.getLeastSignificantBits());
     String text = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
-    // Kafka's tools take a leading dash for an option, and so Kafka never makes such ids.
+    // Kafka never generates IDs with a leading dash, which its tools would parse as an option.
     return text.startsWith("-") ? "A" + text.substring(1) : text;
   }
 }

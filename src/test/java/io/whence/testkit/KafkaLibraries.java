@@ -16,9 +16,9 @@ import java.util.List;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 
 /**
- * The class path of the broker, of the version of our client. Maven resolves it once per build
- * directory, from {@code src/test/kafka/pom.xml}; the first time on a machine it downloads about 60
- * MB. Thread safety: thread-safe.
+ * The broker's class path, in the version of kafka-clients. Maven resolves it from {@code
+ * src/test/kafka/pom.xml} once per build directory, and downloads about 60 MB the first time.
+ * Thread-safe.
  */
 final class KafkaLibraries {
   private static final Duration TIME_LIMIT = Duration.ofMinutes(10);
@@ -36,7 +36,7 @@ final class KafkaLibraries {
     Path file = Build.directory().resolve("target/kafka").resolve(version + ".classpath");
     try {
       Files.createDirectories(file.getParent());
-      // Test JVMs run side by side, and Maven's repository is not made for two that download.
+      // Test forks run in parallel, and concurrent downloads can corrupt Maven's repository.
       try (FileChannel lock =
               FileChannel.open(
                   file.resolveSibling(version + ".lock"),
@@ -53,7 +53,7 @@ final class KafkaLibraries {
     }
   }
 
-  /** A local repository may have been emptied since, and the POM edited. */
+  /** The local repository may have been cleared, or the POM edited, since the file was written. */
   private static boolean isUsable(Path file) throws IOException {
     return Files.exists(file)
         && Files.getLastModifiedTime(file).compareTo(Files.getLastModifiedTime(POM)) >= 0

@@ -15,22 +15,18 @@ import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/**
- * Reads the log of a partition with Kafka's own classes, as input for the oracle. Thread safety:
- * single-writer.
- */
+/** Reads a partition's log with Kafka's own classes, as input for the oracle. Not thread-safe. */
 public final class KafkaRecords {
   private final List<OracleRecord> records = new ArrayList<>();
 
-  /** Where in {@link #records} the undecided records of a producer are. */
-  private final Map<Long, List<Integer>> undecided = new HashMap<>();
+  /** The indexes in {@link #records} of each producer's open transaction. */
+  private final Map<Long, List<Integer>> openRecords = new HashMap<>();
 
   private KafkaRecords() {}
 
   /**
-   * Reads every record of a partition, by offset, also those below the log start offset.
-   *
-   * @param partitionDir its directory; every segment must be whole
+   * Reads all records in offset order, including those below the log start offset. No segment may
+   * be truncated.
    */
   public static List<OracleRecord> read(Path partitionDir) {
     KafkaRecords reader = new KafkaRecords();
@@ -60,10 +56,10 @@ public final class KafkaRecords {
     Kind kind = Kind.DATA;
     if (batch.isControlBatch()) {
       kind = Kind.CONTROL;
-      decide(batch.producerId(), ControlRecordType.parse(record.key()));
+      endTransaction(batch.producerId(), ControlRecordType.parse(record.key()));
     } else if (batch.isTransactional()) {
       kind = Kind.OPEN_TXN;
-      undecided.computeIfAbsent(batch.producerId(), id -> new ArrayList<>()).add(records.size());
+      openRecords.computeIfAbsent(batch.producerId(), id -> new ArrayList<>()).add(records.size());
     }
     TimestampType type = TimestampType.valueOf(batch.timestampType().name());
     records.add(
@@ -71,11 +67,11 @@ public final class KafkaRecords {
             record.offset(), record.timestamp(), type, batch.partitionLeaderEpoch(), kind));
   }
 
-  private void decide(long producerId, ControlRecordType marker) {
+  private void endTransaction(long producerId, ControlRecordType marker) {
     Kind kind = marker == ControlRecordType.COMMIT ? Kind.DATA : Kind.ABORTED;
-    List<Integer> decided = undecided.remove(producerId);
-    if (decided != null) {
-      decided.forEach(i -> records.set(i, withKind(records.get(i), kind)));
+    List<Integer> ended = openRecords.remove(producerId);
+    if (ended != null) {
+      ended.forEach(i -> records.set(i, withKind(records.get(i), kind)));
     }
   }
 

@@ -12,9 +12,8 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * What makes a broker of the kit want TLS and a password, and ask its access lists. There are the
- * users {@code admin}, who may do everything, and {@code reader}; the password of any other is
- * wrong. Thread safety: immutable.
+ * Configures a test broker with TLS, SASL/PLAIN and ACLs. The users are the superuser {@code admin}
+ * and {@code reader}; any other user gets a wrong password. Immutable.
  */
 public final class KafkaSecurity {
   private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
@@ -27,7 +26,7 @@ public final class KafkaSecurity {
     this.keyStore = keyStore;
   }
 
-  /** Makes a key with a certificate for loopback, in a directory. */
+  /** Generates a key and a loopback certificate in a directory. */
   public static KafkaSecurity create(Path directory) {
     Path keyStore = directory.resolve("broker.p12");
     List<String> command = new ArrayList<>();
@@ -60,7 +59,7 @@ public final class KafkaSecurity {
         Map.entry("ssl.truststore.password", STORE_PASSWORD),
         Map.entry(
             "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"),
-        // Who comes by the controller's listener has no name.
+        // Connections to the controller listener are anonymous.
         Map.entry("super.users", "User:admin;User:ANONYMOUS"));
   }
 

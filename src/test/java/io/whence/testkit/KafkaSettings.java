@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 
-/** The settings of a broker that is controller, too, and alone. Thread safety: immutable. */
+/** The settings of a single combined broker and controller. Immutable. */
 record KafkaSettings(KafkaDirectories directories, int clientPort, int controllerPort) {
 
-  /** Picks two ports that are free at this moment. */
+  /** Picks two free ports. */
   static KafkaSettings onFreePorts(KafkaDirectories directories) {
     return new KafkaSettings(directories, FreePorts.next(), FreePorts.next());
   }
@@ -21,7 +21,7 @@ record KafkaSettings(KafkaDirectories directories, int clientPort, int controlle
     Properties settings = new Properties();
     settings.putAll(quorum());
     settings.putAll(internalTopics());
-    // Tests write records of any year, and none may be deleted behind their back.
+    // Tests write timestamps of any age, and retention must not delete them.
     settings.setProperty("log.retention.ms", "-1");
     settings.setProperty("log.message.timestamp.after.max.ms", String.valueOf(Long.MAX_VALUE));
     settings.setProperty("group.initial.rebalance.delay.ms", "0");

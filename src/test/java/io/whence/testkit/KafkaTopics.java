@@ -21,9 +21,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Creates topics that can be written to at once. A broker tells of a topic before it leads its
- * partitions: a producer's first batch is then refused and its second taken, and the first never is
- * (KAFKA-15591). So whoever creates a topic waits until each leader answers for it.
+ * Creates topics and waits until every partition's leader responds. A topic appears in metadata
+ * before its leaders are ready. A leader can then reject a producer's first batch and accept its
+ * second, after which the first never succeeds (KAFKA-15591).
  */
 public final class KafkaTopics {
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -38,8 +38,8 @@ public final class KafkaTopics {
   /**
    * Creates topics.
    *
-   * @return their ids by their names
-   * @throws IllegalStateException if one can't be created, or isn't led in time
+   * @return their IDs by name
+   * @throws IllegalStateException if creation fails or a partition has no leader in time
    */
   public static Map<String, Uuid> create(Admin admin, NewTopic... topics) {
     return create(admin, Arrays.asList(topics));
@@ -57,7 +57,7 @@ public final class KafkaTopics {
         ends.put(new TopicPartition(name, i), OffsetSpec.latest());
       }
     }
-    await().atMost(LIMIT).until(() -> isLed(admin, ends));
+    await().atMost(LIMIT).until(() -> hasLeaders(admin, ends));
     return Map.copyOf(ids);
   }
 
@@ -68,19 +68,19 @@ public final class KafkaTopics {
     for (int i = 0; i < partitions; i++) {
       ends.put(new TopicPartition(topic, i), OffsetSpec.latest());
     }
-    await().atMost(LIMIT).ignoreExceptions().until(() -> isLed(admin, ends));
+    await().atMost(LIMIT).ignoreExceptions().until(() -> hasLeaders(admin, ends));
   }
 
-  private static boolean isLed(Admin admin, Map<TopicPartition, OffsetSpec> ends)
+  private static boolean hasLeaders(Admin admin, Map<TopicPartition, OffsetSpec> ends)
       throws InterruptedException {
     try {
       admin.listOffsets(ends).all().get();
       return true;
     } catch (ExecutionException e) {
       if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-        return false; // The client tries everything else again itself.
+        return false; // The admin client retries all other errors itself.
       }
-      throw new IllegalStateException("could not ask for new topics", e);
+      throw new IllegalStateException("ListOffsets failed for the new topics", e);
     }
   }
 

@@ -17,9 +17,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a main class on the class path of the tests in a JVM of its own, listens to what it prints,
- * and kills it with SIGKILL. A line counts only if it is whole: what the child printed, it had
- * done. Thread safety: single-writer.
+ * Runs a test main class in a child JVM, collects its output, and kills it with SIGKILL. Each
+ * complete line reports an operation that the child has finished. Not thread-safe.
  *
  * <pre>{@code
  * KillHarness harness = new KillHarness(Writer.class, List.of(dir.toString()), dir.resolve("err"));
@@ -33,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 public final class KillHarness {
   private static final Duration FIRST_LINE_LIMIT = Duration.ofSeconds(60);
 
-  /** Full compilation does not pay in a life of a second. */
+  /** The child is too short-lived to repay C2 compilation. */
   private static final List<String> JVM_OPTIONS =
       List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
@@ -42,11 +41,10 @@ public final class KillHarness {
   private final Path errorFile;
 
   /**
-   * Makes a harness.
+   * Creates a harness.
    *
-   * @param mainClass the class whose {@code main} prints one line for everything it has done
-   * @param args its arguments
-   * @param errorFile where standard error of all rounds is appended
+   * @param mainClass prints one line after each completed operation
+   * @param errorFile receives the standard error of all rounds
    */
   public KillHarness(Class<?> mainClass, List<String> args, Path errorFile) {
     this.mainClass = mainClass;
@@ -55,52 +53,48 @@ public final class KillHarness {
   }
 
   /**
-   * One life of the child.
+   * One run of the child.
    *
-   * @param lines the whole lines that it printed
-   * @param killed whether it was killed; else it had ended by itself
+   * @param lines the complete lines that it printed
+   * @param killed false if it exited by itself
    */
   public record Round(List<String> lines, boolean killed) {
-    /** Copies the list. */
     public Round {
       lines = List.copyOf(lines);
     }
   }
 
   /**
-   * Starts the child, waits for its first line, gives it more time, and kills it.
+   * Starts the child, and kills it {@code more} after its first line.
    *
-   * @param more how long it lives after its first line
-   * @throws IllegalStateException if it fails, with its standard error
+   * @throws IllegalStateException with its standard error, if it fails
    */
   public Round killAfterFirstLine(Duration more) {
     return killAfterLines(1, more);
   }
 
   /**
-   * Starts the child, waits for a number of lines, gives it more time, and kills it.
+   * Starts the child, and kills it {@code more} after it has printed {@code lineCount} lines.
    *
-   * @param lineCount how many lines to wait for
-   * @param more how long it lives after these
-   * @throws IllegalStateException if it fails, or is silent for a minute, with its standard error
+   * @throws IllegalStateException with its standard error, if it fails or is silent for a minute
    */
   public Round killAfterLines(int lineCount, Duration more) {
     try (ChildJvm child = start()) {
       Listener listener = Listener.to(child.process().getInputStream());
       List<String> lines = new ArrayList<>();
-      boolean isOver = false;
-      while (!isOver && lines.size() < lineCount) {
+      boolean atEof = false;
+      while (!atEof && lines.size() < lineCount) {
         Optional<String> line = listener.next(FIRST_LINE_LIMIT);
         line.ifPresent(lines::add);
-        isOver = line.isEmpty();
+        atEof = line.isEmpty();
       }
-      boolean ended = child.waitFor(isOver ? FIRST_LINE_LIMIT : more);
+      boolean ended = child.waitFor(atEof ? FIRST_LINE_LIMIT : more);
       child.kill();
-      boolean hasFailed = ended ? child.process().exitValue() != 0 : isOver;
+      boolean hasFailed = ended ? child.process().exitValue() != 0 : atEof;
       if (hasFailed) {
         throw new IllegalStateException(mainClass.getName() + " failed:\n" + errors());
       }
-      if (!isOver) {
+      if (!atEof) {
         listener.drainTo(lines);
       }
       return new Round(lines, !ended);
@@ -126,8 +120,8 @@ public final class KillHarness {
   }
 
   /**
-   * Reads whole lines on a thread of its own, so that a full pipe never stops the child. An empty
-   * value marks the end.
+   * Reads complete lines on its own thread, so that a full pipe never blocks the child. An empty
+   * value marks EOF.
    */
   private record Listener(BlockingQueue<Optional<String>> lines) {
     static Listener to(InputStream output) {
@@ -156,7 +150,7 @@ public final class KillHarness {
       }
     }
 
-    /** Returns the next line; empty at the end, or when none comes within the limit. */
+    /** Returns the next line, or empty at EOF or after the limit. */
     Optional<String> next(Duration limit) {
       try {
         Optional<String> line = lines.poll(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -167,7 +161,7 @@ public final class KillHarness {
       }
     }
 
-    /** Adds everything up to the end. The child must be gone. */
+    /** Adds the remaining lines. The child must have exited. */
     void drainTo(List<String> target) {
       for (Optional<String> line = next(FIRST_LINE_LIMIT);
           line.isPresent();

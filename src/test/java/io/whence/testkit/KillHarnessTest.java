@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KillHarnessTest {
 
   @Test
-  void child_killedAtRandomTimes_hasDoneWhatItPrinted(@TempDir Path directory) throws IOException {
+  void childKilledAtRandomTimes_wroteEveryPrintedLine(@TempDir Path directory) throws IOException {
     long seed = System.nanoTime();
     System.out.println("seed " + seed);
     Random random = new Random(seed);
@@ -38,7 +38,7 @@ class KillHarnessTest {
   @Test
   void child_endsByItself_isNotKilled(@TempDir Path directory) {
     KillHarness.Round round =
-        harness(Sayer.class, directory, "one", "two").killAfterLines(3, Duration.ofSeconds(60));
+        harness(Printer.class, directory, "one", "two").killAfterLines(3, Duration.ofSeconds(60));
 
     assertThat(round.killed()).isFalse();
     assertThat(round.lines()).containsExactly("one", "two");
@@ -46,18 +46,18 @@ class KillHarnessTest {
 
   @Test
   void child_fails_isReportedWithItsError(@TempDir Path directory) {
-    KillHarness harness = harness(Sayer.class, directory);
+    KillHarness harness = harness(Printer.class, directory);
 
     assertThatThrownBy(() -> harness.killAfterFirstLine(Duration.ZERO))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("nothing to say");
+        .hasMessageContaining("no arguments");
   }
 
   private static KillHarness harness(Class<?> main, Path directory, String... args) {
     return new KillHarness(main, List.of(args), directory.resolve("err"));
   }
 
-  /** Writes numbers to a file for ever and prints each one that is in it. */
+  /** Appends numbers to a file forever, and prints each after writing it. */
   static final class Writer {
     public static void main(String[] args) throws IOException {
       for (long number = 0; ; number++) {
@@ -72,11 +72,11 @@ class KillHarnessTest {
     }
   }
 
-  /** Prints its arguments, and a last line that is not whole. */
-  static final class Sayer {
+  /** Prints its arguments, followed by an unterminated line. */
+  static final class Printer {
     public static void main(String[] args) {
       if (args.length == 0) {
-        throw new IllegalStateException("nothing to say");
+        throw new IllegalStateException("no arguments");
       }
       for (String arg : args) {
         System.out.println(arg);

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Kustomize, built from its Go module below {@code target/} when it is not there yet, with the Go
- * of the machine. Thread safety: thread-safe.
+ * Runs Kustomize, which it builds below {@code target/} with the installed Go on first use.
+ * Thread-safe.
  */
 public final class Kustomize {
   /** The newest that Go 1.26 builds. */
@@ -20,9 +20,9 @@ public final class Kustomize {
   private Kustomize() {}
 
   /**
-   * Renders a directory that has a kustomization.yaml, and returns its documents.
+   * Renders a directory that has a kustomization.yaml, and returns the YAML documents.
    *
-   * @throws IllegalStateException if kustomize can't be built, or refuses, with what it said
+   * @throws IllegalStateException with the output, if the build or the rendering fails
    */
   public static String render(Path directory) {
     return Command.run(

@@ -14,18 +14,16 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * What the batches of a leader tell, read from the first to the last with Kafka's own classes.
- * Thread safety: immutable.
+ * The contents of a leader's batches, read with Kafka's own classes. Immutable.
  *
- * @param records all records, by offset, with who may see them
- * @param endOffset the offset after the last batch, exclusive
- * @param firstOpenOffset where the first undecided transaction begins; the end for none
- * @param lastEpoch the leader epoch of the last batch; -1 for none
+ * @param records all records in offset order, with their visibility
+ * @param endOffset the offset after the last batch
+ * @param firstOpenOffset the start of the first open transaction, or {@code endOffset}
+ * @param lastEpoch the leader epoch of the last batch, or -1
  */
 public record LeaderHistory(
     List<OracleRecord> records, long endOffset, long firstOpenOffset, int lastEpoch) {
 
-  /** Reads batches. */
   public static LeaderHistory of(List<byte[]> batches) {
     Reader reader = new Reader();
     batches.forEach(reader::read);
@@ -37,19 +35,19 @@ public record LeaderHistory(
 
   /** Returns the first offset that a batch may hold. */
   public static long baseOffset(byte[] batch) {
-    return kafkas(batch).baseOffset();
+    return parse(batch).baseOffset();
   }
 
   /** Returns the last offset that a batch may hold, inclusive. */
   public static long lastOffset(byte[] batch) {
-    return kafkas(batch).lastOffset();
+    return parse(batch).lastOffset();
   }
 
-  private static RecordBatch kafkas(byte[] batch) {
+  private static RecordBatch parse(byte[] batch) {
     return MemoryRecords.readableRecords(ByteBuffer.wrap(batch)).batches().iterator().next();
   }
 
-  /** Makes the oracle of a log that begins and ends somewhere. */
+  /** Creates the oracle for the given log start and last stable offsets. */
   public BruteForce oracle(long startOffset, long lastStableOffset) {
     return new BruteForce(records, startOffset, Math.max(startOffset, endOffset), lastStableOffset);
   }
@@ -58,14 +56,14 @@ public record LeaderHistory(
     private final List<OracleRecord> records = new ArrayList<>();
     private final Map<Long, Long> open = new TreeMap<>();
 
-    /** By producer: the places of its undecided records. */
-    private final Map<Long, List<Integer>> undecided = new HashMap<>();
+    /** The indexes in {@code records} of each producer's open transaction. */
+    private final Map<Long, List<Integer>> openRecords = new HashMap<>();
 
     private long endOffset;
     private int lastEpoch = -1;
 
     void read(byte[] bytes) {
-      RecordBatch batch = kafkas(bytes);
+      RecordBatch batch = parse(bytes);
       boolean inTransaction = batch.isTransactional() && !batch.isControlBatch();
       if (inTransaction) {
         open.putIfAbsent(batch.producerId(), batch.baseOffset());
@@ -74,9 +72,9 @@ public record LeaderHistory(
         Kind kind = inTransaction ? Kind.OPEN_TXN : Kind.DATA;
         if (batch.isControlBatch()) {
           kind = Kind.CONTROL;
-          decide(batch, ControlRecordType.parse(record.key()));
+          endTransaction(batch, ControlRecordType.parse(record.key()));
         } else if (inTransaction) {
-          undecided
+          openRecords
               .computeIfAbsent(batch.producerId(), id -> new ArrayList<>())
               .add(records.size());
         }
@@ -93,17 +91,17 @@ public record LeaderHistory(
               record.offset(), record.timestamp(), type, batch.partitionLeaderEpoch(), kind));
     }
 
-    private void decide(RecordBatch batch, ControlRecordType marker) {
+    private void endTransaction(RecordBatch batch, ControlRecordType marker) {
       if (!batch.isTransactional()) {
         return;
       }
       Kind kind = marker == ControlRecordType.COMMIT ? Kind.DATA : Kind.ABORTED;
       open.remove(batch.producerId());
-      List<Integer> places = undecided.remove(batch.producerId());
-      for (int place : places == null ? List.<Integer>of() : places) {
-        OracleRecord old = records.get(place);
+      List<Integer> indexes = openRecords.remove(batch.producerId());
+      for (int index : indexes == null ? List.<Integer>of() : indexes) {
+        OracleRecord old = records.get(index);
         records.set(
-            place,
+            index,
             new OracleRecord(
                 old.offset(), old.timestampMs(), old.timestampType(), old.leaderEpoch(), kind));
       }

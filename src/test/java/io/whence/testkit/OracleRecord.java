@@ -4,45 +4,41 @@ import io.whence.model.RecordStamp;
 import io.whence.model.TimestampType;
 
 /**
- * A record as the oracle knows it: where, when, and who may see it. Thread safety: immutable.
+ * A record's offset, timestamp and visibility, for the oracle. Immutable.
  *
- * @param offset its offset
- * @param timestampMs its own timestamp in epoch milliseconds; negative when it has none
- * @param timestampType who set the timestamp
- * @param leaderEpoch the leader epoch of its batch; negative when the batch does not say
- * @param kind who may see it
+ * @param timestampMs negative if the record has none
+ * @param leaderEpoch negative if its batch has none
  */
 public record OracleRecord(
     long offset, long timestampMs, TimestampType timestampType, int leaderEpoch, Kind kind) {
 
-  /** Who may see a record. */
+  /** Determines a record's visibility. */
   public enum Kind {
-    /** Everybody. */
+    /** Visible at both isolation levels. */
     DATA,
-    /** Readers of uncommitted data: its transaction was aborted. */
+    /** In an aborted transaction; visible only to read uncommitted. */
     ABORTED,
-    /** Readers of uncommitted data: its transaction is undecided. */
+    /** In an open transaction; visible only to read uncommitted. */
     OPEN_TXN,
-    /** Nobody: a transaction marker. */
+    /** A transaction marker, which is never visible. */
     CONTROL
   }
 
-  /** Makes a record whose producer set the timestamp. */
+  /** Creates a record with a CreateTime timestamp. */
   public OracleRecord(long offset, long timestampMs, int leaderEpoch, Kind kind) {
     this(offset, timestampMs, TimestampType.CREATE_TIME, leaderEpoch, kind);
   }
 
-  /** Makes a data record of leader epoch 0 whose producer set the timestamp. */
+  /** Creates a data record with a CreateTime timestamp and leader epoch 0. */
   public static OracleRecord data(long offset, long timestampMs) {
     return new OracleRecord(offset, timestampMs, 0, Kind.DATA);
   }
 
-  /** Returns whether the record has a time. */
   public boolean isTimed() {
     return timestampMs >= 0;
   }
 
-  /** Returns where and when the record was written, as answers carry it. */
+  /** Returns the record as it appears in results. */
   public RecordStamp stamp() {
     return new RecordStamp(offset, timestampMs, timestampType, leaderEpoch);
   }

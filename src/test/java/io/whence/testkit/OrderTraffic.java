@@ -11,18 +11,18 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Three days of a shop in UTC+8: quiet nights, a lunch and an evening peak, two flash sales. Events
- * carry the time at which they happened and come in the order in which they arrived: some seconds
- * late as a rule, some minutes late when a phone was offline. Thread safety: single-writer.
+ * Simulates three days of a shop in UTC+8, with quiet nights, lunch and evening peaks and two flash
+ * sales. Events carry their event time and are ordered by arrival, so most are seconds late and a
+ * few are minutes late. Not thread-safe.
  */
 final class OrderTraffic {
-  /** Midnight in the shop, the first day. */
+  /** Local midnight of the first day. */
   static final Instant START =
       LocalDate.of(2024, 3, 7).atStartOfDay().toInstant(ZoneOffset.ofHours(8));
 
   private static final int DAYS = 3;
 
-  /** Share of a day's orders by the hour of the shop. */
+  /** Relative order volume by local hour. */
   private static final int[] ORDERS_BY_HOUR = {
     5, 2, 1, 1, 1, 2, 6, 14, 26, 38, 46, 58, 72, 56, 40, 38, 40, 46, 58, 84, 120, 104, 60, 22
   };
@@ -44,13 +44,11 @@ final class OrderTraffic {
   }
 
   /**
-   * Something that happened to an order.
+   * An order event.
    *
    * @param partition the region
-   * @param order the number of the order
-   * @param happenedMs when, in epoch milliseconds
-   * @param arrivedMs when it reached the log, in epoch milliseconds
-   * @param value the record value
+   * @param happenedMs the event time
+   * @param arrivedMs the time at which it reached the log
    */
   record Event(int partition, int order, long happenedMs, long arrivedMs, String value) {
     /** Returns the record key. */
@@ -64,11 +62,7 @@ final class OrderTraffic {
     return ORDERS_BY_REGION.length;
   }
 
-  /**
-   * Makes the events of all days in the order of their arrival.
-   *
-   * @param seed the same seed makes the same events
-   */
+  /** Generates all events in arrival order. The same seed gives the same events. */
   static List<Event> events(long seed) {
     OrderTraffic traffic = new OrderTraffic(seed);
     for (int hour = 0; hour < 24 * DAYS; hour++) {
@@ -87,7 +81,7 @@ final class OrderTraffic {
     for (int i = 0; i < orders; i++) {
       addOrder(hourStart + random.nextInt(3_600_000));
     }
-    // Flash sales at 10:00 and 20:00 of the second day: everybody within four minutes.
+    // Four-minute flash sales at 10:00 and 20:00 on the second day.
     if (hour == 24 + 10 || hour == 24 + 20) {
       for (int i = 0; i < 420; i++) {
         double rush = Math.min(1, Math.abs(random.nextGaussian()) / 3);

@@ -28,7 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
-/** A real source that tells when a log is looked at. Thread safety: thread-safe. */
+/** An embedded source that reports each snapshot to a callback. Thread-safe. */
 public final class ProbedSource implements LogSource, AutoCloseable {
   private volatile boolean unindexed;
   private volatile boolean backfillBlocked;
@@ -59,7 +59,7 @@ public final class ProbedSource implements LogSource, AutoCloseable {
     probe = beforeSnapshot;
   }
 
-  /** Is one whose logs follow others, from now on. */
+  /** Makes the source report that its logs are replicas. */
   public void follow() {
     follower = true;
   }
@@ -69,7 +69,7 @@ public final class ProbedSource implements LogSource, AutoCloseable {
     return follower;
   }
 
-  /** Makes a topic of many partitions, which are in turn the first few of another one. */
+  /** Adds a virtual topic whose partitions map round-robin to those of {@code narrow}. */
   public void widen(String topic, String narrow, int partitionCount) {
     narrowByWide.put(topic, new TopicInfo(narrow, null, partitionCount, Map.of()));
   }
@@ -149,11 +149,11 @@ public final class ProbedSource implements LogSource, AutoCloseable {
 
       @Override
       public LogSnapshot snapshot(int partition) {
-        TopicPartition asked = new TopicPartition(topic, partition);
-        probe.accept(asked);
+        TopicPartition requested = new TopicPartition(topic, partition);
+        probe.accept(requested);
         return unindexed
             ? LogSnapshot.unindexed("local", 0, 1, 1)
-            : logs.snapshot(real(asked).partition());
+            : logs.snapshot(real(requested).partition());
       }
     };
   }
@@ -163,7 +163,7 @@ public final class ProbedSource implements LogSource, AutoCloseable {
     return real.watch(real(partition), targetMs, onRecords);
   }
 
-  /** Returns how many watches of logs have not been closed. */
+  /** Returns the number of open log watches. */
   public int watchCount() {
     return real.watchCount();
   }

@@ -9,9 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Python with a Kafka client that is not Java's: librdkafka's. It is installed below {@code
- * target/} when it is not there yet, with the Python and pip of the machine. Thread safety:
- * thread-safe.
+ * Runs Python with librdkafka's Kafka client, which it installs below {@code target/} on first use.
+ * Thread-safe.
  */
 public final class PythonKafka {
   private static final Duration INSTALL_LIMIT = Duration.ofMinutes(5);

@@ -26,9 +26,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Makes the sample that the demo serves. No build runs it, for its name is not that of a test: run
- * {@code mvn test -Dtest=SampleGenerator} to make the sample anew. Seeded: records and offsets come
- * out the same each time, but for the transaction marker, which carries the time of the run.
+ * Generates the demo's sample; run it with {@code mvn test -Dtest=SampleGenerator}. Records and
+ * offsets are the same in every run, except for the transaction marker's timestamp.
  */
 final class SampleGenerator {
   static final Path SAMPLE =
@@ -112,7 +111,7 @@ final class SampleGenerator {
     flush(producer, sent);
   }
 
-  /** An import of prices that went wrong and was taken back. */
+  /** Writes an aborted price import. */
   private static void abort(KafkaBroker broker, Event after)
       throws InterruptedException, ExecutionException, TimeoutException {
     try (var producer = producer(broker, Map.of("transactional.id", "price-import"))) {
@@ -147,7 +146,7 @@ final class SampleGenerator {
       KafkaBroker broker, Map<String, Object> more) {
     Map<String, Object> settings = new HashMap<>(more);
     settings.put("bootstrap.servers", broker.bootstrapServers());
-    // What is sent between two flushes becomes one batch.
+    // Each flush then produces one batch.
     settings.put("linger.ms", "60000");
     settings.put("batch.size", "1000000");
     return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The sample is what its README says, and shows what the demo wants to show. */
+/** Checks that the sample matches its README and has the properties that the demo shows. */
 class SampleTest {
   private static final Instant IN_FLASH_SALE = Instant.parse("2024-03-08T12:01:00Z");
 

@@ -1,6 +1,6 @@
 /**
- * What the tests of every package share: the brute-force oracle, the recorded fixtures, a real
- * broker and child JVMs that can be killed.
+ * Shared test support: the brute-force oracle, the recorded fixtures, a real broker and child JVMs
+ * that can be killed.
  */
 @NullMarked
 package io.whence.testkit;

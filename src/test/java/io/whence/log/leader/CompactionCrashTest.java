@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens the directory as it was at each step of a compaction. */
+/** Simulates crashes by reopening copies of a log directory from each step of a compaction. */
 @Tag(Tags.SLOW)
 class CompactionCrashTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
@@ -59,7 +59,7 @@ class CompactionCrashTest {
   }
 
   @Test
-  void crashBehindTheCommit_leavesTheNewContentsWhateverIsLeftOfTheOld() throws IOException {
+  void crashAfterTheSwapRename_keepsTheNewContentsWhicheverOldFilesRemain() throws IOException {
     System.out.println("CompactionCrashTest seed=" + SEED);
     Path path = given.resolve("log");
     List<Path> old;
@@ -73,15 +73,15 @@ class CompactionCrashTest {
       assertThat(log.owned.baseOffsets()).containsExactly(0L, active);
       contents = Map.copyOf(log.contents);
     }
-    Path committed = copies.get(0); // At the force of the file, all of which is written.
+    Path committed = copies.get(0); // Taken at the fsync of the complete .cleaned file.
     Files.move(file(committed, 0, ".log.cleaned"), file(committed, 0, ".log.swap"));
     old = replaced(committed);
-    // The segments go from the first on; their indexes may go or stay.
-    for (int gone = 0; gone <= old.size(); gone++) {
+    // Old segments are deleted oldest first, and any of their indexes may remain.
+    for (int deleted = 0; deleted <= old.size(); deleted++) {
       for (int round = 0; round < 2; round++) {
-        Path crashed = given.resolve("crashed-" + gone + "-" + round);
+        Path crashed = given.resolve("crashed-" + deleted + "-" + round);
         Directories.copy(committed, crashed);
-        for (int i = 0; i < gone; i++) {
+        for (int i = 0; i < deleted; i++) {
           Path log = crashed.resolve(old.get(i).getFileName());
           Files.move(log, log.resolveSibling(log.getFileName() + ".deleted"));
         }
@@ -92,7 +92,7 @@ class CompactionCrashTest {
   }
 
   @Test
-  void damagedResultOfACrash_isNotUsedWhileTheOldIsThere() throws IOException {
+  void corruptSwapFile_isIgnoredWhileTheOldSegmentsExist() throws IOException {
     Path path = given.resolve("log");
     try (CompactedLog log = new CompactedLog(path, random, "segment.bytes", 1024)) {
       log.appendRandom(60);

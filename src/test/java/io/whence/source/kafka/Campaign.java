@@ -37,17 +37,17 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.kafka.clients.admin.OffsetSpec;
 
 /**
- * Asks a source all the time, whatever happens to the cluster that it follows, and judges the
- * answers at check points, when nothing is written: by brute force over the files of the brokers.
- * Thread safety: single-writer; it asks on a thread of its own.
+ * Queries a source continuously while faults hit its Kafka cluster. At checkpoints, when nothing is
+ * being written, it compares all results with a brute-force scan of the brokers' files. One thread
+ * controls it; the queries run on a background thread.
  */
 final class Campaign implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long FAR_MS = 4_000_000_000_000L;
   private static final int SAMPLE = 2_000;
 
-  /** What a source may refuse with while its cluster is in trouble. */
-  private static final Set<ErrorReason> REFUSALS =
+  /** The errors that a source may return while its cluster has a fault. */
+  private static final Set<ErrorReason> EXPECTED_ERRORS =
       EnumSet.of(
           ErrorReason.NOT_READY,
           ErrorReason.LEADER_UNAVAILABLE,
@@ -55,24 +55,24 @@ final class Campaign implements AutoCloseable {
           ErrorReason.UNKNOWN_TOPIC,
           ErrorReason.UNKNOWN_PARTITION);
 
-  /** What is judged as one: a topic that was made again is another one. */
+  /** Identifies one log. A recreated topic has a different key. */
   private record Key(TopicId topic, TopicPartition partition) {}
 
   private final FaultyBrokers cluster;
   private final SteadyTraffic traffic;
   private final Path directory;
   private final String lossyTopic;
-  private final SteadyQueries questions;
-  private final SteadyQueries liveQuestions;
+  private final SteadyQueries checkpointQueries;
+  private final SteadyQueries liveQueries;
   private final Random random;
   private final Random liveRandom;
-  private final ScheduledExecutorService asker = Executors.newSingleThreadScheduledExecutor();
+  private final ScheduledExecutorService queryThread = Executors.newSingleThreadScheduledExecutor();
   private final Map<Key, PartitionTruth> truths = new ConcurrentHashMap<>();
-  private final Map<ErrorReason, Integer> refusals = new ConcurrentHashMap<>();
+  private final Map<ErrorReason, Integer> errors = new ConcurrentHashMap<>();
   private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
   private final AtomicInteger confirmed = new AtomicInteger();
 
-  /** Held for reading by who asks, for writing while the source is opened again. */
+  /** Queries hold the read lock, and {@link #reopen} holds the write lock. */
   private final ReentrantReadWriteLock open = new ReentrantReadWriteLock(true);
 
   private KafkaSourceRig followed;
@@ -80,10 +80,10 @@ final class Campaign implements AutoCloseable {
   private int answers;
 
   /**
-   * Begins to follow and to ask.
+   * Opens the source and starts the queries.
    *
-   * @param lossyTopic the topic that may lose what was acknowledged
-   * @param paceMs how long it waits between two snapshots that it asks, in milliseconds
+   * @param lossyTopic the topic that may lose acknowledged records
+   * @param paceMs the pause between two rounds of queries
    */
   Campaign(
       FaultyBrokers cluster,
@@ -99,14 +99,15 @@ final class Campaign implements AutoCloseable {
     this.lossyTopic = lossyTopic;
     this.random = random;
     this.liveRandom = new Random(random.nextLong());
-    this.questions = new SteadyQueries(random);
-    this.liveQuestions = new SteadyQueries(liveRandom);
+    this.checkpointQueries = new SteadyQueries(random);
+    this.liveQueries = new SteadyQueries(liveRandom);
     this.followed = KafkaSourceRig.open(directory, cluster.bootstrapServers());
     Future<?> unused =
-        asker.scheduleWithFixedDelay(this::askSomething, 0, paceMs, TimeUnit.MILLISECONDS);
+        queryThread.scheduleWithFixedDelay(
+            this::queryRandomPartition, 0, paceMs, TimeUnit.MILLISECONDS);
   }
 
-  /** Ends the source and starts it again, on the same directory, after something has happened. */
+  /** Closes the source, runs an action, and reopens the source on the same directory. */
   void reopen(Runnable meanwhile) throws IOException {
     open.writeLock().lock();
     try {
@@ -118,12 +119,12 @@ final class Campaign implements AutoCloseable {
     }
   }
 
-  /** Returns the log of a partition as it is followed at this moment. */
+  /** Returns the current snapshot of a partition's replica. */
   LogSnapshot snapshot(TopicPartition partition) {
     return followed.source().snapshot(partition);
   }
 
-  private void askSomething() {
+  private void queryRandomPartition() {
     open.readLock().lock();
     try {
       List<String> names = List.copyOf(cluster.topics().keySet());
@@ -133,10 +134,10 @@ final class Campaign implements AutoCloseable {
       if (topic.equals(lossyTopic) || liveRandom.nextInt(5) > 0) {
         ask(partition);
       } else {
-        askConfirmed(partition);
+        queryAfterCatchUp(partition);
       }
     } catch (WhenceException e) {
-      refused(e);
+      recordError(e);
     } catch (RuntimeException | AssertionError e) {
       wrong.add("failed with " + e);
     } finally {
@@ -144,10 +145,10 @@ final class Campaign implements AutoCloseable {
     }
   }
 
-  private void refused(WhenceException e) {
-    refusals.merge(e.reason(), 1, Integer::sum);
-    if (!REFUSALS.contains(e.reason())) {
-      wrong.add("refused with " + e.reason() + ": " + e.getMessage());
+  private void recordError(WhenceException e) {
+    errors.merge(e.reason(), 1, Integer::sum);
+    if (!EXPECTED_ERRORS.contains(e.reason())) {
+      wrong.add("unexpected error " + e.reason() + ": " + e.getMessage());
     }
   }
 
@@ -155,12 +156,15 @@ final class Campaign implements AutoCloseable {
     Key key = key(partition);
     LogSnapshot log = followed.source().snapshot(partition);
     if (key(partition).equals(key)) {
-      truth(key).asked(liveQuestions.ask(log, 2, () -> someTime(log, liveRandom)));
+      truth(key).asked(liveQueries.ask(log, 2, () -> someTime(log, liveRandom)));
     }
   }
 
-  /** What was acknowledged, and what the leader shows, is there once the source has caught up. */
-  private void askConfirmed(TopicPartition partition) {
+  /**
+   * After a catch-up, the replica must reach the acknowledged end and the leader's last stable
+   * offset.
+   */
+  private void queryAfterCatchUp(TopicPartition partition) {
     Key key = key(partition);
     long end = traffic.acknowledgedEnd(partition);
     long stableEnd = stableEnd(partition);
@@ -180,10 +184,10 @@ final class Campaign implements AutoCloseable {
     confirmed.incrementAndGet();
     if (log.highWatermark() < end || log.lastStableOffset() < stableEnd) {
       wrong.add(
-          "%s: confirmed %d and %d, acknowledged was %d, stable %d"
+          "%s: the replica ends at %d (stable %d), but the leader at %d (stable %d)"
               .formatted(partition, log.highWatermark(), log.lastStableOffset(), end, stableEnd));
     }
-    truth(key).asked(liveQuestions.ask(log, 1, () -> latest(log) + 1));
+    truth(key).asked(liveQueries.ask(log, 1, () -> latest(log) + 1));
   }
 
   private long stableEnd(TopicPartition partition) {
@@ -191,7 +195,7 @@ final class Campaign implements AutoCloseable {
       return cluster.offset(
           partition, OffsetSpec.latest(), org.apache.kafka.common.IsolationLevel.READ_COMMITTED);
     } catch (IllegalStateException e) {
-      return 0; // The leader is away.
+      return 0; // The leader is unreachable.
     }
   }
 
@@ -204,7 +208,7 @@ final class Campaign implements AutoCloseable {
     return truths.computeIfAbsent(key, unused -> new PartitionTruth());
   }
 
-  /** A time that a record has, or nearly; or one of late. */
+  /** Returns a timestamp within 1 ms of a known record's, or a recent one. */
   private long someTime(LogSnapshot log, Random chance) {
     List<Long> known = times;
     return chance.nextBoolean()
@@ -212,13 +216,13 @@ final class Campaign implements AutoCloseable {
         : Math.max(0, latest(log) - chance.nextInt(8_000));
   }
 
-  /** No record is later; some time where that is not known. */
+  /** Returns an upper bound of the log's timestamps, or {@link #FAR_MS} if it is unknown. */
   private static long latest(LogSnapshot log) {
     // An empty log reports Long.MIN_VALUE, from which callers cannot subtract.
     return Math.max(0, Math.min(log.largestTimestampMs(0), FAR_MS));
   }
 
-  /** A time of any record, or of one near the end of this very log. */
+  /** Returns a timestamp of any record, or of one near the end of this log. */
   private long settledTime(PartitionTruth truth, LogSnapshot log) {
     long end = log.highWatermark();
     List<OracleRecord> newest = truth.records(end - SteadyQueries.NEAR_END, end);
@@ -227,7 +231,7 @@ final class Campaign implements AutoCloseable {
         : newest.get(random.nextInt(newest.size())).timestampMs() + random.nextInt(3) - 1;
   }
 
-  /** Judges all answers, and more that are asked for now; nothing is being written. */
+  /** Runs more queries and verifies all pending results. Writers must be paused. */
   void check(int timesEach) {
     Map<Key, LogSnapshot> settled = new HashMap<>();
     for (Map.Entry<String, Integer> topic : cluster.topics().entrySet()) {
@@ -246,7 +250,8 @@ final class Campaign implements AutoCloseable {
     takeSample(settled);
     settled.forEach(
         (key, log) ->
-            truth(key).asked(questions.ask(log, timesEach, () -> settledTime(truth(key), log))));
+            truth(key)
+                .asked(checkpointQueries.ask(log, timesEach, () -> settledTime(truth(key), log))));
     truths.values().forEach(this::judge);
     truths.keySet().retainAll(settled.keySet());
     assertThat(wrong).isEmpty();
@@ -259,7 +264,10 @@ final class Campaign implements AutoCloseable {
     wrong.addAll(verdict.wrong());
   }
 
-  /** The same on both sides, and no transaction open; the truth has its records then. */
+  /**
+   * Returns the snapshot once its bounds equal the leader's and no transaction is open, after
+   * adding the brokers' records to the oracle.
+   */
   private Optional<LogSnapshot> settled(TopicPartition partition) {
     long start = offset(partition, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
     long end = offset(partition, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
@@ -275,7 +283,10 @@ final class Campaign implements AutoCloseable {
     return Optional.of(log);
   }
 
-  /** What may be truncated below what was committed is only where its leader has it. */
+  /**
+   * For the lossy topic only the current leader's files count, because it may have truncated
+   * committed records.
+   */
   private void addFiles(TopicPartition partition, long end, WrittenRecords files) {
     if (partition.topic().equals(lossyTopic)) {
       files.add(cluster.directory(cluster.leader(partition), partition), end);
@@ -304,24 +315,25 @@ final class Campaign implements AutoCloseable {
   }
 
   /**
-   * A partition whose leader is away says so, and its neighbour in the same question is answered.
+   * Asserts that a partition without a leader fails, while another in the same request is served.
    */
-  void assertAnsweredBut(TopicPartition answered, TopicPartition away) {
+  void assertAnsweredBut(TopicPartition served, TopicPartition unreachable) {
     await()
         .atMost(LIMIT)
         .untilAsserted(
             () -> {
-              assertThatThrownBy(() -> followed.source().snapshot(away))
+              assertThatThrownBy(() -> followed.source().snapshot(unreachable))
                   .isInstanceOfSatisfying(WhenceException.class, Campaign::assertUnavailable);
               assertThat(
                       followed
                           .source()
-                          .catchUp(List.of(answered, away), BrokerWaits.inline(Cancellation.NONE))
+                          .catchUp(
+                              List.of(served, unreachable), BrokerWaits.inline(Cancellation.NONE))
                           .await()
                           .indefinitely())
-                  .containsOnlyKeys(away)
-                  .hasEntrySatisfying(away, Campaign::assertUnavailable);
-              assertThat(followed.source().snapshot(answered).highWatermark()).isZero();
+                  .containsOnlyKeys(unreachable)
+                  .hasEntrySatisfying(unreachable, Campaign::assertUnavailable);
+              assertThat(followed.source().snapshot(served).highWatermark()).isZero();
             });
   }
 
@@ -330,12 +342,12 @@ final class Campaign implements AutoCloseable {
     assertThat(failure.reason().isRetriable()).isTrue();
   }
 
-  /** From here on the topic that may lose records has another history. */
+  /** From now on, results of the lossy topic may also match a new history. */
   void beginLoss() {
     lossy().forEach(PartitionTruth::begin);
   }
 
-  /** The loss is over. */
+  /** From now on, results must match the new history. */
   void endLoss() {
     lossy().forEach(PartitionTruth::forgetOthers);
   }
@@ -347,7 +359,7 @@ final class Campaign implements AutoCloseable {
         .toList();
   }
 
-  /** Waits until the source follows a topic under another id. */
+  /** Waits until the source has a new topic ID for the topic. */
   void awaitOther(String topic, TopicId before) {
     await()
         .atMost(LIMIT)
@@ -359,25 +371,24 @@ final class Campaign implements AutoCloseable {
     return followed.source().topic(topic).topicId().orElseThrow();
   }
 
-  /** Returns how many answers were judged. */
+  /** Returns the number of verified results. */
   int answers() {
     return answers;
   }
 
-  /** Tells how it went. */
   String summary() {
     return answers
-        + " answers judged, "
+        + " results verified, "
         + confirmed
         + " ends confirmed, "
         + wrong.size()
-        + " wrong, refused "
-        + refusals;
+        + " wrong, errors "
+        + errors;
   }
 
   @Override
   public void close() throws IOException {
-    asker.shutdownNow();
+    queryThread.shutdownNow();
     open.writeLock().lock();
     try {
       followed.close();

@@ -38,9 +38,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Two brokers that have all topics twice, and all that can happen to them. Segments that they
- * delete stay on disk for the oracle. Thread safety: single-writer; topics and ends may be asked
- * for by any thread.
+ * Two brokers that replicate every topic, and the faults that a test can inject. Deleted segments
+ * stay on disk for the oracle. One thread injects faults; any thread may query topics and offsets.
  */
 final class FaultyBrokers implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -73,14 +72,14 @@ final class FaultyBrokers implements AutoCloseable {
     return cluster.bootstrapServers();
   }
 
-  /** Returns the topics, with how many partitions each has. */
+  /** Returns each topic's partition count. */
   Map<String, Integer> topics() {
     return topics;
   }
 
   void create(String topic, int partitions, Map<String, String> config) {
     NewTopic created = new NewTopic(topic, partitions, (short) 2).configs(config);
-    // One that was just deleted may be there for some time.
+    // Deleting a previous topic of this name can take a while.
     await()
         .atMost(LIMIT)
         .until(
@@ -95,7 +94,7 @@ final class FaultyBrokers implements AutoCloseable {
     topics.put(topic, partitions);
   }
 
-  /** Makes a topic that each broker has one partition of, and no other; it isn't written to. */
+  /** Creates a topic with one unreplicated partition on each broker. It gets no traffic. */
   void createUnreplicated(String topic) {
     KafkaTopics.create(admin, new NewTopic(topic, Map.of(0, List.of(2), 1, List.of(3))));
   }
@@ -113,11 +112,11 @@ final class FaultyBrokers implements AutoCloseable {
   void trim(TopicPartition partition, long beforeOffset) {
     get(
         admin
-            .deleteRecords(Map.of(kafkas(partition), RecordsToDelete.beforeOffset(beforeOffset)))
+            .deleteRecords(Map.of(toKafka(partition), RecordsToDelete.beforeOffset(beforeOffset)))
             .all());
   }
 
-  /** Makes another replica of each partition the one that should lead, and then lead. */
+  /** Makes each partition's other replica the preferred leader, and elects it. */
   void swapLeaders(String topic) {
     Map<org.apache.kafka.common.TopicPartition, Optional<NewPartitionReassignment>> swapped =
         new HashMap<>();
@@ -132,7 +131,7 @@ final class FaultyBrokers implements AutoCloseable {
     electPreferred();
   }
 
-  /** Lets those lead who should, as far as others do. */
+  /** Runs a preferred leader election for the partitions that need one. */
   void electPreferred() {
     Set<org.apache.kafka.common.TopicPartition> others = new HashSet<>();
     describe(topics.keySet())
@@ -143,18 +142,18 @@ final class FaultyBrokers implements AutoCloseable {
                     .map(p -> new org.apache.kafka.common.TopicPartition(topic, p.partition()))
                     .forEach(others::add));
     if (!others.isEmpty()) {
-      // Who can't lead now stays as it is.
+      // Failures of single partitions are ignored; they keep their leader.
       get(admin.electLeaders(ElectionType.PREFERRED, others).partitions());
     }
   }
 
-  /** Lets replicas lead that don't have all records. */
+  /** Runs an unclean leader election. */
   void electUnclean(String topic) {
     Set<org.apache.kafka.common.TopicPartition> partitions =
         describe(List.of(topic)).get(topic).partitions().stream()
             .map(p -> new org.apache.kafka.common.TopicPartition(topic, p.partition()))
             .collect(Collectors.toSet());
-    // Until the controller has noticed that the leader is gone, none is needed.
+    // The election is rejected as unnecessary until the controller has fenced the old leader.
     await()
         .atMost(LIMIT)
         .until(
@@ -165,7 +164,7 @@ final class FaultyBrokers implements AutoCloseable {
                     .allMatch(Optional::isEmpty));
   }
 
-  /** Stops a broker in order and starts it again; ends when it has all that the other has. */
+  /** Restarts a broker cleanly and waits until it is in sync. */
   void restart(int broker) {
     stop(broker);
     cluster.broker(broker).restart();
@@ -184,7 +183,7 @@ final class FaultyBrokers implements AutoCloseable {
     cluster.broker(broker).restart();
   }
 
-  /** Waits until both brokers have everything. */
+  /** Waits until every partition has a leader and a full ISR. */
   void awaitInSync() {
     await()
         .atMost(LIMIT)
@@ -198,7 +197,7 @@ final class FaultyBrokers implements AutoCloseable {
                     .allMatch(p -> p.leader() != null && p.isr().size() == p.replicas().size()));
   }
 
-  /** Writes records that only their leader has to have. */
+  /** Writes records with acks=1. */
   void write(TopicPartition partition, int count, long fromMs) {
     Map<String, Object> config =
         Map.of("bootstrap.servers", bootstrapServers(), "acks", "1", "enable.idempotence", "false");
@@ -217,7 +216,7 @@ final class FaultyBrokers implements AutoCloseable {
     return get(admin.describeTopics(names).allTopicNames());
   }
 
-  /** Returns what may be read of a partition; fails soon if its leader is away. */
+  /** Runs ListOffsets, and fails after two seconds if the leader is unreachable. */
   long offset(TopicPartition partition, OffsetSpec which, IsolationLevel isolation) {
     return offset(partition, which, new ListOffsetsOptions(isolation).timeoutMs(2_000));
   }
@@ -229,12 +228,11 @@ final class FaultyBrokers implements AutoCloseable {
 
   private long offset(TopicPartition partition, OffsetSpec which, ListOffsetsOptions options) {
     return get(admin
-            .listOffsets(Map.of(kafkas(partition), which), options)
-            .partitionResult(kafkas(partition)))
+            .listOffsets(Map.of(toKafka(partition), which), options)
+            .partitionResult(toKafka(partition)))
         .offset();
   }
 
-  /** Returns the broker that leads a partition. */
   int leader(TopicPartition partition) {
     return describe(List.of(partition.topic()))
         .get(partition.topic())
@@ -244,23 +242,23 @@ final class FaultyBrokers implements AutoCloseable {
         .id();
   }
 
-  /** Returns where a broker has a partition. */
+  /** Returns a partition's directory on a broker. */
   Path directory(int broker, TopicPartition partition) {
     return cluster.broker(broker).logDir().resolve(partition.toString());
   }
 
-  private static org.apache.kafka.common.TopicPartition kafkas(TopicPartition partition) {
+  private static org.apache.kafka.common.TopicPartition toKafka(TopicPartition partition) {
     return new org.apache.kafka.common.TopicPartition(partition.topic(), partition.partition());
   }
 
-  private static <T> T get(KafkaFuture<T> answer) {
+  private static <T> T get(KafkaFuture<T> future) {
     try {
-      return answer.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      return future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while asking the cluster", e);
+      throw new IllegalStateException("interrupted during an admin request", e);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("the cluster did not do it: " + e.getMessage(), e);
+      throw new IllegalStateException("the admin request failed: " + e.getMessage(), e);
     }
   }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FollowingHealthTest {
   private static final Duration MAX = Duration.ofSeconds(30);
-  private static final KafkaFault AWAY =
+  private static final KafkaFault UNREACHABLE =
       new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "broker 1 can't be reached");
   private static final KafkaFault DENIED =
       new KafkaFault(ErrorReason.NOT_AUTHORIZED, "may not be read");
@@ -69,13 +69,13 @@ class FollowingHealthTest {
     }
   }
 
-  /** Lets the leader of an empty partition say that it is empty, some time ago. */
+  /** Simulates a Fetch response from {@code agoMs} ago that confirms the empty replica. */
   private void confirm(int partition, long agoMs) {
     long asOf = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(agoMs);
     partitions.get(partition).unchanged(new FetchedBounds(0, 0, 0, 0, asOf));
   }
 
-  /** Lets the leader say that there is more than what is followed. */
+  /** Simulates a Fetch response whose high watermark is ahead of the replica. */
   private void fetchSome(int partition) {
     partitions.get(partition).unchanged(new FetchedBounds(0, 9, 9, 0, System.nanoTime()));
   }
@@ -89,17 +89,17 @@ class FollowingHealthTest {
   }
 
   @Test
-  void clusterThatTellsNothing_isLoading_thenNotServing() {
+  void noMetadata_isLoadingUntilTheRequestFails() {
     assertThat(health.look(false, false, null, List.of()).state()).isEqualTo(State.LOADING);
 
-    SourceHealth away = health.look(false, false, "nobody answers", List.of());
+    SourceHealth unreachable = health.look(false, false, "request timed out", List.of());
 
-    assertThat(away.state()).isEqualTo(State.NOT_SERVING);
-    assertThat(away.reason()).contains("nobody answers");
+    assertThat(unreachable.state()).isEqualTo(State.NOT_SERVING);
+    assertThat(unreachable.reason()).contains("request timed out");
   }
 
   @Test
-  void topicsAreTold_isLoading_whileTheirLogsAreOpened() {
+  void openingReplicas_isLoading() {
     SourceHealth opening = health.look(true, false, null, partitions.subList(0, 1));
 
     assertThat(opening.state()).isEqualTo(State.LOADING);
@@ -110,7 +110,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void partitionsAreFollowedToTheirEnd_ready() {
+  void allPartitionsCaughtUp_isReady() {
     confirm(0, 0);
     assertThat(look().state()).isEqualTo(State.LOADING);
     assertThat(look().reason()).isEqualTo("orders-1: has not caught up with the leader yet");
@@ -135,7 +135,7 @@ class FollowingHealthTest {
   void onePartitionFails_stale_withItsReason() {
     confirm(0, 0);
     confirm(1, 0);
-    partitions.get(1).failed(AWAY);
+    partitions.get(1).failed(UNREACHABLE);
 
     assertThat(look().state()).isEqualTo(State.STALE);
     assertThat(look().reason()).isEqualTo("orders-1: broker 1 can't be reached");
@@ -144,7 +144,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void oneIsUnconfirmedForTooLong_stale_allAre_notServing() {
+  void maxStalenessExceeded_isStaleForOnePartitionAndNotServingForAll() {
     confirm(0, MAX.toMillis() + 9_000);
     confirm(1, MAX.toMillis() + 5_000);
     assertThat(look().state()).isEqualTo(State.NOT_SERVING);
@@ -161,7 +161,7 @@ class FollowingHealthTest {
   }
 
   @Test
-  void newPartitionAfterTheFirstEnd_isStale_notLoading() {
+  void partitionAddedAfterReady_isStaleAndNotLoading() {
     confirm(0, 0);
     assertThat(health.look(true, true, null, partitions.subList(0, 1)).state())
         .isEqualTo(State.READY);
@@ -171,14 +171,14 @@ class FollowingHealthTest {
   }
 
   @Test
-  void firstTopicOfAnEmptyCluster_isStale_untilItIsFollowed_notServing_ifItFails() {
+  void firstTopicOfAnEmptyCluster_isStaleUntilCaughtUp_andNotServingIfItFails() {
     assertThat(health.look(true, true, null, List.of()).state()).isEqualTo(State.READY);
     assertThat(look().state()).isEqualTo(State.STALE);
     assertThat(look().partitions().answering()).isZero();
 
-    partitions.get(0).failed(AWAY);
+    partitions.get(0).failed(UNREACHABLE);
     assertThat(look().state()).isEqualTo(State.STALE);
-    partitions.get(1).failed(AWAY);
+    partitions.get(1).failed(UNREACHABLE);
     assertThat(look().state()).isEqualTo(State.NOT_SERVING);
 
     confirm(0, 0);
@@ -187,14 +187,14 @@ class FollowingHealthTest {
   }
 
   @Test
-  void allFailAtTheStart_notServing_thenLoading_untilFollowed() {
-    partitions.get(0).failed(AWAY);
-    partitions.get(1).failed(AWAY);
+  void allPartitionsFailAtStartup_isNotServing_thenLoadingUntilCaughtUp() {
+    partitions.get(0).failed(UNREACHABLE);
+    partitions.get(1).failed(UNREACHABLE);
     assertThat(look().state()).isEqualTo(State.NOT_SERVING);
 
     fetchSome(0);
     fetchSome(1);
-    assertThat(look().state()).as("they are back, far from their end").isEqualTo(State.LOADING);
+    assertThat(look().state()).as("fetching again, but not caught up").isEqualTo(State.LOADING);
 
     confirm(0, 0);
     assertThat(look().state()).isEqualTo(State.LOADING);
@@ -203,30 +203,32 @@ class FollowingHealthTest {
   }
 
   @Test
-  void oneFailsAtTheStart_isWaitedFor_asLongAsAnswersMayBeOld() {
+  void partitionFailingAtStartup_keepsLoadingForMaxStaleness() {
     FollowingHealth hourly =
         new FollowingHealth(Duration.ofHours(1), () -> System.nanoTime() + nanos);
     confirm(0, 0);
-    partitions.get(1).failed(AWAY);
+    partitions.get(1).failed(UNREACHABLE);
     nanos = TimeUnit.MINUTES.toNanos(30);
     assertThat(stateBy(hourly)).isEqualTo(State.LOADING);
 
     fetchSome(1);
     nanos = TimeUnit.MINUTES.toNanos(61);
-    assertThat(stateBy(hourly)).as("it comes").isEqualTo(State.LOADING);
+    assertThat(stateBy(hourly)).as("catching up").isEqualTo(State.LOADING);
 
     nanos = 0;
-    partitions.get(1).failed(AWAY);
-    partitions.get(1).failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "still away"));
-    assertThat(stateBy(hourly)).as("fails again, for a new time").isEqualTo(State.LOADING);
+    partitions.get(1).failed(UNREACHABLE);
+    partitions.get(1).failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "still unreachable"));
+    assertThat(stateBy(hourly)).as("a new failure restarts the wait").isEqualTo(State.LOADING);
     nanos = TimeUnit.MINUTES.toNanos(61);
-    assertThat(stateBy(hourly)).as("whoever looked meanwhile").isEqualTo(State.STALE);
+    assertThat(stateBy(hourly))
+        .as("the wait ends regardless of earlier checks")
+        .isEqualTo(State.STALE);
     fetchSome(1);
     assertThat(stateBy(hourly)).as("never loading again").isEqualTo(State.STALE);
   }
 
   @Test
-  void oneMayNotBeRead_isNotWaitedFor() {
+  void unauthorizedPartition_doesNotKeepTheSourceLoading() {
     confirm(0, 0);
     partitions.get(1).failed(DENIED);
 

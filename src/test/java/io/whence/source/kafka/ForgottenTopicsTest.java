@@ -27,7 +27,7 @@ class ForgottenTopicsTest {
   private ForgottenTopics forgotten;
 
   @BeforeEach
-  void make() throws IOException {
+  void createReplicas() throws IOException {
     put(FOLLOWED, "orders");
     put(OLD, "old-ones");
     forgotten = new ForgottenTopics(directory, leaders::ids, Duration.ofSeconds(1));
@@ -49,7 +49,7 @@ class ForgottenTopicsTest {
   }
 
   @Test
-  void topicThatIsGone_isDeletedAfterSeveralAnswers_andForeignFilesStay() throws Exception {
+  void deletedTopic_isRemovedAfterTwoResponses_andOtherFilesStay() throws Exception {
     Files.createDirectories(directory.resolve("photos/of-the-year"));
     Files.writeString(directory.resolve("notes.txt"), "mine");
     Path likeTopic = directory.resolve(new TopicId(new UUID(5, 6)).toString());
@@ -57,7 +57,7 @@ class ForgottenTopicsTest {
     forgotten.begin();
 
     look(FOLLOWED);
-    assertThat(old()).as("one answer may be of a broker behind").exists();
+    assertThat(old()).as("one response may come from a broker with stale metadata").exists();
     look(FOLLOWED);
 
     assertThat(old()).doesNotExist();
@@ -68,10 +68,10 @@ class ForgottenTopicsTest {
   }
 
   @Test
-  void answersInARowCount() throws Exception {
+  void failedRequest_resetsTheCountOfConsecutiveResponses() throws Exception {
     forgotten.begin();
     look(FOLLOWED);
-    leaders.failIds("old-ones", new TimeoutException("nobody answers"));
+    leaders.failIds("old-ones", new TimeoutException("request timed out"));
     look(FOLLOWED);
     leaders.failIds("old-ones", new UnknownTopicOrPartitionException("none"));
     look(FOLLOWED);
@@ -81,9 +81,9 @@ class ForgottenTopicsTest {
   }
 
   @Test
-  void topicThatMayNotBeSeen_orIsOnlyLeftOut_stays() throws Exception {
-    TopicId leftOut = TestPartitions.id("left-out");
-    put(leftOut, "left-out");
+  void unauthorizedOrExcludedTopic_keepsItsFiles() throws Exception {
+    TopicId excluded = TestPartitions.id("left-out");
+    put(excluded, "left-out");
     leaders.failIds("old-ones", new TopicAuthorizationException("may not be described"));
     forgotten.begin();
     for (int i = 0; i < 5; i++) {
@@ -91,16 +91,16 @@ class ForgottenTopicsTest {
     }
 
     assertThat(old()).exists();
-    assertThat(directory.resolve(leftOut.toString())).exists();
+    assertThat(directory.resolve(excluded.toString())).exists();
 
     leaders.createAnew("left-out");
     look(FOLLOWED);
     look(FOLLOWED);
-    assertThat(directory.resolve(leftOut.toString())).as("another has its name").doesNotExist();
+    assertThat(directory.resolve(excluded.toString())).as("the topic was recreated").doesNotExist();
   }
 
   @Test
-  void clusterWithNoneOfTheTopics_mayBeAnotherOne() throws Exception {
+  void clusterWithNoneOfThePreviousTopics_keepsAllTheirFiles() throws Exception {
     TopicId foreign = new TopicId(new UUID(5, 6));
     forgotten.begin();
     leaders.failIds("orders", new UnknownTopicOrPartitionException("none"));
@@ -114,7 +114,9 @@ class ForgottenTopicsTest {
     leaders.failIds("foreign", new UnknownTopicOrPartitionException("none"));
     look();
     look();
-    assertThat(directory.resolve(foreign.toString())).as("it was its own").doesNotExist();
+    assertThat(directory.resolve(foreign.toString()))
+        .as("this topic came from the current cluster")
+        .doesNotExist();
     assertThat(old()).exists();
   }
 }

@@ -24,36 +24,39 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker takes connections and says nothing: the others are asked. */
+/** One broker accepts connections but never responds, so clients must use the other. */
 @Tag(Tags.SLOW)
 class HangingBrokerIT {
-  private static final Duration QUESTION = Duration.ofSeconds(3);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
-  /** A client begins with any broker: so many that one of them begins with the one that hangs. */
+  /**
+   * Each client picks a random broker first. With this many, one almost certainly picks the paused
+   * one.
+   */
   private static final int CLIENTS = 8;
 
-  /** Who meets the hanging broker asks again; each time one of two. */
-  private static final Duration ALL_ANSWERED = QUESTION.multipliedBy(40);
+  /** Each retry has an even chance of picking the paused broker again. */
+  private static final Duration RETRY_LIMIT = REQUEST_TIMEOUT.multipliedBy(40);
 
   @TempDir private Path directory;
 
   @Test
-  void oneOfTwo_everyClientIsAnsweredByTheOther() throws Exception {
+  void oneOfTwoBrokersPaused_everyClientGetsMetadata() throws Exception {
     try (KafkaCluster brokers = KafkaCluster.start(Map.of());
         Admin admin = brokers.admin()) {
       KafkaTopics.create(admin, new NewTopic("orders", Map.of(0, List.of(3))));
       Map<String, Object> client = Map.of("bootstrap.servers", brokers.bootstrapServers());
       brokers.broker(2).pause();
       List<KafkaMetadataClient> clients =
-          Stream.generate(() -> new KafkaMetadataClient(new ClientFactory(client), QUESTION))
+          Stream.generate(() -> new KafkaMetadataClient(new ClientFactory(client), REQUEST_TIMEOUT))
               .limit(CLIENTS)
               .toList();
       ExecutorService all = Executors.newFixedThreadPool(CLIENTS);
       try {
-        List<Future<Map<String, KafkaMetadataClient.Topic>>> answers =
-            clients.stream().map(one -> all.submit(() -> topicsInTheEnd(one))).toList();
-        for (Future<Map<String, KafkaMetadataClient.Topic>> answer : answers) {
-          assertThat(answer.get()).containsOnlyKeys("orders");
+        List<Future<Map<String, KafkaMetadataClient.Topic>>> responses =
+            clients.stream().map(one -> all.submit(() -> awaitTopics(one))).toList();
+        for (Future<Map<String, KafkaMetadataClient.Topic>> response : responses) {
+          assertThat(response.get()).containsOnlyKeys("orders");
         }
       } finally {
         all.shutdownNow();
@@ -61,7 +64,7 @@ class HangingBrokerIT {
       }
       try (KafkaSourceRig cluster = KafkaSourceRig.open(directory, brokers.bootstrapServers())) {
         await()
-            .atMost(ALL_ANSWERED)
+            .atMost(RETRY_LIMIT)
             .ignoreExceptions()
             .until(() -> cluster.source().topics().size() == 1);
       }
@@ -69,16 +72,16 @@ class HangingBrokerIT {
     }
   }
 
-  private static Map<String, KafkaMetadataClient.Topic> topicsInTheEnd(KafkaMetadataClient client) {
+  private static Map<String, KafkaMetadataClient.Topic> awaitTopics(KafkaMetadataClient client) {
     KafkaOptions.Topics all = new KafkaOptions.Topics(Pattern.compile(".*"), Pattern.compile(""));
     return await()
-        .atMost(ALL_ANSWERED)
+        .atMost(RETRY_LIMIT)
         .ignoreExceptionsMatching(e -> e.getCause() instanceof TimeoutException)
         .until(() -> client.topics(new TopicFilter("prod", all)), topics -> true);
   }
 
   @Test
-  void whatTheOperatorGives_comesFirst() {
+  void configuredTimeouts_overrideTheDefaults() {
     Map<String, Object> given =
         Map.of(
             "bootstrap.servers",
@@ -87,7 +90,8 @@ class HangingBrokerIT {
             "9000",
             "socket.connection.setup.timeout.ms",
             "8000");
-    AdminClientConfig client = new AdminClientConfig(KafkaMetadataClient.settings(given, QUESTION));
+    AdminClientConfig client =
+        new AdminClientConfig(KafkaMetadataClient.settings(given, REQUEST_TIMEOUT));
     assertThat(client.getInt("request.timeout.ms")).isEqualTo(9_000);
     assertThat(client.getInt("default.api.timeout.ms")).isGreaterThan(9_000);
     assertThat(client.getLong("socket.connection.setup.timeout.ms")).isEqualTo(8_000);

@@ -163,7 +163,7 @@ class IndexCoverageIT {
     await().atMost(LIMIT).ignoreExceptions().until(() -> source.topics().size() == 1);
   }
 
-  /** So slow that no download gets past its first batch. */
+  /** A bandwidth limit so low that no download gets past its first batch. */
   private static IndexLimits crawl() {
     return new IndexLimits(Optional.empty(), Optional.of(1L));
   }

@@ -20,15 +20,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real cluster of several brokers is followed while all that can happen to it does: each answer
- * is that of brute force over what the brokers have. {@code -Dwhence.campaign.answers=100000} goes
- * on until so many were judged.
+ * Injects faults into a real multi-broker cluster, and compares every result with a brute-force
+ * scan of the brokers' files. {@code -Dwhence.campaign.answers=100000} continues until that many
+ * results are verified.
  */
 @Tag(Tags.ENDURANCE)
 class KafkaClusterIT {
   private static final int ANSWERS = Integer.getInteger("whence.campaign.answers", 5_000);
 
-  /** Judging takes longer than asking: a short campaign asks less. */
+  /** Verifying is slower than querying, so a short campaign sends fewer queries. */
   private static final long PACE_MS = ANSWERS > 10_000 ? 30 : 120;
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -36,8 +36,8 @@ class KafkaClusterIT {
   private static final String RECREATED = "payments";
   private static final String RETAINED = "short";
   private static final String LOSSY = "lossy";
-  private static final String ONCE = "once";
-  private static final int MOST_PARTITIONS = 6;
+  private static final String UNREPLICATED = "once";
+  private static final int MAX_PARTITIONS = 6;
   private static final long LOST_MS = 1_690_000_000_000L;
 
   @TempDir private Path directory;
@@ -55,7 +55,7 @@ class KafkaClusterIT {
     createPayments();
     cluster.create(RETAINED, 2, Map.of("retention.bytes", "20000", "segment.ms", "3000"));
     cluster.create(LOSSY, 2, Map.of());
-    cluster.createUnreplicated(ONCE);
+    cluster.createUnreplicated(UNREPLICATED);
     traffic = new SteadyTraffic(cluster.bootstrapServers(), cluster.topics(), 2, random);
     campaign = new Campaign(cluster, traffic, directory, LOSSY, random, PACE_MS);
   }
@@ -77,7 +77,7 @@ class KafkaClusterIT {
   }
 
   @Test
-  void everyAnswer_isThatOfBruteForce() throws Exception {
+  void brokerFaultsAndTopicChanges_everyResultEqualsBruteForce() throws Exception {
     do {
       trafficWhile(() -> {});
       trafficWhile(this::trimAndMoveLeaders);
@@ -95,16 +95,16 @@ class KafkaClusterIT {
         .isPositive();
   }
 
-  /** What happens to the cluster while records are written. */
-  private interface Trouble {
-    void happen() throws Exception;
+  /** A change or fault that is injected while records are written. */
+  private interface Fault {
+    void inject() throws Exception;
   }
 
-  private void trafficWhile(Trouble trouble) throws Exception {
+  private void trafficWhile(Fault fault) throws Exception {
     traffic.resume();
     try {
       awaitBursts(3);
-      trouble.happen();
+      fault.inject();
       awaitBursts(8);
     } finally {
       traffic.pause();
@@ -129,7 +129,7 @@ class KafkaClusterIT {
 
   private void growAndReopen() throws Exception {
     int count = cluster.topics().get(TRIMMED);
-    if (count < MOST_PARTITIONS) {
+    if (count < MAX_PARTITIONS) {
       cluster.grow(TRIMMED, count + 1);
     }
     campaign.reopen(() -> {});
@@ -143,20 +143,24 @@ class KafkaClusterIT {
     trafficWhile(() -> campaign.awaitOther(RECREATED, before));
   }
 
-  /** Records that one broker alone has are followed, and lost; others take their offsets. */
+  /**
+   * Replicates records that only one broker has, and then loses them in an unclean election. New
+   * records reuse their offsets.
+   */
   private void loseRecords() throws Exception {
     cluster.awaitInSync();
     long lostFrom = lossyEnd(1);
     cluster.stop(3);
     writeLossy(20 + random.nextInt(20), 20 + random.nextInt(20), LOST_MS);
     long longest = lossyEnd(1);
-    campaign.assertAnsweredBut(new TopicPartition(ONCE, 0), new TopicPartition(ONCE, 1));
+    campaign.assertAnsweredBut(
+        new TopicPartition(UNREPLICATED, 0), new TopicPartition(UNREPLICATED, 1));
     campaign.check(5);
     int lostEpoch = lastEpoch(new TopicPartition(LOSSY, 1));
     campaign.beginLoss();
     cluster.kill(2);
     cluster.startAgain(3);
-    // Who sees the new leader only when it has more records than before is easily deceived.
+    // Divergence is hardest to detect if the new leader's log is already longer than the replica.
     if (losses++ % 2 == 0) {
       campaign.reopen(this::writeAnotherHistory);
     } else {
@@ -167,7 +171,7 @@ class KafkaClusterIT {
     campaign.check(30);
     campaign.endLoss();
     assertThat(lossyEnd(1)).as("records were lost").isBetween(lostFrom + 1, longest - 1);
-    // Who has committed the end of what was lost is told where to go on.
+    // The epoch's end offset is the safe position for a group that committed beyond it.
     assertThat(campaign.snapshot(new TopicPartition(LOSSY, 1)).leaderEpochs().endOf(lostEpoch))
         .as("end of epoch %d", lostEpoch)
         .hasValue(lostFrom);
@@ -186,7 +190,7 @@ class KafkaClusterIT {
         .partitionLeaderEpoch();
   }
 
-  /** One partition gets longer than before, one stays shorter. */
+  /** Makes partition 0 longer than before the loss, and leaves partition 1 shorter. */
   private void writeAnotherHistory() {
     cluster.electUnclean(LOSSY);
     writeLossy(100, 5, LOST_MS + 77);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records are read from a broker, or it is said why they can't be. */
+/** Reads records from a real broker, and checks the error reasons. */
 class KafkaRecordReaderIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -107,14 +107,14 @@ class KafkaRecordReaderIT {
   }
 
   @Test
-  void stop_isDraining() {
+  void interruptedRead_failsWithDraining() {
     Thread.currentThread().interrupt();
     assertReason(ErrorReason.DRAINING, () -> read("admin", from("any", 0), 10));
-    assertThat(Thread.interrupted()).as("whoever called sees it, too").isTrue();
+    assertThat(Thread.interrupted()).as("the interrupt flag is preserved").isTrue();
   }
 
   @Test
-  void topicCreatedAnew_isNotReadUnderTheBoundsOfTheOldOne() throws Exception {
+  void recreatedTopic_failsReadsFromTheOldSnapshot() throws Exception {
     KafkaTopics.create(admin, "anew", 1);
     produce("anew", 10);
     TopicPartition partition = new TopicPartition("anew", 0);
@@ -124,7 +124,7 @@ class KafkaRecordReaderIT {
       LogSnapshot log = cluster.source().snapshot(partition);
       assertThat(cluster.source().read(log, from("anew", 2), Cancellation.NONE)).hasSize(8);
       admin.deleteTopics(List.of("anew")).all().get();
-      await().atMost(LIMIT).until(KafkaRecordReaderIT::isCreatedAnew);
+      await().atMost(LIMIT).until(KafkaRecordReaderIT::tryRecreate);
       produce("anew", 12);
 
       assertReason(
@@ -143,7 +143,7 @@ class KafkaRecordReaderIT {
     }
   }
 
-  private static boolean isCreatedAnew() {
+  private static boolean tryRecreate() {
     try {
       KafkaTopics.create(admin, "anew", 1);
       return true;

@@ -42,16 +42,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real broker is followed: answers equal brute force over the broker's own files. */
+/** Replicates a real broker and compares the results with a brute-force scan of its files. */
 @Tag(Tags.SLOW)
 class KafkaSourceIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final int QUESTIONS = 40;
+  private static final int TIMESTAMPS = 40;
 
   @TempDir private Path directory;
   private final long seed = System.nanoTime();
   private final Random random = new Random(seed);
-  private final SnapshotQueries questions = new SnapshotQueries(seed, random);
+  private final SnapshotQueries queries = new SnapshotQueries(seed, random);
   private final Map<String, Integer> topics = new TreeMap<>(Map.of("orders", 3, "payments", 2));
   private final LogResolver resolver = new LogResolver();
   private KafkaBroker broker;
@@ -73,8 +73,7 @@ class KafkaSourceIT {
 
   @AfterEach
   void stop() throws Exception {
-    System.out.println(
-        "KafkaSourceIT seed " + seed + ", " + questions.count() + " answers checked");
+    System.out.println("KafkaSourceIT seed " + seed + ", " + queries.count() + " results checked");
     if (cluster != null) {
       cluster.close();
     }
@@ -83,7 +82,7 @@ class KafkaSourceIT {
   }
 
   @Test
-  void liveTopics_answersEqualBruteForce() throws Exception {
+  void liveTopics_resultsEqualBruteForce() throws Exception {
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       for (int round = 0; round < 8; round++) {
         traffic.burst();
@@ -94,11 +93,11 @@ class KafkaSourceIT {
         checkAll();
       }
     }
-    assertThat(questions.count()).isGreaterThan(5_000);
+    assertThat(queries.count()).isGreaterThan(5_000);
   }
 
   @Test
-  void trimmedRestartedAndGrownTopics_answersEqualBruteForce() throws Exception {
+  void trimsRestartsAndAddedPartitions_resultsEqualBruteForce() throws Exception {
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       for (int round = 0; round < 6; round++) {
         traffic.burst();
@@ -144,7 +143,7 @@ class KafkaSourceIT {
   }
 
   @Test
-  void brokerAway_lookupsSayWhyAndHeal() throws Exception {
+  void killedBroker_failsLookupsUntilItRestarts() throws Exception {
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();
       checkAll();
@@ -166,9 +165,12 @@ class KafkaSourceIT {
     checkAll();
   }
 
-  /** What has its place meanwhile is told of the whole wait. */
+  /**
+   * The topic ID check must be inside the Kafka wait, during which another thread has the pool
+   * slot.
+   */
   @Test
-  void readBelowTheLogStart_looksAtTheTopicWhileItStillWaits() throws Exception {
+  void readBelowTheLogStart_checksTheTopicIdInsideTheKafkaWait() throws Exception {
     TopicPartition partition = new TopicPartition("orders", 0);
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       traffic.burst();
@@ -179,26 +181,26 @@ class KafkaSourceIT {
     admin.deleteRecords(Map.of(trimmed, RecordsToDelete.beforeOffset(-1))).all().get();
     LogSnapshot log = cluster.source().snapshot(partition);
     ReadRange range = new ReadRange(partition, 0, 1, 1 << 20, IsolationLevel.READ_UNCOMMITTED);
-    ToldOfWaits told = new ToldOfWaits();
+    RecordingWaiter waiter = new RecordingWaiter();
 
     KafkaWait.run(
         () ->
-            assertThatThrownBy(() -> cluster.source().read(log, range, told))
+            assertThatThrownBy(() -> cluster.source().read(log, range, waiter))
                 .isInstanceOfSatisfying(
                     WhenceException.class,
                     failure ->
                         assertThat(failure.reason()).isEqualTo(ErrorReason.OFFSET_OUT_OF_RANGE)),
-        told);
+        waiter);
 
-    assertThat(told.asked).isPositive();
-    assertThat(told.askedOutside).isZero();
+    assertThat(waiter.checks).isPositive();
+    assertThat(waiter.checksOutsideWait).isZero();
   }
 
-  /** Counts how often work asks whether somebody waits for it. */
-  private static final class ToldOfWaits implements KafkaWait.Waiter, Cancellation {
+  /** Counts cancellation checks, and those outside a Kafka wait. */
+  private static final class RecordingWaiter implements KafkaWait.Waiter, Cancellation {
     private boolean waits;
-    private int asked;
-    private int askedOutside;
+    private int checks;
+    private int checksOutsideWait;
 
     @Override
     public void waitBegins() {
@@ -212,13 +214,13 @@ class KafkaSourceIT {
 
     @Override
     public void check() {
-      asked++;
-      askedOutside += waits ? 0 : 1;
+      checks++;
+      checksOutsideWait += waits ? 0 : 1;
     }
   }
 
   @Test
-  void fileDamagedUnderReaders_isFetchedAgain() throws Exception {
+  void segmentCorruptedWhileInUse_isFetchedAgain() throws Exception {
     TopicPartition partition = new TopicPartition("orders", 1);
     try (KafkaTraffic traffic = new KafkaTraffic(broker, topics, random)) {
       for (int i = 0; i < 5; i++) {
@@ -238,21 +240,21 @@ class KafkaSourceIT {
           .until(
               () -> {
                 traffic.burst();
-                return isWholeAgain(partition, readable(whole));
+                return isRepaired(partition, readable(whole));
               });
     }
     checkAll();
   }
 
-  /** What is answered meanwhile is never less than there was. */
-  private boolean isWholeAgain(TopicPartition partition, long end) {
+  /** While the replica is repaired, it must never serve a shorter log than before. */
+  private boolean isRepaired(TopicPartition partition, long end) {
     try {
       LogSnapshot now = cluster.source().snapshot(partition);
       assertThat(readable(now)).as("seed %d", seed).isGreaterThanOrEqualTo(end);
       readAll(now);
       return true;
     } catch (WhenceException e) {
-      // On a busy machine the lane may come late with what it confirms.
+      // On a busy machine, the fetcher's confirmation can be late.
       assertThat(e.reason())
           .isIn(ErrorReason.DAMAGED_LOG, ErrorReason.NOT_READY, ErrorReason.LEADER_UNAVAILABLE);
       return false;
@@ -263,7 +265,7 @@ class KafkaSourceIT {
     return log.bounds(IsolationLevel.READ_UNCOMMITTED).endOffset();
   }
 
-  /** Every block is read: offsets one by one. Returns the end. */
+  /** Reads every block by resolving each offset, and returns the end offset. */
   private long readAll(LogSnapshot log) {
     for (long offset = log.logStartOffset(); offset < readable(log); offset++) {
       resolver.resolveOffset(log, offset, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
@@ -271,7 +273,7 @@ class KafkaSourceIT {
     return readable(log);
   }
 
-  /** One byte in the header of the first batch of each file. */
+  /** Corrupts the header of the first batch in each segment. */
   private static void flipBytes(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.filter(path -> path.toString().endsWith(".log")).toList()) {
@@ -319,7 +321,9 @@ class KafkaSourceIT {
     admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before))).all().get();
   }
 
-  /** All is quiet: once what the broker has is followed, both must answer the same. */
+  /**
+   * Waits for every replica to catch up, and compares it with the oracle. Nothing may be writing.
+   */
   private void checkAll() throws IOException {
     for (Map.Entry<String, Integer> topic : topics.entrySet()) {
       for (int i = 0; i < topic.getValue(); i++) {
@@ -335,10 +339,12 @@ class KafkaSourceIT {
             .ignoreExceptions()
             .until(() -> quiet(partition), Optional::isPresent)
             .orElseThrow();
-    questions.ask(quiet.log(), quiet.oracle(), QUESTIONS);
+    queries.ask(quiet.log(), quiet.oracle(), TIMESTAMPS);
   }
 
-  /** What both have while nothing changes: markers come some time after a commit has ended. */
+  /**
+   * A snapshot and an oracle of the same records. Markers can arrive after a commit has returned.
+   */
   private record Quiet(LogSnapshot log, BruteForce oracle) {}
 
   private Optional<Quiet> quiet(TopicPartition partition) {
@@ -346,11 +352,13 @@ class KafkaSourceIT {
     LogSnapshot log = cluster.source().snapshot(partition);
     BruteForce after = BrokerComparison.oracle(broker, admin, partition);
     boolean isQuiet =
-        before.records().equals(after.records()) && isLike(log, before) && isLike(log, after);
+        before.records().equals(after.records())
+            && hasSameBounds(log, before)
+            && hasSameBounds(log, after);
     return isQuiet ? Optional.of(new Quiet(log, after)) : Optional.empty();
   }
 
-  private static boolean isLike(LogSnapshot log, BruteForce oracle) {
+  private static boolean hasSameBounds(LogSnapshot log, BruteForce oracle) {
     for (IsolationLevel isolation : IsolationLevel.values()) {
       if (!log.bounds(isolation).equals(oracle.bounds(isolation))) {
         return false;

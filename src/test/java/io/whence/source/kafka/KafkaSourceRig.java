@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.regex.Pattern;
 
-/** A source that follows a cluster, with what it needs. Thread safety: single-writer. */
+/** A Kafka source with its scheduler, for tests. Not thread-safe. */
 public final class KafkaSourceRig implements AutoCloseable {
   private final ScheduledExecutorService scheduler;
   private final KafkaSource source;
@@ -33,11 +33,7 @@ public final class KafkaSourceRig implements AutoCloseable {
     return open(directory, bootstrapServers, ".*");
   }
 
-  /**
-   * Follows topics whose whole names match.
-   *
-   * @throws IOException if the directory can't be used
-   */
+  /** Replicates the topics whose whole name matches a regular expression. */
   public static KafkaSourceRig open(Path directory, String bootstrapServers, String topics)
       throws IOException {
     return open(
@@ -123,7 +119,7 @@ public final class KafkaSourceRig implements AutoCloseable {
         false);
   }
 
-  /** Returns a lane of a cluster that isn't there. */
+  /** Returns a fetcher whose bootstrap server is unreachable. */
   public static ReplicaFetcher idleLane() {
     ScriptedCluster cluster = new ScriptedCluster(1);
     cluster.broker(1).stop();
@@ -131,7 +127,6 @@ public final class KafkaSourceRig implements AutoCloseable {
         "idle", cluster.clients(), FetchLimits.DEFAULT, cluster.threads(), FetchEvents.NOOP);
   }
 
-  /** Returns the source. */
   public KafkaSource source() {
     return source;
   }

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Partitions that can't be asked where to begin, or at all, fail alone. */
+/** A partition whose start offset cannot be resolved, or that cannot be read, fails alone. */
 @Tag(Tags.ENDURANCE)
 class KafkaStartFaultsIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -66,12 +66,12 @@ class KafkaStartFaultsIT {
     }
   }
 
-  private static Supplier<Resolution> ask(
+  private static Supplier<Resolution> resolve(
       KafkaSourceRig cluster, TopicPartition partition, long ms) {
-    return ask(cluster, List.of(partition), ms).get(0);
+    return resolve(cluster, List.of(partition), ms).get(0);
   }
 
-  private static List<Supplier<Resolution>> ask(
+  private static List<Supplier<Resolution>> resolve(
       KafkaSourceRig cluster, List<TopicPartition> partitions, long ms) {
     var results =
         ViewOracle.run(
@@ -111,9 +111,9 @@ class KafkaStartFaultsIT {
   }
 
   @Test
-  void partitionWithoutLeader_failsAlone_andBeginsWhenItHasOne() throws Exception {
-    TopicPartition away = new TopicPartition("alone", 0);
-    TopicPartition there = new TopicPartition("alone", 1);
+  void leaderlessPartition_failsAloneUntilItHasALeader() throws Exception {
+    TopicPartition leaderless = new TopicPartition("alone", 0);
+    TopicPartition available = new TopicPartition("alone", 1);
     try (KafkaCluster brokers = KafkaCluster.start(Map.of());
         Admin admin = brokers.admin()) {
       Map<String, Object> client = Map.of("bootstrap.servers", brokers.bootstrapServers());
@@ -123,29 +123,30 @@ class KafkaStartFaultsIT {
       brokers.broker(2).stop();
       try (KafkaSourceRig cluster =
           KafkaSourceRig.open(directory, client, new StartPoint.Latest())) {
-        await().atMost(LIMIT).until(() -> isFollowed(cluster, there, COUNT));
-        assertThat(cluster.source().snapshot(there).firstOffset()).isEqualTo(COUNT);
+        await().atMost(LIMIT).until(() -> isFollowed(cluster, available, COUNT));
+        assertThat(cluster.source().snapshot(available).firstOffset()).isEqualTo(COUNT);
         awaitWarning(cluster, "alone-0", "has no leader");
-        List<Supplier<Resolution>> answers = ask(cluster, List.of(away, there), 1_005);
+        List<Supplier<Resolution>> answers =
+            resolve(cluster, List.of(leaderless, available), 1_005);
         assertThat(reason(answers.get(0))).isEqualTo(ErrorReason.LEADER_UNAVAILABLE);
         assertThat(answers.get(1).get().offset()).isEqualTo(5);
 
         brokers.broker(2).restart();
-        await().atMost(LIMIT).until(() -> isFollowed(cluster, away, COUNT));
-        assertThat(cluster.source().snapshot(away).firstOffset()).isEqualTo(COUNT);
+        await().atMost(LIMIT).until(() -> isFollowed(cluster, leaderless, COUNT));
+        assertThat(cluster.source().snapshot(leaderless).firstOffset()).isEqualTo(COUNT);
         assertThat(cluster.source().warnings()).isEmpty();
       }
     }
   }
 
   @Test
-  void partitionThatMayNotBeRead_failsAlone_untilItMay() throws Exception {
+  void unauthorizedPartition_failsAloneUntilItGetsTheAcl() throws Exception {
     KafkaSecurity security = KafkaSecurity.create(directory);
     TopicPartition open = new TopicPartition("open", 0);
     TopicPartition closed = new TopicPartition("closed", 0);
     try (KafkaBroker broker = KafkaBroker.start(security.brokerSettings());
         Admin admin = Admin.create(security.clientSettings(broker, "admin"))) {
-      makeTopics(admin, security.clientSettings(broker, "admin"));
+      createTopics(admin, security.clientSettings(broker, "admin"));
       try (KafkaSourceRig cluster =
           KafkaSourceRig.open(
               directory.resolve("followed"),
@@ -153,12 +154,13 @@ class KafkaStartFaultsIT {
               new StartPoint.Latest())) {
         await().atMost(LIMIT).until(() -> isFollowed(cluster, open, COUNT));
         awaitWarning(cluster, "closed-0");
-        // Until the fetch is refused, nobody has said that it may not be read.
+        // The missing ACL is unknown until the first Fetch is denied.
         await()
             .atMost(LIMIT)
             .untilAsserted(
                 () -> {
-                  List<Supplier<Resolution>> answers = ask(cluster, List.of(closed, open), 1_003);
+                  List<Supplier<Resolution>> answers =
+                      resolve(cluster, List.of(closed, open), 1_003);
                   assertThat(reason(answers.get(0))).isEqualTo(ErrorReason.NOT_AUTHORIZED);
                   assertThat(answers.get(1).get().offset()).isEqualTo(3);
                 });
@@ -169,14 +171,14 @@ class KafkaStartFaultsIT {
 
         admin.createAcls(List.of(acl("closed", AclOperation.READ))).all().get(1, TimeUnit.MINUTES);
         await().atMost(LIMIT.multipliedBy(2)).until(() -> isFollowed(cluster, closed, COUNT));
-        assertThat(ask(cluster, closed, 1_003).get().offset()).isEqualTo(3);
-        assertThat(ask(cluster, closed, 9_000).get().outcome()).isEqualTo(Outcome.AFTER_END);
+        assertThat(resolve(cluster, closed, 1_003).get().offset()).isEqualTo(3);
+        assertThat(resolve(cluster, closed, 9_000).get().outcome()).isEqualTo(Outcome.AFTER_END);
       }
     }
   }
 
   @Test
-  void topicThatMayNotBeSeenAnyMore_keepsItsLogs_oneThatIsGoneDoesNot() throws Exception {
+  void topicHiddenByAcls_keepsItsReplicas_butADeletedOneDoesNot() throws Exception {
     KafkaSecurity security = KafkaSecurity.create(directory);
     Path followed = directory.resolve("followed");
     try (KafkaBroker broker = KafkaBroker.start(security.brokerSettings());
@@ -216,7 +218,7 @@ class KafkaStartFaultsIT {
     }
   }
 
-  /** Follows topics once; returns where their logs are. */
+  /** Runs the source once, and returns each topic's replica directory. */
   private static List<Path> logsAfterAStart(
       Path directory, Map<String, Object> client, String... topics) throws Exception {
     try (KafkaSourceRig cluster =
@@ -241,7 +243,7 @@ class KafkaStartFaultsIT {
         .get(1, TimeUnit.MINUTES);
   }
 
-  private static void makeTopics(Admin admin, Map<String, Object> client) throws Exception {
+  private static void createTopics(Admin admin, Map<String, Object> client) throws Exception {
     KafkaTopics.create(admin, "open", 1);
     KafkaTopics.create(admin, "closed", 1);
     admin

@@ -37,7 +37,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real broker is followed from elsewhere than its beginning, and asked itself. */
+/**
+ * Partial replicas ({@code start=latest} or an age) and the broker fallback, against a real broker.
+ */
 @Tag(Tags.ENDURANCE)
 class KafkaStartIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -140,7 +142,10 @@ class KafkaStartIT {
         .orElse(-1);
   }
 
-  /** Never proven wrongly on the way; in the end exact where what is followed reaches so far. */
+  /**
+   * Waits for the timestamp bound of the unindexed records. It must never be too low, and must
+   * become exact if the replica has a newer record.
+   */
   private void awaitThreshold(TopicPartition partition) {
     UnfollowedHead head = awaitFollowed(partition).head();
     assertThat(head).as("%s, seed %d", partition, seed).isNotNull();
@@ -152,14 +157,15 @@ class KafkaStartIT {
             () -> {
               UnfollowedHead now = cluster.source().snapshot(partition).head();
               if (now.belowMs() < exactMs) {
-                throw new IllegalStateException("proven wrongly: " + now + ", seed " + seed);
+                throw new IllegalStateException(
+                    "timestamp bound too low: " + now + ", seed " + seed);
               }
               assertThat(now.belowMs()).as("%s, seed %d", partition, seed).isEqualTo(expected);
             });
   }
 
   @Test
-  void latest_followedFromTheEnd_thresholdsEqualBruteForce_restartKeepsThem() throws Exception {
+  void startLatest_findsTheExactTimestampBound_alsoAfterARestart() throws Exception {
     burst("orders", nowMs - 60 * MINUTE_MS, 0, 1, 2, 3);
     burst("orders", nowMs - 50 * MINUTE_MS, 0, 1, 2);
     open(new StartPoint.Latest());
@@ -169,7 +175,7 @@ class KafkaStartIT {
       assertThat(log.firstOffset()).isEqualTo(end);
       assertThat(log.logStartOffset()).isZero();
     }
-    // Partition 2 gets nothing, 3 only what is older than what it had, 4 had nothing.
+    // Partition 2 gets no new records, 3 gets only older timestamps, and 4 was empty.
     burst("orders", nowMs - 48 * MINUTE_MS, 0, 1);
     burst("orders", nowMs - 120 * MINUTE_MS, 3, 4);
     awaitThreshold(orders(0));
@@ -209,8 +215,7 @@ class KafkaStartIT {
   }
 
   @Test
-  void ago_followedFromTheFirstRecordThatIsNoOlder_trimmedHeadsNeverProvenWrongly()
-      throws Exception {
+  void startAge_indexesFromThatTime_withASafeBoundForTrimmedLogs() throws Exception {
     burst("orders", nowMs - 120 * MINUTE_MS, 0, 1, 2, 3);
     burst("orders", nowMs - 50 * MINUTE_MS, 0, 1, 3);
     burst("orders", nowMs - 40 * MINUTE_MS, 0, 4);
@@ -257,7 +262,7 @@ class KafkaStartIT {
       for (int i = 0; i < 4; i++) {
         traffic.burst();
       }
-      await().atMost(LIMIT).until(this::isDecided);
+      await().atMost(LIMIT).until(this::transactionsAreComplete);
       Runnable end = traffic.open();
       open(new StartPoint.Latest());
       await().atMost(LIMIT).until(() -> cluster.source().isReady());
@@ -266,12 +271,15 @@ class KafkaStartIT {
       }
       end.run();
     }
-    System.out.println("KafkaStartIT " + checked + " broker answers checked");
+    System.out.println("KafkaStartIT " + checked + " broker results checked");
     assertThat(checked).isGreaterThan(500);
   }
 
-  /** Markers come some time after a commit has ended. */
-  private boolean isDecided() {
+  /**
+   * Returns whether all transactions have their markers, which can arrive after a commit has
+   * returned.
+   */
+  private boolean transactionsAreComplete() {
     return IntStream.range(0, PARTITIONS)
         .mapToObj(i -> oracle(orders(i)))
         .allMatch(

@@ -42,7 +42,7 @@ class KafkaTopicCacheTest {
           if (!opens
               && log.partition().topic().equals("orders")
               && log.partition().partition() == 1) {
-            throw new IllegalStateException("no room");
+            throw new IllegalStateException("disk full");
           }
           return new FollowedPartition(
               "cluster", id, log, new ResetOffsetLookup(null, null), Duration.ofSeconds(1));
@@ -52,7 +52,7 @@ class KafkaTopicCacheTest {
   }
 
   @Test
-  void topicThatCantBeOpened_leavesOthers_andIsOpenedLater() throws IOException {
+  void topicThatFailsToOpen_failsAloneAndIsRetried() throws IOException {
     opens = false;
     KafkaTopicCache topics = topics();
     Map<String, KafkaMetadataClient.Topic> cluster =
@@ -65,7 +65,7 @@ class KafkaTopicCacheTest {
     topics.update(cluster, () -> false);
     assertThat(topics.all()).containsOnlyKeys("other");
     assertThat(topics.failures().get("orders"))
-        .hasMessageContainingAll("open the local replica", "orders", "no room");
+        .hasMessageContainingAll("open the local replica", "orders", "disk full");
 
     opens = true;
     topics.update(cluster, () -> false);
@@ -75,7 +75,7 @@ class KafkaTopicCacheTest {
   }
 
   @Test
-  void topicThatIsMissingTwice_isGone() throws IOException {
+  void topicMissingFromTwoRefreshes_isRemoved() throws IOException {
     KafkaTopicCache topics = topics();
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 1)), () -> false);
 
@@ -85,7 +85,7 @@ class KafkaTopicCacheTest {
 
     assertThat(topics.all()).isEmpty();
     assertThat(directory.resolve(ORDERS.toString()))
-        .as("it may be there, but not to be seen")
+        .as("the topic may only be hidden by ACLs")
         .exists();
 
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 1)), () -> false);
@@ -97,10 +97,10 @@ class KafkaTopicCacheTest {
   }
 
   @Test
-  void anotherTopicOfTheName_takesThePlaceBeforeTheOldOneEnds() throws IOException {
+  void recreatedTopic_isPublishedBeforeOldWatchesAreNotified() throws IOException {
     KafkaTopicCache topics = topics();
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 3)), () -> false);
-    List<Optional<TopicId>> whenToldToLook = new ArrayList<>();
+    List<Optional<TopicId>> idsAtNotification = new ArrayList<>();
     topics
         .partitions()
         .forEach(
@@ -108,26 +108,26 @@ class KafkaTopicCacheTest {
                 each.log()
                     .watch(
                         Long.MAX_VALUE,
-                        () -> whenToldToLook.add(topics.find("orders").map(FollowedTopic::id))));
+                        () -> idsAtNotification.add(topics.find("orders").map(FollowedTopic::id))));
 
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(OTHER, 2)), () -> false);
 
     assertThat(topics.failures()).isEmpty();
     assertThat(topics.all().get("orders").count()).isEqualTo(2);
-    assertThat(whenToldToLook).hasSize(3).containsOnly(Optional.of(OTHER));
+    assertThat(idsAtNotification).hasSize(3).containsOnly(Optional.of(OTHER));
     assertThat(directory.resolve(ORDERS.toString())).doesNotExist();
     topics.close(Thread::new);
   }
 
   @Test
-  void anotherTopicOfTheName_thatCantBeOpened_leavesNone() throws IOException {
+  void recreatedTopicThatFailsToOpen_stillRemovesTheOldOne() throws IOException {
     KafkaTopicCache topics = topics();
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 2)), () -> false);
     opens = false;
 
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(OTHER, 2)), () -> false);
     assertThat(topics.all()).isEmpty();
-    assertThat(topics.failures().get("orders")).hasMessageContaining("no room");
+    assertThat(topics.failures().get("orders")).hasMessageContaining("disk full");
     assertThat(directory.resolve(ORDERS.toString())).doesNotExist();
 
     opens = true;
@@ -137,7 +137,7 @@ class KafkaTopicCacheTest {
   }
 
   @Test
-  void whatCameLater_wasNotThereAtFirst() throws IOException {
+  void partitionsAddedAfterStartup_areNotInitialPartitions() throws IOException {
     KafkaTopicCache topics = topics();
     topics.update(Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 2)), () -> false);
     topics.update(
@@ -155,7 +155,7 @@ class KafkaTopicCacheTest {
   }
 
   @Test
-  void directory_isOfOneProcess() throws IOException {
+  void lockedDirectory_cannotBeOpened() throws IOException {
     try (DirectoryLock taken = DirectoryLock.take(directory)) {
       assertThatThrownBy(() -> KafkaSourceRig.open(directory, "127.0.0.1:1"))
           .isInstanceOf(IOException.class)

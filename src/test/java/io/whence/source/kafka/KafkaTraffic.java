@@ -16,9 +16,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Producers of all kinds that write to the partitions of some topics: plain and transactional ones,
- * committed and aborted, compressed in all ways, with timestamps that go back and forth. Thread
- * safety: single-writer.
+ * Plain and transactional producers that write committed and aborted records with random codecs and
+ * out-of-order timestamps. Not thread-safe.
  */
 final class KafkaTraffic implements AutoCloseable {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -33,20 +32,15 @@ final class KafkaTraffic implements AutoCloseable {
   private final List<KafkaProducer<byte[], byte[]>> transactional = new ArrayList<>();
   private long nowMs = BASE_MS;
 
-  /**
-   * Makes producers.
-   *
-   * @param topics how many partitions each topic has
-   */
   KafkaTraffic(KafkaBroker broker, Map<String, Integer> topics, Random random) {
     this(broker.bootstrapServers(), topics, random, (partition, offset) -> {});
   }
 
   /**
-   * Makes producers that tell what was acknowledged to them.
+   * Creates producers that report acknowledgements.
    *
-   * @param topics how many partitions each topic has; may grow
-   * @param acknowledged is told partition and offset, by any thread
+   * @param topics each topic's partition count, which may grow
+   * @param acknowledged receives the partition and offset, on any thread
    */
   KafkaTraffic(
       String bootstrapServers,
@@ -76,7 +70,7 @@ final class KafkaTraffic implements AutoCloseable {
     return KafkaProducers.create(config, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
-  /** Writes some records, and ends what it began. */
+  /** Writes with every producer and completes the transactions. */
   void burst() {
     send(plain);
     for (KafkaProducer<byte[], byte[]> producer : transactional) {

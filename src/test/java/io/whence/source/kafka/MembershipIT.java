@@ -201,7 +201,10 @@ class MembershipIT {
     }
   }
 
-  /** Waits until exactly the nodes that every view names have each partition. */
+  /**
+   * Waits until all nodes agree on the placement, and exactly the assigned nodes host each
+   * partition.
+   */
   private void awaitPlaced(int partitions) {
     awaitWarm();
     eventually(

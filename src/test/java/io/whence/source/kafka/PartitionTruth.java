@@ -13,16 +13,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * All records that the log of a partition ever had, and what was answered about it and not judged
- * yet. Answers are judged when nothing moves, also those that were given while all did: a log only
- * grows, so what an answer saw is what lies within the bounds that it was given in. Only an unclean
- * election makes a second history; an answer is of the one or of the other. Thread safety:
- * thread-safe for {@link #asked}, single-writer for the rest.
+ * Every record that a partition ever had, and the results that are not verified yet. A log only
+ * grows, so a result can be verified later against the records within its snapshot's bounds. An
+ * unclean election starts a second history, and a result may then match either. Any thread may call
+ * {@link #asked}; one thread calls the rest.
  */
 final class PartitionTruth {
   private final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
 
-  /** The last one is the one that counts now. */
+  /** The last one is current. */
   private final List<History> histories = new ArrayList<>(List.of(new History()));
 
   private static final class History {
@@ -31,41 +30,37 @@ final class PartitionTruth {
   }
 
   /**
-   * A question and its answer.
+   * A query and its result.
    *
-   * @param what the question, for messages
-   * @param answer the answer, in the form of the oracle
-   * @param truth gives the answer of an oracle
+   * @param what describes the query in messages
+   * @param answer the result, normalized for the oracle
+   * @param truth computes the expected result
    */
   record Question(String what, Object answer, Function<BruteForce, Object> truth) {}
 
-  /**
-   * Questions that one snapshot answered.
-   *
-   * @param logStart its log start offset
-   * @param highWatermark its end
-   * @param lastStable its last stable offset
-   */
+  /** The queries of one snapshot, with its bounds. */
   record Asked(long logStart, long highWatermark, long lastStable, List<Question> questions) {}
 
-  /** Keeps answers until they are judged. */
+  /** Queues results for verification. */
   void asked(Asked answers) {
     asked.add(answers);
   }
 
-  /** Has more of what brokers wrote added; nothing is being written, and no transaction is open. */
+  /**
+   * Adds records from the brokers' files. Nothing may be writing, and no transaction may be open.
+   */
   void add(Consumer<WrittenRecords> files) {
     History history = current();
     files.accept(history.written);
     history.records = history.written.decided();
   }
 
-  /** From here on answers may also be those of another history, which begins empty. */
+  /** Starts a new, empty history. */
   void begin() {
     histories.add(new History());
   }
 
-  /** From here on only the last history counts. */
+  /** Discards all histories but the current one. */
   void forgetOthers() {
     histories.subList(0, histories.size() - 1).clear();
   }
@@ -74,7 +69,7 @@ final class PartitionTruth {
     return histories.get(histories.size() - 1);
   }
 
-  /** Returns the records from an offset to another. */
+  /** Returns the records in an offset range. */
   List<OracleRecord> records(long startOffset, long endOffset) {
     return records(current(), startOffset, endOffset);
   }
@@ -85,10 +80,10 @@ final class PartitionTruth {
         : List.copyOf(history.records.subMap(startOffset, endOffset).values());
   }
 
-  /** What judging came to. */
+  /** The number of verified results, and the mismatches. */
   record Verdict(int answers, List<String> wrong) {}
 
-  /** Judges all answers that wait. */
+  /** Verifies all queued results. */
   Verdict judge() {
     int answers = 0;
     List<String> wrong = new ArrayList<>();
@@ -99,7 +94,10 @@ final class PartitionTruth {
     return new Verdict(answers, wrong);
   }
 
-  /** Of which history nothing is wrong, that one it was; else all is told of the last. */
+  /**
+   * Returns nothing if the results match any one history, and otherwise the mismatches with the
+   * last.
+   */
   private List<String> wrong(Asked answers) {
     List<String> wrong = new ArrayList<>();
     for (History history : histories) {
@@ -119,7 +117,7 @@ final class PartitionTruth {
     for (Question question : answers.questions()) {
       Object truth = question.truth().apply(oracle);
       if (!Objects.equals(truth, question.answer())) {
-        wrong.add(question.what() + ": answered " + question.answer() + ", true is " + truth);
+        wrong.add(question.what() + ": got " + question.answer() + ", expected " + truth);
       }
     }
     return wrong;

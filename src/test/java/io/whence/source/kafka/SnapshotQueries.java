@@ -14,8 +14,8 @@ import io.whence.testkit.OracleRecord;
 import java.util.Random;
 
 /**
- * Asks a snapshot all kinds of questions, and the oracle, which has the same records: the answers
- * must be equal. Thread safety: single-writer.
+ * Runs every kind of query on a snapshot and compares the results with an oracle of the same
+ * records. Not thread-safe.
  */
 final class SnapshotQueries {
   private final LogResolver resolver = new LogResolver();
@@ -23,21 +23,21 @@ final class SnapshotQueries {
   private final Random random;
   private int count;
 
-  /** Prints nothing: whoever makes it tells the seed. */
+  /** The caller prints the seed. */
   SnapshotQueries(long seed, Random random) {
     this.seed = seed;
     this.random = random;
   }
 
-  /** Returns how many answers were equal. */
+  /** Returns the number of verified results. */
   int count() {
     return count;
   }
 
   /**
-   * Asks, for both isolation levels.
+   * Compares results at both isolation levels.
    *
-   * @param times how many times to ask about
+   * @param times the number of timestamps to query
    */
   void ask(LogSnapshot log, BruteForce oracle, int times) {
     for (IsolationLevel isolation : IsolationLevel.values()) {

@@ -16,7 +16,7 @@ class SourceTasksTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
-  private final List<String> told = new CopyOnWriteArrayList<>();
+  private final List<String> reported = new CopyOnWriteArrayList<>();
   private final SourceTasks tasks =
       new SourceTasks(
           "prod",
@@ -24,7 +24,7 @@ class SourceTasksTest {
           new KafkaEvents() {
             @Override
             public void taskFailed(String source, RuntimeException failure) {
-              told.add(source + ": " + failure.getMessage());
+              reported.add(source + ": " + failure.getMessage());
             }
           });
 
@@ -34,7 +34,7 @@ class SourceTasksTest {
   }
 
   @Test
-  void repeatedTaskThatFails_isTold_andRunsAgain() {
+  void failingPeriodicTask_isReportedAndRunsAgain() {
     AtomicInteger runs = new AtomicInteger();
     tasks.every(
         Duration.ofMillis(1),
@@ -45,11 +45,11 @@ class SourceTasksTest {
           }
         });
     await().atMost(LIMIT).until(() -> runs.get() > 4);
-    assertThat(told).containsExactly("prod: broken 1", "prod: broken 2");
+    assertThat(reported).containsExactly("prod: broken 1", "prod: broken 2");
   }
 
   @Test
-  void taskThatFails_isTold_andTheNextRuns() {
+  void failingTask_isReportedAndTheNextRuns() {
     AtomicInteger runs = new AtomicInteger();
     tasks.execute(
         () -> {
@@ -57,6 +57,6 @@ class SourceTasksTest {
         });
     tasks.execute(runs::incrementAndGet);
     await().atMost(LIMIT).until(() -> runs.get() == 1);
-    assertThat(told).containsExactly("prod: broken");
+    assertThat(reported).containsExactly("prod: broken");
   }
 }

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;
 
-/** Asks a snapshot all kinds of questions. Thread safety: single-writer. */
+/**
+ * Runs every kind of query on a snapshot and keeps the results for later verification. Not
+ * thread-safe.
+ */
 final class SteadyQueries {
   private static final int MAX_WINDOW_MS = 2_000;
 
@@ -29,10 +32,10 @@ final class SteadyQueries {
   }
 
   /**
-   * Asks, for both isolation levels.
+   * Queries both isolation levels.
    *
-   * @param times how many times to ask about
-   * @param someTime gives these
+   * @param times the number of timestamps to query
+   * @param someTime supplies them
    */
   Asked ask(LogSnapshot log, int times, LongSupplier someTime) {
     List<Question> questions = new ArrayList<>();
@@ -53,7 +56,7 @@ final class SteadyQueries {
     return new Asked(log.logStartOffset(), log.highWatermark(), log.lastStableOffset(), questions);
   }
 
-  /** Half of them near the end, where logs change. */
+  /** Picks half of the offsets near the log end, where logs change. */
   private long someOffset(LogSnapshot log) {
     long past = log.highWatermark() + 2;
     return random.nextBoolean()

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Producers that write side by side until they are paused; paused, all that they began is ended.
- * Thread safety: thread-safe, but for pausing and resuming, which one thread does.
+ * Concurrent producers that can be paused between transactions. One thread pauses and resumes; the
+ * other methods are thread-safe.
  */
 final class SteadyTraffic implements AutoCloseable {
   private static final long PACE_MS = 120;
@@ -27,13 +27,13 @@ final class SteadyTraffic implements AutoCloseable {
   private final AtomicInteger bursts = new AtomicInteger();
   private final ConcurrentLinkedQueue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
 
-  /** Fair: who pauses is not kept waiting by those who write on and on. */
+  /** Fair, so that continuous writers cannot starve {@link #pause}. */
   private final ReentrantReadWriteLock gate = new ReentrantReadWriteLock(true);
 
   /**
-   * Begins paused.
+   * Starts paused.
    *
-   * @param topics how many partitions each topic has; may grow
+   * @param topics each topic's partition count, which may grow
    */
   SteadyTraffic(String bootstrapServers, Map<String, Integer> topics, int count, Random random) {
     this.scheduler = Executors.newScheduledThreadPool(count);
@@ -64,32 +64,31 @@ final class SteadyTraffic implements AutoCloseable {
     }
   }
 
-  /** Ends what was begun, and begins nothing. */
+  /** Waits for the running bursts and blocks new ones. */
   void pause() {
     gate.writeLock().lock();
   }
 
-  /** Writes on. */
   void resume() {
     gate.writeLock().unlock();
   }
 
-  /** Returns how often something was written. */
+  /** Returns the number of completed bursts. */
   int bursts() {
     return bursts.get();
   }
 
-  /** Returns what went wrong with writing. */
+  /** Returns the producers' failures. */
   List<RuntimeException> failures() {
     return List.copyOf(failures);
   }
 
-  /** Returns the offset behind the last record of a partition that was acknowledged; 0 for none. */
+  /** Returns the offset after a partition's last acknowledged record, or 0. */
   long acknowledgedEnd(TopicPartition partition) {
     return ends.getOrDefault(partition, 0L);
   }
 
-  /** Forgets what was acknowledged of a topic, before it is made again. */
+  /** Clears a topic's acknowledged offsets before it is recreated. */
   void forget(String topic) {
     ends.keySet().removeIf(partition -> partition.topic().equals(topic));
   }

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is told of a cluster from the first question for its topics until they are followed. */
+/** Checks a source's reported state from its first Metadata request until its replicas are open. */
 class TopicRefreshTest {
   private static final TopicId ORDERS = new TopicId(new UUID(1, 2));
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -57,23 +57,23 @@ class TopicRefreshTest {
   private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
   private final FollowingHealth health =
       new FollowingHealth(Duration.ofSeconds(30), System::nanoTime);
-  private final AtomicBoolean away = new AtomicBoolean(true);
+  private final AtomicBoolean unreachable = new AtomicBoolean(true);
   private final AtomicBoolean empty = new AtomicBoolean();
   private final AtomicBoolean opening = new AtomicBoolean();
 
-  /** Who waits for it can't be interrupted, as who waits for a real one. */
+  /** Simulates disk I/O, which cannot be interrupted. */
   private final Semaphore disk = new Semaphore(1);
 
   private final AtomicBoolean hangs = new AtomicBoolean();
-  private final AtomicBoolean asking = new AtomicBoolean();
-  private final Queue<String> toldOf = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean requesting = new AtomicBoolean();
+  private final Queue<String> reportedFailures = new ConcurrentLinkedQueue<>();
   private final CountDownLatch mayOpen = new CountDownLatch(1);
   private final FakeLeaders leaders = new FakeLeaders();
   private KafkaTopicCache topics;
   private TopicRefresh refresh;
 
   @BeforeEach
-  void make() {
+  void createRefresh() {
     LogEnvironment environment =
         new LogEnvironment(
             InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, LogEvents.NOOP);
@@ -85,7 +85,7 @@ class TopicRefreshTest {
         new TopicRefresh(
             "prod",
             options(),
-            this::told,
+            this::listTopics,
             topics,
             new Starts(leaders, rule, idle, Runnable::run),
             new ForgottenTopics(directory, leaders::ids, LIMIT));
@@ -116,21 +116,21 @@ class TopicRefreshTest {
             new KafkaEvents() {
               @Override
               public void refreshFailed(String source, String problem) {
-                toldOf.add(problem);
+                reportedFailures.add(problem);
               }
             },
             LogEvents.NOOP,
             LogMemory.usual()));
   }
 
-  private Map<String, KafkaMetadataClient.Topic> told() throws TimeoutException {
+  private Map<String, KafkaMetadataClient.Topic> listTopics() throws TimeoutException {
     if (hangs.get()) {
-      asking.set(true);
+      requesting.set(true);
       disk.acquireUninterruptibly();
       disk.release();
     }
-    if (away.get()) {
-      throw new TimeoutException("nobody answers");
+    if (unreachable.get()) {
+      throw new TimeoutException("request timed out");
     }
     return empty.get() ? Map.of() : Map.of("orders", new KafkaMetadataClient.Topic(ORDERS, 1));
   }
@@ -160,20 +160,20 @@ class TopicRefreshTest {
   }
 
   @Test
-  void topicsAreTold_whileTheirLogsAreOpened_andAnsweredAfterThat() {
+  void startup_isNotReadyUntilTopicsAreListedAndReplicasAreOpen() {
     refresh.start();
     await(() -> refresh.problem() != null);
     assertThat(refresh.hasTold()).isFalse();
     assertThat(look().state()).isEqualTo(State.NOT_SERVING);
     assertThat(look().reason())
-        .contains("cannot list the cluster's topics: nobody answers; check the connection");
+        .contains("cannot list the cluster's topics: request timed out; check the connection");
     assertNotReady("has no topic metadata yet: cannot list the cluster's topics");
 
-    away.set(false);
+    unreachable.set(false);
     await(refresh::hasTold);
 
     assertThat(refresh.isListed()).isFalse();
-    assertThat(refresh.problem()).as("it was that nobody answered").isNull();
+    assertThat(refresh.problem()).as("the timeout is cleared").isNull();
     assertThat(look().state()).isEqualTo(State.LOADING);
     assertThat(look().reason()).isEqualTo("opening local replicas");
     assertNotReady("is still opening its local replicas; retry shortly");
@@ -187,9 +187,9 @@ class TopicRefreshTest {
   }
 
   @Test
-  void aClusterThatShowsNoTopic_isWarnedOf_asLongAsItShowsNone() {
+  void clusterWithoutVisibleTopics_hasAWarningUntilOneAppears() {
     empty.set(true);
-    away.set(false);
+    unreachable.set(false);
     refresh.start();
     await(refresh::isListed);
 
@@ -206,8 +206,7 @@ class TopicRefreshTest {
   }
 
   @Test
-  void topicOfAnEarlierStart_isDeleted_onlyWhenAllIsListedAndTheClusterSaysThatItIsGone()
-      throws IOException {
+  void leftoverReplica_isDeletedOnlyAfterKafkaReportsItsTopicAsUnknown() throws IOException {
     Path gone = directory.resolve(new TopicId(new UUID(5, 6)).toString());
     Path hidden = directory.resolve(new TopicId(new UUID(7, 8)).toString());
     Path followed = directory.resolve(ORDERS.toString());
@@ -216,7 +215,7 @@ class TopicRefreshTest {
     Files.createDirectories(followed.resolve("orders-0"));
     leaders.failIds("gone", new UnknownTopicOrPartitionException("none"));
     leaders.failIds("hidden", new TopicAuthorizationException("may be"));
-    away.set(false);
+    unreachable.set(false);
     refresh.start();
     await(refresh::hasTold);
     assertThat(gone).exists();
@@ -237,8 +236,8 @@ class TopicRefreshTest {
   }
 
   @Test
-  void logThatIsStillBeingOpened_theRefreshHasNotEnded() {
-    away.set(false);
+  void closeWhileAReplicaIsOpening_doesNotReportTheRefreshAsEnded() {
+    unreachable.set(false);
     disk.acquireUninterruptibly();
     refresh.start();
     Awaitility.await().atMost(LIMIT).until(opening::get);
@@ -252,17 +251,17 @@ class TopicRefreshTest {
   }
 
   @Test
-  void questionThatFailsOfTheStop_isNotToldOf() {
+  void requestThatFailsDuringShutdown_isNotReported() {
     hangs.set(true);
     disk.acquireUninterruptibly();
     refresh.start();
-    await(asking::get);
+    await(requesting::get);
 
     refresh.stop();
     disk.release();
     await(refresh::hasEnded);
 
-    assertThat(toldOf).isEmpty();
+    assertThat(reportedFailures).isEmpty();
     assertThat(refresh.problem()).isNull();
   }
 }

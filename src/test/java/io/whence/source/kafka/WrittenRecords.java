@@ -19,9 +19,9 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * What brokers have written of a partition, gathered from their files with Kafka's own classes. Of
- * two records at one offset that of the later leader counts: the other was never committed, and its
- * broker has cut it off since. Thread safety: single-writer.
+ * A partition's records, collected from several brokers' files with Kafka's own classes. If two
+ * records have the same offset, the one with the higher leader epoch wins: the other was never
+ * committed and has been truncated. Not thread-safe.
  */
 final class WrittenRecords {
   private static final String HERE = "\\d+\\.log";
@@ -29,7 +29,7 @@ final class WrittenRecords {
 
   private final NavigableMap<Long, Written> records = new TreeMap<>();
 
-  /** What a record is to transactions. */
+  /** A record's role in transactions. */
   private enum Role {
     PLAIN,
     IN_TRANSACTION,
@@ -38,7 +38,7 @@ final class WrittenRecords {
     OTHER_MARKER
   }
 
-  /** A record before it is known what became of its transaction. */
+  /** A record whose transaction outcome is not yet known. */
   private record Written(
       long offset, long timestampMs, TimestampType type, int epoch, long producerId, Role role) {
     OracleRecord as(Kind kind) {
@@ -46,12 +46,12 @@ final class WrittenRecords {
     }
   }
 
-  /** Adds what a broker has. */
+  /** Adds the records of a partition directory. */
   void add(Path partitionDir, long endOffset) {
     add(partitionDir, HERE, endOffset);
   }
 
-  /** Adds what a broker has, and what it has let go and not removed from the disk yet. */
+  /** Also adds the segments that the broker has marked as deleted. */
   void addWithDeleted(Path partitionDir, long endOffset) {
     add(partitionDir, HERE_OR_DELETED, endOffset);
   }
@@ -109,7 +109,7 @@ final class WrittenRecords {
     };
   }
 
-  /** Returns all records by offset, with who may see them. */
+  /** Returns all records by offset, with their visibility. */
   NavigableMap<Long, OracleRecord> decided() {
     NavigableMap<Long, OracleRecord> decided = new TreeMap<>();
     Map<Long, List<Written>> open = new HashMap<>();
