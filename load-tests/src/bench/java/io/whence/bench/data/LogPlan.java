@@ -47,7 +47,7 @@ public record LogPlan(String topic, int partitions, long records, Shape shape, B
   }
 
   /** Returns how much later the records of a partition were made than those of the first one. */
-  long shiftMs(int partition) {
+  public long shiftMs(int partition) {
     return (long) SHIFT_MS * partition % (1 + spanMs() / 2);
   }
 

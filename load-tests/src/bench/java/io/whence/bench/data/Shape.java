@@ -4,8 +4,8 @@ import java.util.OptionalLong;
 import java.util.Random;
 
 /**
- * When the records of a partition were made, by number. Each time can be told without those before,
- * and so can the right answer to a question. Thread safety: immutable.
+ * Patterns of timestamps. Each record's timestamp, and so the expected result of a lookup, can be
+ * computed without storing the others. Thread safety: immutable.
  */
 public enum Shape {
   /** One record per millisecond. */
@@ -36,30 +36,54 @@ public enum Shape {
       return record / 10;
     }
   },
-  /** One record per millisecond, each up to 5 s late, at random. */
-  DISORDERED("one record per ms, 5 s of disorder") {
+  /** One record every 10 ms. */
+  EVERY_10_MS("one record every 10 ms") {
     @Override
     long ms(long record) {
-      return record + LATENESS_MS - Math.floorMod(mix(record), LATENESS_MS);
+      return record * 10;
+    }
+  },
+  /** One record every 10 ms, each up to 100 ms late, as with several producers. */
+  JITTERED("one record every 10 ms, 100 ms of jitter") {
+    @Override
+    long ms(long record) {
+      return jittered(record, 10, 100);
     }
 
     @Override
     OptionalLong first(long ms, long count) {
-      // No record before this one is late enough to look younger.
-      for (long record = Math.max(0, ms - LATENESS_MS); record < count; record++) {
-        if (ms(record) >= ms) {
-          return OptionalLong.of(record);
-        }
-      }
-      return OptionalLong.empty();
+      return scan((ms - 100) / 10, ms, count);
+    }
+  },
+  /** One record per millisecond, each up to 1 s late. */
+  JITTERED_1_S("one record per ms, 1 s of jitter") {
+    @Override
+    long ms(long record) {
+      return jittered(record, 1, 1000);
+    }
+
+    @Override
+    OptionalLong first(long ms, long count) {
+      return scan(ms - 1000, ms, count);
+    }
+  },
+  /** One record per millisecond, each up to 5 s late. */
+  DISORDERED("one record per ms, 5 s of disorder") {
+    @Override
+    long ms(long record) {
+      return jittered(record, 1, 5000);
+    }
+
+    @Override
+    OptionalLong first(long ms, long count) {
+      return scan(ms - 5000, ms, count);
     }
   };
 
-  /** Record 0 of partition 0; all times are after it. 2024-01-01. */
+  /** 2024-01-01. No timestamp is earlier. */
   public static final long BASE_MS = 1_704_067_200_000L;
 
   private static final int PERIOD = 1 << 16;
-  private static final long LATENESS_MS = 5000;
   private static final long[] GAPS_0_TO_2 = gapSums(0, 2);
   private static final long[] GAPS_1_TO_20 = gapSums(1, 20);
 
@@ -80,6 +104,20 @@ public enum Shape {
 
   private static long sum(long[] sums, long record) {
     return record / PERIOD * sums[PERIOD] + sums[(int) (record % PERIOD)];
+  }
+
+  private static long jittered(long record, long spacingMs, long jitterMs) {
+    return record * spacingMs + jitterMs - Math.floorMod(mix(record), jitterMs);
+  }
+
+  /** Finds the first record at or after a time, given that none precedes {@code fromRecord}. */
+  OptionalLong scan(long fromRecord, long ms, long count) {
+    for (long record = Math.max(0, fromRecord); record < count; record++) {
+      if (ms(record) >= ms) {
+        return OptionalLong.of(record);
+      }
+    }
+    return OptionalLong.empty();
   }
 
   /** Mixes the bits of a number, so that numbers in a row look like random ones. */

@@ -28,6 +28,7 @@ final class CompareBenchmark implements Callable<Integer> {
   private static final List<Measurement> ALL =
       List.of(
           new KafkaSourceMeasurement(),
+          new JitterMeasurement(),
           new KafkaScaleMeasurement(),
           new MemoryMeasurement(),
           new JmhMeasurement(),
@@ -55,6 +56,9 @@ final class CompareBenchmark implements Callable<Integer> {
 
   @Option(names = "--topic-records", defaultValue = "10000")
   private long topicRecords;
+
+  @Option(names = "--jitter-records", defaultValue = "4000")
+  private long jitterRecords;
 
   @Option(names = "--max-records", defaultValue = "100000000")
   private long maxRecords;
@@ -122,7 +126,7 @@ final class CompareBenchmark implements Callable<Integer> {
       return quick
           ? Settings.quick()
           : new Settings(
-              partitions, rounds, seconds, topicRecords, Settings.Growth.FULL.upTo(maxRecords));
+              partitions, rounds, seconds, topicRecords, jitterRecords, Settings.Growth.FULL.upTo(maxRecords));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
     }

@@ -1,5 +1,17 @@
 package io.whence.bench.lookup;
 
+import java.util.Optional;
+import java.util.function.ToLongBiFunction;
+import java.util.function.Predicate;
+import io.whence.bench.data.Shape;
+import io.whence.bench.data.LogPlan;
+import io.whence.v1.WindowAnswer;
+import io.whence.v1.TimestampAnswer;
+import io.whence.v1.ResolveOffsetRequest;
+import io.whence.v1.PartitionError;
+import io.whence.v1.OffsetQuery;
+import io.whence.v1.HistogramServiceGrpc;
+import io.whence.v1.GetHistogramRequest;
 import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
@@ -38,7 +50,12 @@ import org.apache.kafka.clients.admin.Admin;
  * to each request.
  */
 record FollowingCalls(FollowingLab lab, List<Question> questions) {
-  private static final long WINDOW_MS = 400;
+  private static final long WINDOW_MS = 4_000;
+  private static final int BUCKETS = 100;
+
+  /** Responses that can fail as too stale are sampled throughout the run. */
+  private static final int SAMPLE_INTERVAL = 101;
+
   private static final MethodDescriptor<ResolveTimestampRequest, ResolveTimestampResponse> RESOLVE =
       ResolverServiceGrpc.getResolveTimestampMethod();
 
@@ -60,31 +77,79 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
         (q, response) -> q.check(offsets(response), "Whence"));
   }
 
-  Session withIdlePartition() {
-    return timestamps(
-        FollowingCalls::withIdle,
+  /** Adds the idle partition. Without a limit, the request has the default options. */
+  Session atOrAfterWithIdle(Optional<Staleness> limit) {
+    return withIdle(
+        q -> q.request().toBuilder(),
+        limit,
+        (q, partition) -> q.plan().expectedOffset(partition, q.timestampMs()).orElseThrow(),
+        Outcome.OUTCOME_AFTER_END);
+  }
+
+  Session atOrBeforeWithIdle(Optional<Staleness> limit) {
+    ScanOracle oracle = oracle();
+    return withIdle(
+        q -> at(q, Position.newBuilder().setAtOrBefore(time(q.timestampMs()))),
+        limit,
+        (q, partition) -> oracle.lastAtOrBefore(partition, q.timestampMs()),
+        Outcome.OUTCOME_FOUND);
+  }
+
+  private Session withIdle(
+      Function<Question, ResolveTimestampRequest.Builder> request,
+      Optional<Staleness> limit,
+      ToLongBiFunction<Question, Integer> expectedOffset,
+      Outcome idleOutcome) {
+    return bytes(
+        RESOLVE,
+        q -> {
+          ResolveTimestampRequest.Builder builder = withIdle(request.apply(q));
+          if (limit.isPresent()) {
+            builder.setLocalOnly(true).setMaxStalenessMs(Staleness.LIMIT_MS);
+          }
+          return builder.build();
+        },
+        limit.isPresent(),
         (q, response) -> {
-          q.check(offsets(response), "Whence");
-          require(
-              response.getResults(1).getAnswers(0).getOutcome() == Outcome.OUTCOME_AFTER_END,
-              "idle partition");
+          List<TimestampAnswer> results = response.getResults(0).getAnswersList();
+          require(results.size() == q.partitions(), "number of partitions");
+          requireAll(
+              results,
+              TimestampAnswer::getError,
+              limit,
+              result ->
+                  (result.hasOffset() ? result.getOffset() : -1)
+                      == expectedOffset.applyAsLong(q, result.getPartition()));
+          requireAll(
+              List.of(response.getResults(1).getAnswers(0)),
+              TimestampAnswer::getError,
+              limit,
+              result -> result.getOutcome() == idleOutcome);
         });
   }
 
-  private static ResolveTimestampRequest.Builder withIdle(Question question) {
-    return question.request().toBuilder()
-        .addQueries(
-            question.request().getQueries(0).toBuilder()
-                .setTopic(FollowingLab.IDLE_TOPIC)
-                .clearPartitions());
+  private static <R> void requireAll(
+      List<R> results,
+      Function<R, PartitionError> error,
+      Optional<Staleness> limit,
+      Predicate<R> isCorrect) {
+    for (R result : results) {
+      if (limit.filter(each -> each.rejects(error.apply(result))).isEmpty() && !isCorrect.test(result)) {
+        throw new WrongResultException("wrong result: " + result);
+      }
+    }
   }
 
-  Session atOrBefore() {
-    return timestamps(
-        q -> at(q, Position.newBuilder().setAtOrBefore(time(q.timestampMs() - 1))),
-        (q, response) ->
-            q.check(
-                LongStream.of(offsets(response)).map(offset -> offset + 1).toArray(), "Whence"));
+  private static ResolveTimestampRequest.Builder withIdle(ResolveTimestampRequest.Builder request) {
+    return request.addQueries(
+        request.getQueries(0).toBuilder()
+            .setTopic(FollowingLab.IDLE_TOPIC)
+            .clearPartitions()
+            .addPartitions(0));
+  }
+
+  private ScanOracle oracle() {
+    return new ScanOracle(questions.get(0).plan());
   }
 
   Session latest() {
@@ -106,42 +171,127 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
   }
 
   Session window() {
+    return window(false, Optional.empty());
+  }
+
+  Session windowWithIdle(Optional<Staleness> limit) {
+    return window(true, limit);
+  }
+
+  private Session window(boolean withIdle, Optional<Staleness> limit) {
+    ScanOracle oracle = oracle();
     return bytes(
         ResolverServiceGrpc.getResolveWindowMethod(),
+        q -> windowRequest(q, withIdle, limit.isPresent()),
+        limit.isPresent(),
+        (q, response) -> {
+          List<WindowAnswer> results = response.getResults(0).getAnswersList();
+          require(results.size() == q.partitions(), "number of partitions");
+          requireAll(
+              results,
+              WindowAnswer::getError,
+              limit,
+              result -> oracle.matches(result, q.timestampMs() - WINDOW_MS, q.timestampMs()));
+          if (withIdle) {
+            requireAll(
+                List.of(response.getResults(1).getAnswers(0)),
+                WindowAnswer::getError,
+                limit,
+                result -> result.getOutcome() == Outcome.OUTCOME_AFTER_END);
+          }
+        });
+  }
+
+  private static ResolveWindowRequest windowRequest(Question q, boolean withIdle, boolean local) {
+    WindowQuery.Builder query =
+        WindowQuery.newBuilder()
+            .setTopic(q.plan().topic())
+            .addAllPartitions(q.request().getQueries(0).getPartitionsList())
+            .setFrom(time(q.timestampMs() - WINDOW_MS))
+            .setTo(time(q.timestampMs()));
+    ResolveWindowRequest.Builder request = ResolveWindowRequest.newBuilder().addQueries(query);
+    if (withIdle) {
+      request.addQueries(query.setTopic(FollowingLab.IDLE_TOPIC).clearPartitions().addPartitions(0));
+    }
+    if (local) {
+      request.setLocalOnly(true).setMaxStalenessMs(Staleness.LIMIT_MS);
+    }
+    return request.build();
+  }
+
+  /** Looks up one offset in each partition. */
+  Session offsets() {
+    ScanOracle oracle = oracle();
+    return bytes(
+        ResolverServiceGrpc.getResolveOffsetMethod(),
+        q -> {
+          ResolveOffsetRequest.Builder request = ResolveOffsetRequest.newBuilder();
+          for (int partition : q.request().getQueries(0).getPartitionsList()) {
+            request.addQueries(
+                OffsetQuery.newBuilder()
+                    .setTopic(q.plan().topic())
+                    .setPartition(partition)
+                    .addOffsets(offsetOf(q, partition)));
+          }
+          return request.build();
+        },
+        (q, response) ->
+            require(
+                response.getResultsCount() == q.partitions()
+                    && response.getResultsList().stream()
+                        .allMatch(
+                            result ->
+                                result.getAnswers(0).getRecord().getTimestampMs()
+                                    == oracle.timestampMs(
+                                        result.getPartition(), offsetOf(q, result.getPartition()))),
+                "offsets"));
+  }
+
+  private static long offsetOf(Question question, int partition) {
+    return question.plan().expectedOffset(partition, question.timestampMs()).orElseThrow();
+  }
+
+  /** Covers about the whole log of every partition. */
+  Session histogram() {
+    ScanOracle oracle = oracle();
+    LogPlan plan = questions.get(0).plan();
+    long bucketMs = (plan.timestampMs(1) - Shape.BASE_MS) * 3 / 2 / BUCKETS;
+    return bytes(
+        HistogramServiceGrpc.getGetHistogramMethod(),
         q ->
-            ResolveWindowRequest.newBuilder()
-                .addQueries(
-                    WindowQuery.newBuilder()
-                        .setTopic(q.plan().topic())
-                        .addAllPartitions(q.request().getQueries(0).getPartitionsList())
-                        .setFrom(time(q.timestampMs() - WINDOW_MS))
-                        .setTo(time(q.timestampMs())))
+            GetHistogramRequest.newBuilder()
+                .setTopic(plan.topic())
+                .setFrom(time(Shape.BASE_MS))
+                .setTo(time(Shape.BASE_MS + BUCKETS * bucketMs))
+                .setBucketMs(bucketMs)
                 .build(),
         (q, response) ->
-            q.check(
-                response.getResults(0).getAnswersList().stream()
-                    .mapToLong(
-                        answer ->
-                            answer.getRecordCount()
-                                + q.plan()
-                                    .expectedOffset(
-                                        answer.getPartition(), q.timestampMs() - WINDOW_MS)
-                                    .orElseThrow())
-                    .toArray(),
-                "Whence"));
+            require(
+                response.getPartitionsCount() == plan.partitions()
+                    && response.getPartitionsList().stream()
+                        .allMatch(result -> oracle.matches(result, Shape.BASE_MS, bucketMs, BUCKETS)),
+                "histogram"));
   }
 
   Session lag() {
+    ScanOracle oracle = oracle();
+    LogPlan plan = questions.get(0).plan();
+    long committed = plan.records() / 2;
     return bytes(
         GroupOffsetsServiceGrpc.getGetGroupLagMethod(),
         q ->
             GetGroupLagRequest.newBuilder()
-                .addQueries(GroupQuery.newBuilder().setGroup(FollowingLab.GROUP))
+                .addQueries(GroupQuery.newBuilder().setGroup(FollowingLab.groupOf(plan)))
                 .build(),
         (q, response) ->
             require(
                 response.getResults(0).getSum().getRecordLag()
-                    == q.plan().partitions() * q.plan().records() / 2,
+                        == plan.partitions() * (plan.records() - committed)
+                    && response.getResults(0).getPartitionsList().stream()
+                        .allMatch(
+                            lag ->
+                                lag.getNextUnread().getTimestampMs()
+                                    == oracle.timestampMs(lag.getPartition(), committed)),
                 "lag"));
   }
 
@@ -181,7 +331,7 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
   /** Like {@link #generated} with columns, with one idle partition in each request. */
   Session generatedWithIdlePartition() {
     return concurrent(
-        questions.stream().map(q -> withIdle(q).setColumnar(true).build()).toList(), n -> RESOLVE);
+        questions.stream().map(q -> withIdle(q.request().toBuilder()).setColumnar(true).build()).toList(), n -> RESOLVE);
   }
 
   private Session concurrent(
@@ -274,12 +424,21 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
 
   private <Q extends MessageLite, R> Session bytes(
       MethodDescriptor<Q, R> method, Function<Question, Q> request, BiConsumer<Question, R> check) {
+    return bytes(method, request, false, check);
+  }
+
+  private <Q extends MessageLite, R> Session bytes(
+      MethodDescriptor<Q, R> method,
+      Function<Question, Q> request,
+      boolean sampled,
+      BiConsumer<Question, R> check) {
     var raw = BytesMarshaller.method(method.getServiceName(), method.getBareMethodName());
     List<byte[]> requests = questions.stream().map(q -> request.apply(q).toByteArray()).toList();
     return new Callers(
         List.of(
             new Checked<>(
                 questions,
+                sampled,
                 n -> call(0, raw, requests.get(n)),
                 (q, response) ->
                     check.accept(q, method.parseResponse(new ByteArrayInputStream(response))))),
@@ -312,13 +471,23 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
 
   private static final class Checked<R> implements Caller {
     private final List<Question> questions;
+    private final boolean sampled;
     private final IntFunction<R> send;
     private final BiConsumer<Question, R> check;
     private int calls = -1;
     private R response;
 
     Checked(List<Question> questions, IntFunction<R> send, BiConsumer<Question, R> check) {
+      this(questions, false, send, check);
+    }
+
+    Checked(
+        List<Question> questions,
+        boolean sampled,
+        IntFunction<R> send,
+        BiConsumer<Question, R> check) {
       this.questions = questions;
+      this.sampled = sampled;
       this.send = send;
       this.check = check;
     }
@@ -335,8 +504,8 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
 
     @Override
     public void check() {
-      if (calls < questions.size()) {
-        check.accept(questions.get(calls), response);
+      if (calls < questions.size() || (sampled && calls % SAMPLE_INTERVAL == 0)) {
+        check.accept(questions.get(calls % questions.size()), response);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.whence.bench.lookup;
 
+import java.util.ArrayList;
 import io.whence.bench.Channels;
 import io.whence.bench.Machine;
 import io.whence.bench.WhenceServer;
@@ -31,15 +32,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * A broker with ordered topics, a server that follows it, and clients of both. Thread safety:
+ * A broker with generated topics, a server that follows it, and clients of both. Thread safety:
  * single-writer.
  */
 final class FollowingLab implements AutoCloseable {
   static final int RECORDS = 2_000;
   static final String IDLE_TOPIC = "idle";
-  static final String GROUP = "halfway";
   static final int CALLERS = 16;
   private static final int LEADER_TIMEOUT_MS = 300_000;
+  private static final LogPlan.Batches BATCHES =
+      new LogPlan.Batches(CompressionCodec.NONE, 100, 1_000, 100);
 
   final LogPlan plan;
   final KafkaBroker broker;
@@ -47,22 +49,39 @@ final class FollowingLab implements AutoCloseable {
   Channels channels;
   final Path directory = Directories.temporary("whence-following");
 
-  /** Returns as soon as the server is ready. */
+  /** Creates one jittered topic, and returns as soon as the server is ready. */
   FollowingLab(int partitions, int records) throws Exception {
-    LogPlan.Batches batches = new LogPlan.Batches(CompressionCodec.NONE, 100, 1_000, 100);
-    plan = new LogPlan("orders", partitions, records, Shape.ABOUT_EVERY_MS, batches);
-    Machine.progress("starting a broker with " + partitions + " partitions");
+    this(List.of(new LogPlan("orders", partitions, records, Shape.JITTERED, BATCHES)));
+  }
+
+  /** The first plan becomes {@link #plan}. */
+  FollowingLab(List<LogPlan> plans) throws Exception {
+    plan = plans.get(0);
+    Machine.progress("starting a broker with " + plan.partitions() + " partitions per topic");
     Path data = directory.resolve("logs");
-    DataSet.write(data, List.of(plan, new LogPlan(IDLE_TOPIC, 1, 1, plan.shape(), batches)));
+    List<LogPlan> all = new ArrayList<>(plans);
+    all.add(new LogPlan(IDLE_TOPIC, 1, 1, Shape.EVERY_MS, BATCHES));
+    DataSet.write(data, all);
     broker = KafkaAdoption.start(data, Map.of(), Machine.SERVER_OPTIONS);
-    Map<TopicPartition, OffsetSpec> all = new Question(plan, 0, partitions, 0).kafkaRequest();
-    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    all.keySet().forEach(partition -> offsets.put(partition, new OffsetAndMetadata(records / 2)));
     try (Admin admin = broker.admin()) {
-      admin.listOffsets(all, new ListOffsetsOptions().timeoutMs(LEADER_TIMEOUT_MS)).all().get();
-      admin.alterConsumerGroupOffsets(GROUP, offsets).all().get();
+      for (LogPlan topic : plans) {
+        commitHalfway(admin, topic);
+      }
     }
     start();
+  }
+
+  /** Returns the group that has consumed half of a topic. */
+  static String groupOf(LogPlan topic) {
+    return "halfway-" + topic.topic();
+  }
+
+  private static void commitHalfway(Admin admin, LogPlan topic) throws Exception {
+    Map<TopicPartition, OffsetSpec> all = new Question(topic, 0, topic.partitions(), 0).kafkaRequest();
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    all.keySet().forEach(each -> offsets.put(each, new OffsetAndMetadata(topic.records() / 2)));
+    admin.listOffsets(all, new ListOffsetsOptions().timeoutMs(LEADER_TIMEOUT_MS)).all().get();
+    admin.alterConsumerGroupOffsets(groupOf(topic), offsets).all().get();
   }
 
   private void start() {

@@ -1,5 +1,6 @@
 package io.whence.bench.lookup;
 
+import java.util.Optional;
 import io.whence.bench.Caller;
 import io.whence.bench.Load;
 import io.whence.bench.Machine;
@@ -21,8 +22,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The Kafka source with default request options, against the broker that it follows. Thread safety:
- * single-writer.
+ * The Kafka source against the broker that it follows, on an ordinary topic: jittered timestamps,
+ * one idle partition and live traffic. Thread safety: single-writer.
  */
 final class KafkaSourceMeasurement implements Measurement {
   private static final String BY_TIME = "Kafka by time";
@@ -31,22 +32,20 @@ final class KafkaSourceMeasurement implements Measurement {
   private static final String NO_OP_COLUMNAR = "No-op RPC with the columnar bytes";
   private static final String NO_SEARCH =
       "Columnar `latest` with `local_only`, which searches no index";
-  private static final int WARM_UP_PASSES = 8;
+  private static final int WARM_UP_PASSES = 6;
+  private static final String ALL_FOUND = "`at_or_after`, no idle partition";
+  private static final String WINDOW = "`ResolveWindow`, against two ListOffsets";
+  private static final String STALE = ", up to " + Staleness.LIMIT_MS + " ms stale";
   private static final List<Row> ROWS =
       List.of(
-          new Row("`at_or_after`, all found", calls -> calls.atOrAfter(false), BY_TIME, 1, 30),
-          new Row("`at_or_after`, columnar", calls -> calls.atOrAfter(true), BY_TIME, 1, 50),
-          new Row(
-              "`at_or_after`, one idle partition",
-              FollowingCalls::withIdlePartition,
-              BY_TIME,
-              1,
-              20),
-          new Row("`at_or_before`", FollowingCalls::atOrBefore, BY_TIME, 1, 10),
-          new Row(
-              "`ResolveWindow`, against two ListOffsets", FollowingCalls::window, BY_TIME, 2, 10),
-          new Row("`latest`", FollowingCalls::latest, LATEST, 1, 0.5));
+          new Row("`at_or_after`", c -> c.atOrAfterWithIdle(Optional.empty()), BY_TIME, 1, 25),
+          new Row("`at_or_before`", c -> c.atOrBeforeWithIdle(Optional.empty()), BY_TIME, 1, 10),
+          new Row(WINDOW, c -> c.windowWithIdle(Optional.empty()), BY_TIME, 2, 10),
+          new Row("`latest`", FollowingCalls::latest, LATEST, 1, 0.5),
+          new Row(ALL_FOUND, c -> c.atOrAfter(false), BY_TIME, 1, 30),
+          new Row(ALL_FOUND + ", columnar", c -> c.atOrAfter(true), BY_TIME, 1, 50));
 
+  private final Staleness staleness = new Staleness();
   private final List<Goal> goals = new ArrayList<>();
 
   private record Row(
@@ -69,16 +68,16 @@ final class KafkaSourceMeasurement implements Measurement {
     try (FollowingLab following =
         new FollowingLab(settings.maxPartitions(), FollowingLab.RECORDS)) {
       FollowingCalls calls = new FollowingCalls(following, settings.maxPartitions());
-      Map<String, Sample> idle = latency(calls, settings, WARM_UP_PASSES);
+      Map<String, Sample> idle = latency(calls, ROWS, settings, WARM_UP_PASSES);
       Table throughput = throughput(calls, settings);
       List<List<Object>> cold = new ArrayList<>();
       cold.add(cold("Window", calls.window(), lab, following));
       cold.add(cold("Lag", calls.lag(), lab, following));
       Map<String, Sample> live;
       try (AutoCloseable unused = following.traffic()) {
-        live = latency(calls, settings, 2);
+        live = latency(calls, liveRows(), settings, 3);
       }
-      cold.add(afterRestarts(calls, settings.rounds(), idle.get(ROWS.get(0).title).p50Ms()));
+      cold.add(afterRestarts(calls, settings.rounds(), idle.get(ALL_FOUND).p50Ms()));
       return new Section(
           name(),
           conditions,
@@ -91,20 +90,32 @@ final class KafkaSourceMeasurement implements Measurement {
                   List.of("case", "cold p50 ms", "warm p50 ms", "ratio", "major faults"),
                   cold)),
           goals,
-          List.of());
+          List.of(staleness.note()));
     }
   }
 
+  /** Without traffic, a Fetch waits on the broker for longer than the staleness limit. */
+  private List<Row> liveRows() {
+    Optional<Staleness> limit = Optional.of(staleness);
+    List<Row> rows = new ArrayList<>(ROWS);
+    rows.add(new Row("`at_or_after`" + STALE, c -> c.atOrAfterWithIdle(limit), BY_TIME, 1, 25));
+    rows.add(new Row("`at_or_before`" + STALE, c -> c.atOrBeforeWithIdle(limit), BY_TIME, 1, 25));
+    rows.add(new Row(WINDOW + STALE, c -> c.windowWithIdle(limit), BY_TIME, 2, 25));
+    return rows;
+  }
+
   private static Map<String, Sample> latency(
-      FollowingCalls calls, Settings settings, int warmUpPasses) throws Exception {
+      FollowingCalls calls, List<Row> rows, Settings settings, int warmUpPasses) throws Exception {
     Machine.progress("kafka: latency");
     Map<String, Session> sessions = new LinkedHashMap<>();
     sessions.put(BY_TIME, calls.kafkaByTime());
     sessions.put(LATEST, calls.kafkaLatest());
-    sessions.put(NO_OP, calls.noOp(false));
-    sessions.put(NO_OP_COLUMNAR, calls.noOp(true));
-    sessions.put(NO_SEARCH, calls.withoutSearch());
-    ROWS.forEach(row -> sessions.put(row.title, row.session.apply(calls)));
+    if (rows.equals(ROWS)) {
+      sessions.put(NO_OP, calls.noOp(false));
+      sessions.put(NO_OP_COLUMNAR, calls.noOp(true));
+      sessions.put(NO_SEARCH, calls.withoutSearch());
+    }
+    rows.forEach(row -> sessions.put(row.title, row.session.apply(calls)));
     return run(sessions, settings, warmUpPasses);
   }
 
@@ -112,7 +123,7 @@ final class KafkaSourceMeasurement implements Measurement {
   static Map<String, Sample> run(Map<String, Session> sessions, Settings settings, int warmUpPasses)
       throws Exception {
     try {
-      new Rounds(warmUpPasses, 0).measure(sessions, name -> settings.nanos());
+      new Rounds(warmUpPasses, 0).measure(sessions, name -> settings.warmUpNanos());
       return new Rounds(settings.rounds(), 0).measure(sessions, name -> settings.nanos());
     } finally {
       sessions.values().forEach(Session::close);
@@ -122,31 +133,29 @@ final class KafkaSourceMeasurement implements Measurement {
   private Table latencyTable(
       Settings settings, Map<String, Sample> idle, Map<String, Sample> live) {
     List<List<Object>> rows = new ArrayList<>();
-    for (Row row : ROWS) {
-      double ours = idle.get(row.title).p50Ms();
-      double kafka = row.kafkaCalls * idle.get(row.baseline).p50Ms();
-      double oursLive = live.get(row.title).p50Ms();
-      rows.add(
-          List.of(
-              row.title,
-              ours,
-              kafka,
-              kafka / ours,
-              row.target,
-              oursLive,
-              row.kafkaCalls * live.get(row.baseline).p50Ms() / oursLive));
+    for (Row row : liveRows()) {
+      double ours = live.get(row.title).p50Ms();
+      double kafka = row.kafkaCalls * live.get(row.baseline).p50Ms();
+      List<Object> cells = new ArrayList<>(List.of(row.title, ours, kafka, kafka / ours));
+      if (idle.containsKey(row.title)) {
+        double quiet = idle.get(row.title).p50Ms();
+        cells.addAll(List.of(quiet, row.kafkaCalls * idle.get(row.baseline).p50Ms() / quiet));
+      } else {
+        cells.addAll(List.of("", ""));
+      }
+      rows.add(cells);
       goals.add(Goal.atLeast(row.target, row.title, "Kafka", kafka / ours));
     }
     return new Table(
-        "Median latency for %,d partitions, without decoding".formatted(settings.maxPartitions()),
+        "Median latency for %,d partitions with jitter and live traffic, without decoding"
+            .formatted(settings.maxPartitions()),
         List.of(
             "request",
             "Whence ms",
             "Kafka ms",
             "speedup",
-            "target",
-            "Whence ms, live",
-            "speedup, live"),
+            "Whence ms, no traffic",
+            "speedup, no traffic"),
         rows);
   }
 
@@ -198,7 +207,7 @@ final class KafkaSourceMeasurement implements Measurement {
   private List<Object> cold(String name, Session session, Lab lab, FollowingLab following)
       throws Exception {
     Machine.progress("kafka: cold " + name);
-    Load.run(session.callers(), WARM_UP_PASSES * lab.settings().nanos());
+    Load.run(session.callers(), WARM_UP_PASSES * lab.settings().warmUpNanos());
     Path empty = Files.createDirectories(following.directory.resolve("empty"));
     List<Sample> warm = new ArrayList<>();
     List<Sample> cold = new ArrayList<>();

@@ -44,7 +44,7 @@ final class Lab implements AutoCloseable {
   private final Settings settings;
   private final Path directory;
   private final Path data;
-  private final PageCache pageCache;
+  private Optional<PageCache> pageCache = Optional.empty();
   private boolean isWritten;
   private boolean isWarm;
   private Optional<WhenceServer> whence = Optional.empty();
@@ -54,15 +54,18 @@ final class Lab implements AutoCloseable {
     this.settings = settings;
     directory = Directories.temporary("whence-load");
     data = directory.resolve("compared");
-    pageCache = PageCache.find(directory);
   }
 
   Settings settings() {
     return settings;
   }
 
+  /** The first call empties the machine's page cache to test the method. */
   PageCache pageCache() {
-    return pageCache;
+    if (pageCache.isEmpty()) {
+      pageCache = Optional.of(PageCache.find(directory));
+    }
+    return pageCache.get();
   }
 
   /** Returns what figures of the servers depend on, as it is now. */
@@ -178,7 +181,7 @@ final class Lab implements AutoCloseable {
   void dropPageCache() throws Exception {
     List<Path> directories = new ArrayList<>(List.of(directory));
     kafka.ifPresent(broker -> directories.add(broker.logDir()));
-    pageCache.dropAll(directories);
+    pageCache().dropAll(directories);
   }
 
   /** Returns whether a file is one of the logs or their indexes. */

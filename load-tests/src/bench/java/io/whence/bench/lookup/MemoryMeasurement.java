@@ -1,5 +1,6 @@
 package io.whence.bench.lookup;
 
+import java.util.function.LongUnaryOperator;
 import io.whence.bench.Machine;
 import io.whence.bench.data.Shape;
 import io.whence.bench.report.Goal;
@@ -19,6 +20,8 @@ record MemoryMeasurement() implements Measurement {
   private static final int BATCH_RECORDS = 1000;
   private static final int KAFKA_ENTRY_BYTES = 12;
   private static final int CHECKS = 1000;
+  private static final int OUTLIER_INTERVAL = 100_000;
+  private static final long DAY_MS = 86_400_000;
   private static final Map<Shape, Double> MOST_BYTES = new EnumMap<>(Shape.class);
 
   static {
@@ -26,6 +29,10 @@ record MemoryMeasurement() implements Measurement {
     MOST_BYTES.put(Shape.ABOUT_EVERY_MS, 1.1);
     MOST_BYTES.put(Shape.EVERY_1_TO_20_MS, 1.6);
     MOST_BYTES.put(Shape.TEN_PER_MS, 0.3);
+    MOST_BYTES.put(Shape.EVERY_10_MS, 1.1);
+    MOST_BYTES.put(Shape.JITTERED, 2.0);
+    MOST_BYTES.put(Shape.JITTERED_1_S, 2.0);
+    // This limit applies to the lookup form.
     MOST_BYTES.put(Shape.DISORDERED, 0.2);
   }
 
@@ -44,17 +51,15 @@ record MemoryMeasurement() implements Measurement {
       SegmentTimeline growing = timeline(shape, records);
       SegmentTimeline sealed = growing.compacted();
       check(shape, records, sealed);
-      double bytes = (double) sealed.sizeInBytes() / records;
-      rows.add(
-          List.of(
-              shape.title(),
-              records,
-              sealed.sizeInBytes(),
-              bytes,
-              (double) growing.sizeInBytes() / records,
-              bytes / KAFKA_ENTRY_BYTES));
-      goals.add(Goal.atMost(MOST_BYTES.get(shape), shape.title(), "bytes per record", bytes));
+      check(shape, records, sealed.forLookups());
+      rows.add(row(shape.title(), records, growing, sealed));
+      long bytes = shape == Shape.DISORDERED ? sealed.lookupSizeInBytes() : sealed.sizeInBytes();
+      goals.add(
+          Goal.atMost(
+              MOST_BYTES.get(shape), shape.title(), "bytes per record", (double) bytes / records));
     }
+    rows.add(withOutliers("a day late", records, ms -> ms - DAY_MS));
+    rows.add(withOutliers("without a timestamp", records, ms -> -1));
     return new Section(
         name(),
         Map.of("size", "timelines of " + records + " records; independent of hardware"),
@@ -67,20 +72,48 @@ record MemoryMeasurement() implements Measurement {
                     "bytes, sealed",
                     "bytes per record, sealed",
                     "bytes per record, active",
+                    "bytes per record, timestamp lookups only",
                     "sealed ÷ Kafka's 12 bytes per index entry"),
                 rows)),
         goals,
         List.of());
   }
 
-  /** Returns the timeline of a segment that grew to so many records. */
+  private static List<Object> withOutliers(String kind, int records, LongUnaryOperator outlier) {
+    LongUnaryOperator usual = Shape.JITTERED::timestampMs;
+    SegmentTimeline growing =
+        timeline(
+            i -> (i % OUTLIER_INTERVAL == 1 ? usual.andThen(outlier) : usual).applyAsLong(i),
+            records);
+    String title = "%s, one in %,d %s".formatted(Shape.JITTERED.title(), OUTLIER_INTERVAL, kind);
+    return row(title, records, growing, growing.compacted());
+  }
+
+  private static List<Object> row(
+      String title, int records, SegmentTimeline growing, SegmentTimeline sealed) {
+    double bytes = (double) sealed.sizeInBytes() / records;
+    return List.of(
+        title,
+        records,
+        sealed.sizeInBytes(),
+        bytes,
+        (double) growing.sizeInBytes() / records,
+        (double) sealed.lookupSizeInBytes() / records,
+        bytes / KAFKA_ENTRY_BYTES);
+  }
+
+  /** Returns the timeline of an active segment. */
   static SegmentTimeline timeline(Shape shape, int records) {
+    return timeline(shape::timestampMs, records);
+  }
+
+  private static SegmentTimeline timeline(LongUnaryOperator timestampMs, int records) {
     SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
     for (int i = 0; i < records; i++) {
       if (i % BATCH_RECORDS == 0) {
         builder.beginBatch(i, TimestampType.CREATE_TIME, 0);
       }
-      builder.addRecord(i, shape.timestampMs(i));
+      builder.addRecord(i, timestampMs.applyAsLong(i));
     }
     return builder.build();
   }

@@ -9,10 +9,11 @@ import java.util.List;
  * @param rounds how often each peer is measured in each cell
  * @param seconds how long each of these takes
  * @param topicRecords how many records each partition has, in the comparison with Kafka
+ * @param jitterRecords the records per partition in the jitter benchmark
  * @param growth how far the curves go
  */
 record Settings(
-    List<Integer> partitions, int rounds, double seconds, long topicRecords, Growth growth) {
+    List<Integer> partitions, int rounds, double seconds, long topicRecords, long jitterRecords, Growth growth) {
   private static final double NANOS_PER_SECOND = 1e9;
 
   Settings {
@@ -20,6 +21,9 @@ record Settings(
     if (partitions.isEmpty() || rounds < 1 || seconds <= 0 || topicRecords < 1) {
       throw new IllegalArgumentException(
           "--partitions, --rounds, --seconds and --topic-records must be positive");
+    }
+    if (jitterRecords < 100 || jitterRecords > 1_000_000) {
+      throw new IllegalArgumentException("--jitter-records must be between 100 and 1000000");
     }
     if (partitions.stream().anyMatch(size -> size < 1 || size > 1000)) {
       throw new IllegalArgumentException("--partitions must be between 1 and 1000: " + partitions);
@@ -78,7 +82,7 @@ record Settings(
 
   /** Returns what shows that all works, and roughly how fast. */
   static Settings quick() {
-    return new Settings(List.of(1, 50), 1, 0.15, 1000, Growth.QUICK);
+    return new Settings(List.of(1, 50), 1, 0.15, 1000, 1000, Growth.QUICK);
   }
 
   /** Returns the largest number of partitions of a call in the comparison with Kafka. */
