@@ -32,7 +32,7 @@ final class Frame {
   /** No line rises this far within a frame, and shifting a smaller rise cannot overflow. */
   private static final long MAX_RISE = 1L << 40;
 
-  private static final int LINE_WORDS = 8;
+  private static final int PREFETCH_WORDS = 3;
 
   private Frame() {}
 
@@ -61,13 +61,11 @@ final class Frame {
     return HEADER_WORDS + (rows(header) * rowBits + Long.SIZE - 1) / Long.SIZE;
   }
 
-  /** Reads the first cache lines of a frame. Returns no useful value. */
-  static long prefetch(long[] words, int at) {
-    int last = words.length - 1;
-    return words[at]
-        + words[Math.min(at + LINE_WORDS, last)]
-        + words[Math.min(at + 2 * LINE_WORDS, last)]
-        + words[Math.min(at + 3 * LINE_WORDS, last)];
+  /** Reads the cache lines around a row's timestamp. Returns no useful value. */
+  static long prefetch(long[] words, int at, int row) {
+    int word = at + HEADER_WORDS + row * width(words[at], TIMESTAMP) / Long.SIZE;
+    return words[Math.max(word - PREFETCH_WORDS, at)]
+        + words[Math.min(word + PREFETCH_WORDS, words.length - 1)];
   }
 
   static long timestampMs(long[] words, int at, int row) {
@@ -129,6 +127,34 @@ final class Frame {
         && words[at + 1] >>> Integer.SIZE == 1 << Steps.SLOPE_BITS;
   }
 
+  /** Returns the first row at or after a time. It must exist, and not precede {@code fromRow}. */
+  static int firstAtOrAfter(long[] words, int at, int fromRow, long timestampMs) {
+    int width = width(words[at], TIMESTAMP);
+    if (band(words, at) == NO_BAND || width == 0) {
+      return firstIn(words, at, fromRow, timestampMs, Long.MAX_VALUE);
+    }
+    // Compares in the fixed-point scale of the slope, on distances that are loaded a word at a
+    // time.
+    int slope = (int) words[at + 1];
+    long rise = Math.max(0, timestampMs - words[at + 2]);
+    long needed = (rise << Steps.SLOPE_BITS) - (long) slope * fromRow;
+    long mask = (1L << width) - 1;
+    long distances = 0;
+    int loadedBits = 0;
+    for (int row = fromRow; ; row++) {
+      if (loadedBits < width) {
+        distances = bits(words, at, row * width, Long.SIZE);
+        loadedBits = Long.SIZE;
+      }
+      if ((distances & mask) << Steps.SLOPE_BITS >= needed) {
+        return row;
+      }
+      distances >>>= width;
+      loadedBits -= width;
+      needed -= slope;
+    }
+  }
+
   /** Returns the first row from {@code fromRow} in a non-negative, inclusive time range, or -1. */
   static int firstIn(long[] words, int at, int fromRow, long fromMs, long lastMs) {
     int rows = rows(words, at);
@@ -141,12 +167,8 @@ final class Frame {
     return -1;
   }
 
-  /** Returns the last row in a non-negative, inclusive time range, or -1. */
-  static int lastIn(long[] words, int at, long fromMs, long lastMs) {
-    int end =
-        lastMs == Long.MAX_VALUE || band(words, at) == NO_BAND
-            ? rows(words, at)
-            : rowOnLine(words, at, lastMs + 1);
+  /** Returns the last row below {@code end} in a non-negative, inclusive time range, or -1. */
+  static int lastIn(long[] words, int at, int end, long fromMs, long lastMs) {
     for (int row = end - 1; row >= 0; row--) {
       long ms = timestampMs(words, at, row);
       if (ms >= fromMs && ms <= lastMs) {
@@ -161,9 +183,16 @@ final class Frame {
   }
 
   /** Counts the leading rows whose whole band is before a non-negative time. */
-  private static int rowsBefore(long[] words, int at, long timestampMs) {
+  static int rowsBefore(long[] words, int at, long timestampMs) {
     int band = band(words, at);
     return band == NO_BAND ? 0 : rowOnLine(words, at, timestampMs - band);
+  }
+
+  /** Returns the row from which the whole band is after a non-negative time. */
+  static int rowsUpTo(long[] words, int at, long lastMs) {
+    return (lastMs == Long.MAX_VALUE || band(words, at) == NO_BAND)
+        ? rows(words, at)
+        : rowOnLine(words, at, lastMs + 1);
   }
 
   /** Returns the first row at which the line reaches a time, or else the row count. */

@@ -179,8 +179,22 @@ final class RecordFrames implements Part {
     return (int) words[SUMMARY_WORDS * nodeCount + frame];
   }
 
+  /** Returns the position of the first frame with a record at or after a time. It must exist. */
+  int firstPositionReaching(long timestampMs) {
+    int node = 0;
+    int start = 0;
+    for (int level = topLevel; level >= 0; level--) {
+      node <<= FAN_OUT_LOG2;
+      while (words[start + node] < timestampMs) {
+        node++;
+      }
+      start += sizeOf(level);
+    }
+    return position(node);
+  }
+
   /** Returns the first frame from {@code fromFrame} that overlaps a time range, or -1. */
-  int firstFrame(int fromFrame, long fromMs, long lastMs) {
+  private int firstFrame(int fromFrame, long fromMs, long lastMs) {
     return firstFrame(topLevel, 0, 0, fromFrame, fromMs, lastMs);
   }
 
@@ -232,17 +246,23 @@ final class RecordFrames implements Part {
     return low;
   }
 
-  /** Reads the first record at or after a time from a frame that has one. Sets no marks. */
-  void readFirstAtOrAfter(int frame, long timestampMs, TimelineHit hit) {
-    int at = position(frame);
-    int row = Frame.firstIn(words, at, 0, timestampMs, Long.MAX_VALUE);
+  /**
+   * Reads the first record at or after a time from a frame that has one. Sets no marks.
+   *
+   * @param fromRow the result of {@link Frame#rowsBefore}
+   */
+  void readFirstAtOrAfter(int at, int fromRow, long timestampMs, TimelineHit hit) {
+    int row = Frame.firstAtOrAfter(words, at, fromRow, timestampMs);
     hit.set(Frame.firstOffset(words, at, row), Frame.timestampMs(words, at, row));
   }
 
-  /** Reads the last record at or before a time from a frame that has one. Sets no marks. */
-  void readLastAtOrBefore(int frame, long timestampMs, TimelineHit hit) {
-    int at = position(frame);
-    int row = Frame.lastIn(words, at, 0, timestampMs);
+  /**
+   * Reads the last record at or before a time from a frame that has one. Sets no marks.
+   *
+   * @param endRow the result of {@link Frame#rowsUpTo}
+   */
+  void readLastAtOrBefore(int at, int endRow, long timestampMs, TimelineHit hit) {
+    int row = Frame.lastIn(words, at, endRow, 0, timestampMs);
     hit.set(Frame.lastOffset(words, at, row), Frame.timestampMs(words, at, row));
   }
 
@@ -281,7 +301,7 @@ final class RecordFrames implements Part {
     int frame = lastFrame(frameCount - 1, fromMs, lastMs);
     while (frame >= 0) {
       int at = position(frame);
-      int row = Frame.lastIn(words, at, fromMs, lastMs);
+      int row = Frame.lastIn(words, at, Frame.rowsUpTo(words, at, lastMs), fromMs, lastMs);
       if (row >= 0) {
         return hit.set(Frame.lastOffset(words, at, row), Frame.timestampMs(words, at, row), marks);
       }

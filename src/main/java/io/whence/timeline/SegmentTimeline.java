@@ -306,7 +306,9 @@ public final class SegmentTimeline {
       return readAscending(part, steps, steps.firstAtOrAfter(timestampMs), hit);
     }
     RecordFrames frames = frames(part);
-    frames.readFirstAtOrAfter(frames.firstFrame(0, timestampMs, Long.MAX_VALUE), timestampMs, hit);
+    int at = frames.firstPositionReaching(timestampMs);
+    frames.readFirstAtOrAfter(
+        at, Frame.rowsBefore(frames.words(), at, timestampMs), timestampMs, hit);
     return setMarks(part, hit);
   }
 

@@ -17,6 +17,11 @@ public final class TimelineBatch {
   private final int[] parts = new int[CAPACITY];
   private final int[] frames = new int[CAPACITY];
   private final int[] rows = new int[CAPACITY];
+
+  /** For parts without staircases: the frame's position, and the row at which its scan starts. */
+  private final int[] positions = new int[CAPACITY];
+
+  private final int[] scanRows = new int[CAPACITY];
   private final long[] offsets = new long[CAPACITY];
   private final long[] timestampsMs = new long[CAPACITY];
   private final int[] leaderEpochs = new int[CAPACITY];
@@ -108,15 +113,24 @@ public final class TimelineBatch {
     for (long rest = indexes; rest != 0; rest &= rest - 1) {
       int i = Long.numberOfTrailingZeros(rest);
       RecordFrames part = framesAt(i);
-      frames[i] =
+      positions[i] =
           ascending
-              ? part.firstFrame(0, timestampMs, Long.MAX_VALUE)
-              : part.lastFrame(Integer.MAX_VALUE, 0, timestampMs);
+              ? part.firstPositionReaching(timestampMs)
+              : part.position(part.lastFrame(Integer.MAX_VALUE, 0, timestampMs));
     }
     for (long rest = indexes; rest != 0; rest &= rest - 1) {
       int i = Long.numberOfTrailingZeros(rest);
-      RecordFrames part = framesAt(i);
-      sum += Frame.prefetch(part.words(), part.position(frames[i]));
+      long[] words = framesAt(i).words();
+      sum += words[positions[i]] + words[positions[i] + Frame.HEADER_WORDS - 1];
+    }
+    for (long rest = indexes; rest != 0; rest &= rest - 1) {
+      int i = Long.numberOfTrailingZeros(rest);
+      long[] words = framesAt(i).words();
+      scanRows[i] =
+          ascending
+              ? Frame.rowsBefore(words, positions[i], timestampMs)
+              : Frame.rowsUpTo(words, positions[i], timestampMs);
+      sum += Frame.prefetch(words, positions[i], scanRows[i]);
     }
     prefetched += sum;
   }
@@ -154,10 +168,16 @@ public final class TimelineBatch {
           ? timeline.readAscending(part, staircase, rows[index], hit)
           : timeline.readDescending(part, staircase, rows[index] - 1, hit);
     }
+    return readFrame(timeline, index, timestampMs, ascending);
+  }
+
+  private boolean readFrame(
+      SegmentTimeline timeline, int index, long timestampMs, boolean ascending) {
+    int part = parts[index];
     if (ascending) {
-      timeline.frames(part).readFirstAtOrAfter(frames[index], timestampMs, hit);
+      timeline.frames(part).readFirstAtOrAfter(positions[index], scanRows[index], timestampMs, hit);
     } else {
-      timeline.frames(part).readLastAtOrBefore(frames[index], timestampMs, hit);
+      timeline.frames(part).readLastAtOrBefore(positions[index], scanRows[index], timestampMs, hit);
     }
     return timeline.setMarks(part, hit);
   }

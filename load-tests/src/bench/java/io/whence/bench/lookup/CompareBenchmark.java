@@ -126,7 +126,12 @@ final class CompareBenchmark implements Callable<Integer> {
       return quick
           ? Settings.quick()
           : new Settings(
-              partitions, rounds, seconds, topicRecords, jitterRecords, Settings.Growth.FULL.upTo(maxRecords));
+              partitions,
+              rounds,
+              seconds,
+              topicRecords,
+              jitterRecords,
+              Settings.Growth.FULL.upTo(maxRecords));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
     }

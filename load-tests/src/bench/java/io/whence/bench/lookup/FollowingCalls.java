@@ -1,45 +1,45 @@
 package io.whence.bench.lookup;
 
-import java.util.Optional;
-import java.util.function.ToLongBiFunction;
-import java.util.function.Predicate;
-import io.whence.bench.data.Shape;
-import io.whence.bench.data.LogPlan;
-import io.whence.v1.WindowAnswer;
-import io.whence.v1.TimestampAnswer;
-import io.whence.v1.ResolveOffsetRequest;
-import io.whence.v1.PartitionError;
-import io.whence.v1.OffsetQuery;
-import io.whence.v1.HistogramServiceGrpc;
-import io.whence.v1.GetHistogramRequest;
 import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.whence.bench.Caller;
 import io.whence.bench.Session;
+import io.whence.bench.data.LogPlan;
+import io.whence.bench.data.Shape;
 import io.whence.testkit.BytesMarshaller;
 import io.whence.v1.GetGroupLagRequest;
+import io.whence.v1.GetHistogramRequest;
 import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.GroupQuery;
+import io.whence.v1.HistogramServiceGrpc;
 import io.whence.v1.LatestPosition;
+import io.whence.v1.OffsetQuery;
 import io.whence.v1.Outcome;
+import io.whence.v1.PartitionError;
 import io.whence.v1.Position;
+import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveTimestampResponse;
 import io.whence.v1.ResolveWindowRequest;
 import io.whence.v1.ResolverServiceGrpc;
 import io.whence.v1.TimePoint;
+import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampQueryResult;
+import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQuery;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -134,7 +134,8 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
       Optional<Staleness> limit,
       Predicate<R> isCorrect) {
     for (R result : results) {
-      if (limit.filter(each -> each.rejects(error.apply(result))).isEmpty() && !isCorrect.test(result)) {
+      if (limit.filter(each -> each.rejects(error.apply(result))).isEmpty()
+          && !isCorrect.test(result)) {
         throw new WrongResultException("wrong result: " + result);
       }
     }
@@ -211,7 +212,8 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
             .setTo(time(q.timestampMs()));
     ResolveWindowRequest.Builder request = ResolveWindowRequest.newBuilder().addQueries(query);
     if (withIdle) {
-      request.addQueries(query.setTopic(FollowingLab.IDLE_TOPIC).clearPartitions().addPartitions(0));
+      request.addQueries(
+          query.setTopic(FollowingLab.IDLE_TOPIC).clearPartitions().addPartitions(0));
     }
     if (local) {
       request.setLocalOnly(true).setMaxStalenessMs(Staleness.LIMIT_MS);
@@ -269,7 +271,8 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
             require(
                 response.getPartitionsCount() == plan.partitions()
                     && response.getPartitionsList().stream()
-                        .allMatch(result -> oracle.matches(result, Shape.BASE_MS, bucketMs, BUCKETS)),
+                        .allMatch(
+                            result -> oracle.matches(result, Shape.BASE_MS, bucketMs, BUCKETS)),
                 "histogram"));
   }
 
@@ -331,7 +334,10 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
   /** Like {@link #generated} with columns, with one idle partition in each request. */
   Session generatedWithIdlePartition() {
     return concurrent(
-        questions.stream().map(q -> withIdle(q.request().toBuilder()).setColumnar(true).build()).toList(), n -> RESOLVE);
+        questions.stream()
+            .map(q -> withIdle(q.request().toBuilder()).setColumnar(true).build())
+            .toList(),
+        n -> RESOLVE);
   }
 
   private Session concurrent(

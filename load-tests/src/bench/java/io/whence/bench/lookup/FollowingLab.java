@@ -1,6 +1,5 @@
 package io.whence.bench.lookup;
 
-import java.util.ArrayList;
 import io.whence.bench.Channels;
 import io.whence.bench.Machine;
 import io.whence.bench.WhenceServer;
@@ -13,6 +12,7 @@ import io.whence.testkit.KafkaAdoption;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,8 @@ final class FollowingLab implements AutoCloseable {
   }
 
   private static void commitHalfway(Admin admin, LogPlan topic) throws Exception {
-    Map<TopicPartition, OffsetSpec> all = new Question(topic, 0, topic.partitions(), 0).kafkaRequest();
+    Map<TopicPartition, OffsetSpec> all =
+        new Question(topic, 0, topic.partitions(), 0).kafkaRequest();
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     all.keySet().forEach(each -> offsets.put(each, new OffsetAndMetadata(topic.records() / 2)));
     admin.listOffsets(all, new ListOffsetsOptions().timeoutMs(LEADER_TIMEOUT_MS)).all().get();

@@ -66,7 +66,8 @@ record JitterMeasurement() implements Measurement {
           goals,
           List.of(
               "Read system calls include sockets and background work.",
-              "Heap with both topics after a full collection: %.0f MB.".formatted(heapBytes / 1e6)));
+              "Heap with both topics after a full collection: %.0f MB."
+                  .formatted(heapBytes / 1e6)));
     }
   }
 
@@ -87,7 +88,8 @@ record JitterMeasurement() implements Measurement {
       double jittered = samples.get(row.title + JITTERED).p50Ms();
       ProcessFigures cold = afterEviction(lab, sessions.get(row.title + JITTERED));
       double reads = (double) cold.readCalls() / COUNTED_CALLS;
-      rows.add(List.of(row.title, ordered, jittered, jittered / ordered, reads, cold.majorFaults()));
+      rows.add(
+          List.of(row.title, ordered, jittered, jittered / ordered, reads, cold.majorFaults()));
       goals.add(Goal.atMost(row.maxRatio, row.title, ORDERED, jittered / ordered));
     }
     return new Table(
@@ -103,7 +105,9 @@ record JitterMeasurement() implements Measurement {
         rows);
   }
 
-  /** Counts the server's I/O for calls that follow the eviction of its files from the page cache. */
+  /**
+   * Counts the server's I/O for calls that follow the eviction of its files from the page cache.
+   */
   private static ProcessFigures afterEviction(FollowingLab lab, Session session) throws Exception {
     Caller caller = session.callers().get(0);
     PageCache.FILES.dropAll(List.of(lab.directory.resolve("whence")));

@@ -1,6 +1,5 @@
 package io.whence.bench.lookup;
 
-import java.util.Optional;
 import io.whence.bench.Caller;
 import io.whence.bench.Load;
 import io.whence.bench.Machine;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 

@@ -1,6 +1,5 @@
 package io.whence.bench.lookup;
 
-import java.util.function.LongUnaryOperator;
 import io.whence.bench.Machine;
 import io.whence.bench.data.Shape;
 import io.whence.bench.report.Goal;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
 
 /** How much memory a timeline takes, record by record. Thread safety: immutable. */
 record MemoryMeasurement() implements Measurement {

@@ -14,7 +14,8 @@ final class ScanOracle {
 
   ScanOracle(LogPlan plan) {
     this.plan = plan;
-    this.timestampsMs = LongStream.range(0, plan.records()).map(plan.shape()::timestampMs).toArray();
+    this.timestampsMs =
+        LongStream.range(0, plan.records()).map(plan.shape()::timestampMs).toArray();
   }
 
   long timestampMs(int partition, long offset) {

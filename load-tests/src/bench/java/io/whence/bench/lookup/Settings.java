@@ -13,7 +13,12 @@ import java.util.List;
  * @param growth how far the curves go
  */
 record Settings(
-    List<Integer> partitions, int rounds, double seconds, long topicRecords, long jitterRecords, Growth growth) {
+    List<Integer> partitions,
+    int rounds,
+    double seconds,
+    long topicRecords,
+    long jitterRecords,
+    Growth growth) {
   private static final double NANOS_PER_SECOND = 1e9;
 
   Settings {
