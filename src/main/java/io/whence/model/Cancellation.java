@@ -1,22 +1,22 @@
 package io.whence.model;
 
-/** Tells work that nobody waits for it any more. Thread safety: thread-safe. */
+/** Signals that the caller has cancelled the work or its deadline has passed. Thread-safe. */
 @FunctionalInterface
 public interface Cancellation {
   /** Never stops the work. */
   Cancellation NONE = () -> {};
 
   /**
-   * Throws if the work should stop: its deadline passed or its caller left. Cheap enough to be
-   * called once a block.
+   * Throws if the deadline has passed or the caller has cancelled. Cheap enough to call once per
+   * block.
    *
    * @throws WhenceException with reason {@code DEADLINE_EXCEEDED}
    */
   void check();
 
   /**
-   * Returns for how long somebody waits, in nanoseconds: 0 or less once the deadline passed, the
-   * largest long where there is none.
+   * Returns the time until the deadline: 0 or less once it has passed, {@link Long#MAX_VALUE} if
+   * there is none.
    */
   default long remainingNanos() {
     return Long.MAX_VALUE;

@@ -1,24 +1,24 @@
 package io.whence.model;
 
-/** Says in one line what a failure is, for logs and for people. */
+/** Describes an exception in one line, for logs and error messages. */
 public final class FailureText {
   private FailureText() {}
 
   /**
-   * Returns what a failure says, or its class where it says nothing; in brackets what was at the
-   * bottom of it, unless it says that itself.
+   * Returns the exception's message, or its class name if it has none. Appends the root cause in
+   * parentheses unless the message already contains it.
    */
   public static String of(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() != null) {
       root = root.getCause();
     }
-    String said = own(failure);
-    String why = own(root);
-    return said.contains(why) ? said : said + " (" + why + ")";
+    String message = messageOf(failure);
+    String rootMessage = messageOf(root);
+    return message.contains(rootMessage) ? message : message + " (" + rootMessage + ")";
   }
 
-  private static String own(Throwable failure) {
+  private static String messageOf(Throwable failure) {
     String message = failure.getMessage();
     return message == null || message.isBlank() ? failure.getClass().getSimpleName() : message;
   }

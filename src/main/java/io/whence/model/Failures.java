@@ -3,7 +3,7 @@ package io.whence.model;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** Finds the failure that a future wrapped. */
+/** Unwraps exceptions thrown by futures. */
 public final class Failures {
   private Failures() {}
 

@@ -1,7 +1,7 @@
 package io.whence.model;
 
 /**
- * The bounds of what a reader may see of a partition.
+ * The offsets of a partition that are visible to a reader.
  *
  * @param logStartOffset the earliest offset, inclusive
  * @param endOffset the high watermark or the last stable offset, exclusive

@@ -7,7 +7,6 @@ package io.whence.model;
  * @param endOffset the end, exclusive; not below the start
  */
 public record OffsetRange(long startOffset, long endOffset) {
-  /** Rejects ranges that end before they start. */
   public OffsetRange {
     if (endOffset < startOffset) {
       throw new IllegalArgumentException(

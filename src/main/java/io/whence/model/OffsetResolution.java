@@ -3,15 +3,14 @@ package io.whence.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which record lies at an offset, or next after it.
+ * The record at an offset, or the next one after it.
  *
- * @param outcome {@code FOUND}, {@code NO_TIMESTAMP} (the record is there, its time is not), {@code
- *     AFTER_END} or {@code EMPTY}
- * @param exact whether the record lies at the very offset asked about
- * @param record the record; null unless {@code FOUND} or {@code NO_TIMESTAMP}
- * @param bounds the bounds that the answer was given in
- * @param startCut the offset lies below the log start
- * @param origin where the answer came from
+ * @param outcome {@code FOUND}, {@code NO_TIMESTAMP} (the record exists but has no timestamp),
+ *     {@code AFTER_END} or {@code EMPTY}
+ * @param exact whether the record is at exactly the requested offset
+ * @param record null unless {@code FOUND} or {@code NO_TIMESTAMP}
+ * @param bounds the log bounds at the time of the lookup
+ * @param startCut whether the requested offset is below the log start
  */
 public record OffsetResolution(
     Outcome outcome,

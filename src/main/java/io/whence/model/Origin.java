@@ -1,12 +1,12 @@
 package io.whence.model;
 
-/** Where an answer came from. */
+/** Where a lookup result came from. */
 public enum Origin {
   /** Index data in memory. */
   MEMORY,
   /** Index data in memory and records read from the log. */
   LOG_SCAN,
-  /** A broker of the cluster that is followed, which is not exact in some cases. */
+  /** A broker of the source cluster. Its results are inexact in some cases. */
   BROKER,
   /** Another node's replica. */
   PEER

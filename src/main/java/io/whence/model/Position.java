@@ -1,6 +1,6 @@
 package io.whence.model;
 
-/** A place in a log, by time or by name. Times are epoch milliseconds. */
+/** A position in a log, by timestamp or symbolic. Timestamps are epoch milliseconds. */
 public sealed interface Position {
 
   /** The visible record with the lowest offset whose timestamp is at or after the target. */
@@ -15,7 +15,7 @@ public sealed interface Position {
   /** The log start offset. */
   record Earliest() implements Position {}
 
-  /** The end of the isolation level. */
+  /** The high watermark or the last stable offset, depending on the isolation level. */
   record Latest() implements Position {}
 
   /** The visible record with the largest timestamp; the lowest offset on ties. */

@@ -3,22 +3,20 @@ package io.whence.model;
 import java.util.OptionalInt;
 
 /**
- * Where and when a record was written.
+ * The offset and timestamp of a record.
  *
- * @param offset the offset of the record
- * @param timestampMs its own timestamp in epoch milliseconds; negative when it has none
- * @param timestampType who set the timestamp
- * @param partitionLeaderEpoch the leader epoch of its batch; negative when the batch does not say
+ * @param timestampMs epoch milliseconds; negative if the record has no timestamp
+ * @param partitionLeaderEpoch the leader epoch of its batch; negative if unknown
  */
 public record RecordStamp(
     long offset, long timestampMs, TimestampType timestampType, int partitionLeaderEpoch) {
 
-  /** Returns whether the record has a time. Kafka writes -1 for none. */
+  /** Kafka writes -1 for a record without a timestamp. */
   public boolean hasTimestamp() {
     return timestampMs >= 0;
   }
 
-  /** Returns the leader epoch in which the record was written, if the batch says. */
+  /** Returns the leader epoch in which the record was written, if known. */
   public OptionalInt leaderEpoch() {
     return partitionLeaderEpoch < 0 ? OptionalInt.empty() : OptionalInt.of(partitionLeaderEpoch);
   }

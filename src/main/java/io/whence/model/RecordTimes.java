@@ -1,15 +1,13 @@
 package io.whence.model;
 
 /**
- * The times of some records. Thread safety: immutable.
+ * A timestamp summary of a set of records. Immutable.
  *
- * @param recordCount how many records there are, 0 or above
- * @param timedCount how many of them have a timestamp
- * @param minTimestampMs the smallest timestamp of these, in epoch milliseconds; negative when none
- *     has one
+ * @param timedCount the number of records that have a timestamp
+ * @param minTimestampMs the smallest timestamp, in epoch milliseconds; negative if no record has
+ *     one
  */
 public record RecordTimes(long recordCount, long timedCount, long minTimestampMs) {
-  /** Rejects more timestamps than records, and a smallest one of none. */
   public RecordTimes {
     if (timedCount < 0 || recordCount < timedCount || (timedCount == 0) != (minTimestampMs < 0)) {
       throw new IllegalArgumentException(
@@ -21,7 +19,7 @@ public record RecordTimes(long recordCount, long timedCount, long minTimestampMs
     return timedCount == recordCount;
   }
 
-  /** Returns the times of these records and of others. */
+  /** Merges two summaries. */
   public RecordTimes with(RecordTimes others) {
     long min =
         timedCount == 0 || (others.timedCount > 0 && others.minTimestampMs < minTimestampMs)

@@ -3,17 +3,15 @@ package io.whence.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which offset a position stands for in one partition.
+ * The offset that a position resolves to in one partition.
  *
- * @param outcome what the lookup came to
- * @param offset the offset; meaningful only when {@code FOUND}
- * @param record the record at the offset or the first visible one after it; null where there is
- *     none and for {@link Position.Latest}
- * @param boundaryOffset for {@link Position.AllAfter}, whatever the outcome: the lowest offset from
- *     which on no visible record is before the target; 0 for other positions
- * @param bounds the bounds that the answer was given in
- * @param startCut records below the log start, now gone, could have changed the answer
- * @param origin where the answer came from
+ * @param offset meaningful only when {@code FOUND}
+ * @param record the record at the offset or the first visible one after it; null if there is none
+ *     and for {@link Position.Latest}
+ * @param boundaryOffset for {@link Position.AllAfter}, regardless of the outcome: the lowest offset
+ *     from which no visible record is before the target; 0 for other positions
+ * @param bounds the log bounds at the time of the lookup
+ * @param startCut whether deleted records below the log start could have changed the result
  */
 public record Resolution(
     Outcome outcome,

@@ -7,7 +7,6 @@ package io.whence.model;
  * @param toMs the end in epoch milliseconds, exclusive; not before the start
  */
 public record TimeWindow(long fromMs, long toMs) {
-  /** Rejects windows that end before they start. */
   public TimeWindow {
     if (toMs < fromMs) {
       throw new IllegalArgumentException("window ends at " + toMs + ", before its start " + fromMs);

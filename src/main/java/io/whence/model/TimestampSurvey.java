@@ -1,13 +1,13 @@
 package io.whence.model;
 
 /**
- * What is unusual about the timestamps of the visible records of a log. Thread safety: immutable.
+ * The timestamp anomalies among the visible records of a log. Immutable.
  *
- * @param recordCount how many visible records there are
- * @param future those with a timestamp after the clock
- * @param missing those without a timestamp
- * @param disordered those with a timestamp before the one of an earlier record
- * @param maxDisorderMs the furthest that one lies before an earlier one; 0 if none does
+ * @param recordCount the number of visible records
+ * @param future records with a timestamp after the current time
+ * @param missing records without a timestamp
+ * @param disordered records with a timestamp lower than that of an earlier record
+ * @param maxDisorderMs the largest such difference; 0 if all records are in order
  */
 public record TimestampSurvey(
     long recordCount,

@@ -1,11 +1,11 @@
 package io.whence.model;
 
-/** Who set the timestamp of a record: bit 3 of the attributes of its batch. */
+/** The source of a record's timestamp: bit 3 of its batch's attributes. */
 public enum TimestampType {
-  /** The producer. */
+  /** Set by the producer. */
   CREATE_TIME,
-  /** The log, when it appended the batch. */
+  /** Set by the leader when it appended the batch. */
   LOG_APPEND_TIME,
-  /** Who told of the record doesn't say. Never in a batch. */
+  /** Not reported by the source of the record. Never stored in a batch. */
   UNKNOWN
 }

@@ -5,12 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.UUID;
 
-/**
- * The id of a topic. It tells a topic from another one of the same name that was created after it
- * was deleted.
- *
- * @param uuid the id
- */
+/** A topic ID, which distinguishes a recreated topic from a deleted one of the same name. */
 public record TopicId(UUID uuid) {
   /**
    * The high bits of a placeholder. They have UUID version 0, whereas Kafka's IDs have version 4.

@@ -1,19 +1,16 @@
 package io.whence.model;
 
-/** The rule for the names of topics: Kafka's, so that a directory can be opened by both. */
+/** Topic name rules. They match Kafka's, so that both Kafka and Whence can open a directory. */
 public final class TopicName {
-  /** How many characters a name may have. */
   public static final int MAX_LENGTH = 249;
 
-  /** The name of the topic of group offsets. */
   public static final String GROUP_OFFSETS = "__consumer_offsets";
 
-  /** The name of the topic of the state of transactions. */
   public static final String TRANSACTION_STATE = "__transaction_state";
 
   private TopicName() {}
 
-  /** Returns whether a topic of this name is written by the server alone, as in Kafka. */
+  /** Returns whether only the server may write to the topic, as in Kafka. */
   public static boolean isInternal(String name) {
     return name.equals(GROUP_OFFSETS) || name.equals(TRANSACTION_STATE);
   }

@@ -4,18 +4,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records whose timestamps are unusual in one way. Thread safety: immutable.
+ * The records with one kind of timestamp anomaly. Immutable.
  *
- * @param count how many there are
- * @param firstOrNull the first of them; null if there is none
- * @param lastOrNull the last of them; null if there is none
+ * @param firstOrNull the record with the lowest offset; null if there is none
+ * @param lastOrNull the record with the highest offset; null if there is none
  */
 public record UnusualRecords(
     long count, @Nullable RecordStamp firstOrNull, @Nullable RecordStamp lastOrNull) {
-  /** No records. */
   public static final UnusualRecords NONE = new UnusualRecords(0, null, null);
 
-  /** Rejects records without a first and a last one, and these without records. */
   public UnusualRecords {
     if (count < 0
         || (count == 0) != (firstOrNull == null)
@@ -24,12 +21,10 @@ public record UnusualRecords(
     }
   }
 
-  /** Returns the first of them, by offset. */
   public Optional<RecordStamp> first() {
     return Optional.ofNullable(firstOrNull);
   }
 
-  /** Returns the last of them, by offset. */
   public Optional<RecordStamp> last() {
     return Optional.ofNullable(lastOrNull);
   }

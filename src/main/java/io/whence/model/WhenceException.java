@@ -5,17 +5,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failure that a client is told about: a reason, a message for people, and facts by name. Thread
- * safety: immutable.
+ * An error that is reported to the client: a reason, a readable message and key-value metadata.
+ * Immutable.
  *
- * <p>Carries no stack trace unless it has a cause: most are answers to bad requests, and a client
- * that sends many of these must not cost more than one that doesn't.
+ * <p>Has no stack trace unless it has a cause. Most instances reject bad requests, which must not
+ * cost more to serve than valid ones.
  */
 public final class WhenceException extends RuntimeException {
-  /** The fact that says that a change may have been made all the same: it is {@link #UNKNOWN}. */
+  /** Metadata key, set to {@link #UNKNOWN} if a change may have been applied despite the error. */
   public static final String OUTCOME = "outcome";
 
-  /** That nobody said whether a change was made. */
+  /** The {@link #OUTCOME} of a change that was neither confirmed nor rejected. */
   public static final String UNKNOWN = "unknown";
 
   private static final long serialVersionUID = 1L;
@@ -31,11 +31,10 @@ public final class WhenceException extends RuntimeException {
   }
 
   /**
-   * Makes a failure.
+   * Creates an error without a stack trace.
    *
-   * @param reason why
-   * @param message what happened and what to do
-   * @param facts names and values in turn
+   * @param message the cause and the remedy
+   * @param facts alternating metadata keys and values
    */
   public static WhenceException of(ErrorReason reason, String message, Object... facts) {
     return new WhenceException(reason, message, factsByName(facts), null);
@@ -47,7 +46,7 @@ public final class WhenceException extends RuntimeException {
     return new WhenceException(reason, message, Map.copyOf(metadata), null);
   }
 
-  /** Makes a failure with a cause, whose stack trace is kept for the log of the server. */
+  /** Creates an error with a cause and a stack trace for the server log. */
   public static WhenceException causedBy(
       Throwable cause, ErrorReason reason, String message, Object... facts) {
     return new WhenceException(reason, message, factsByName(facts), cause);
@@ -72,7 +71,7 @@ public final class WhenceException extends RuntimeException {
     return metadata;
   }
 
-  /** Returns whether what was to be changed may have been changed all the same. */
+  /** Returns whether the change may have been applied despite this error. */
   public boolean isOutcomeUnknown() {
     return UNKNOWN.equals(metadata.get(OUTCOME));
   }

@@ -3,18 +3,16 @@ package io.whence.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which offsets hold the records of a time window in one partition.
+ * The offsets that hold the records of a time window in one partition.
  *
- * @param outcome what the lookup came to
  * @param range the smallest range that holds every visible record of the window; null unless {@code
  *     FOUND}
- * @param recordCount how many visible records the range holds
- * @param outsideCount how many of these are not in the window
+ * @param recordCount the number of visible records in the range
+ * @param outsideCount how many of those have a timestamp outside the window
  * @param firstRecord the first record of the range; null unless {@code FOUND}
  * @param lastRecord the last record of the range; null unless {@code FOUND}
- * @param bounds the bounds that the answer was given in
- * @param startCut records below the log start, now gone, could have been in the window
- * @param origin where the answer came from
+ * @param bounds the log bounds at the time of the lookup
+ * @param startCut whether deleted records below the log start could have been in the window
  */
 public record WindowResolution(
     Outcome outcome,

@@ -1,11 +1,6 @@
 package io.whence.record;
 
-/**
- * What is wrong with a batch, in words that complete "expected ..., found ...".
- *
- * @param expected what should be there
- * @param found what is there
- */
+/** A defect in a batch, as the two parts of the message "expected ..., found ...". */
 public record BatchFault(String expected, String found) {
   public InvalidBatchException asException() {
     return new InvalidBatchException(toString());

@@ -4,9 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
 
 /**
- * Makes batches from a part of the records of others, as compaction does. Invariant: base offset,
- * last offset, leader epoch, producer fields and all of each record that is kept stay as they were.
- * Thread safety: single-writer.
+ * Rebuilds batches from a subset of their records, for compaction. Preserves the base offset, last
+ * offset, leader epoch, producer fields and every byte of each retained record. Not thread-safe.
  */
 public final class BatchFilter {
   private static final long NO_TIMESTAMP = -1;
@@ -19,18 +18,18 @@ public final class BatchFilter {
   }
 
   /**
-   * Makes a batch from some of the records of another, with the same codec.
+   * Builds a batch from some of the records of another, with the same codec.
    *
-   * @param keeps tells which, by their number in the batch, from 0; at least one
+   * @param keeps selects records by their zero-based index in the batch; must select at least one
    * @return a heap buffer from position 0 to its limit
-   * @throws InvalidBatchException if the batch is not one
+   * @throws InvalidBatchException if the batch is malformed
    */
   public ByteBuffer filter(RecordBatch batch, IntPredicate keeps) {
     try {
       records.reset(batch);
       return filterRecords(batch, keeps);
     } finally {
-      records.release(); // Not sooner: what is kept may take as much.
+      records.release(); // Only now: the copy may be as large as the decompressed batch.
     }
   }
 
@@ -41,7 +40,7 @@ public final class BatchFilter {
     long maxMs = NO_TIMESTAMP;
     for (int i = 0; records.next(); i++) {
       if (keeps.test(i)) {
-        // Its deltas count from base offset and base timestamp, which stay.
+        // The record's deltas stay valid because the base offset and timestamp do not change.
         records.copyTo(kept, size);
         size += records.sizeInBytes();
         count++;
@@ -51,37 +50,37 @@ public final class BatchFilter {
     if (count == 0) {
       throw new IllegalArgumentException("no record is kept of batch " + batch.baseOffset());
     }
-    ByteBuffer made = RecordBatchBuilder.compressed(kept, size, batch.codec());
-    copyHeader(batch, made);
-    made.putLong(BatchFormat.MAX_TIMESTAMP, maxMs);
-    return finished(made, count);
+    ByteBuffer result = RecordBatchBuilder.compressed(kept, size, batch.codec());
+    copyHeader(batch, result);
+    result.putLong(BatchFormat.MAX_TIMESTAMP, maxMs);
+    return finished(result, count);
   }
 
   /**
-   * Makes a batch without records that covers the offsets of another. It has no timestamp: Kafka
-   * keeps the largest that there was, and then looks in vain for a record that has it.
+   * Builds an empty batch that covers the offsets of another. It has no timestamp, whereas Kafka
+   * keeps the old maximum and then searches in vain for a record that has it.
    *
    * @return a heap buffer from position 0 to its limit
    */
   public static ByteBuffer emptied(RecordBatch batch) {
-    ByteBuffer made = ByteBuffer.allocate(BatchFormat.RECORDS);
-    copyHeader(batch, made);
-    int attributes = made.getShort(BatchFormat.ATTRIBUTES);
-    int aboutRecords = BatchFormat.CODEC_MASK | BatchFormat.DELETE_HORIZON_BIT;
-    made.putShort(BatchFormat.ATTRIBUTES, (short) (attributes & ~aboutRecords));
-    made.putLong(BatchFormat.BASE_TIMESTAMP, NO_TIMESTAMP);
-    made.putLong(BatchFormat.MAX_TIMESTAMP, NO_TIMESTAMP);
-    return finished(made, 0);
+    ByteBuffer result = ByteBuffer.allocate(BatchFormat.RECORDS);
+    copyHeader(batch, result);
+    int attributes = result.getShort(BatchFormat.ATTRIBUTES);
+    int recordFlags = BatchFormat.CODEC_MASK | BatchFormat.DELETE_HORIZON_BIT;
+    result.putShort(BatchFormat.ATTRIBUTES, (short) (attributes & ~recordFlags));
+    result.putLong(BatchFormat.BASE_TIMESTAMP, NO_TIMESTAMP);
+    result.putLong(BatchFormat.MAX_TIMESTAMP, NO_TIMESTAMP);
+    return finished(result, 0);
   }
 
-  private static void copyHeader(RecordBatch batch, ByteBuffer made) {
-    made.put(0, batch.bytes(), 0, BatchFormat.RECORDS);
+  private static void copyHeader(RecordBatch batch, ByteBuffer result) {
+    result.put(0, batch.bytes(), 0, BatchFormat.RECORDS);
   }
 
-  private static ByteBuffer finished(ByteBuffer made, int recordCount) {
-    made.putInt(BatchFormat.LENGTH, made.limit() - BatchFormat.UNCOUNTED_BYTES);
-    made.putInt(BatchFormat.RECORD_COUNT, recordCount);
-    made.putInt(BatchFormat.CRC, new RecordBatch().wrap(made, 0).computeCrc());
-    return made;
+  private static ByteBuffer finished(ByteBuffer result, int recordCount) {
+    result.putInt(BatchFormat.LENGTH, result.limit() - BatchFormat.UNCOUNTED_BYTES);
+    result.putInt(BatchFormat.RECORD_COUNT, recordCount);
+    result.putInt(BatchFormat.CRC, new RecordBatch().wrap(result, 0).computeCrc());
+    return result;
   }
 }

@@ -25,70 +25,56 @@ package io.whence.record;
  * </pre>
  */
 public final class BatchFormat {
-  /** Position of the base offset. */
   public static final int BASE_OFFSET = 0;
 
-  /** Position of the length. */
   public static final int LENGTH = BASE_OFFSET + Long.BYTES;
 
-  /** Position of the partition leader epoch. The CRC doesn't cover it nor anything before it. */
+  /** The CRC covers neither this field nor the ones before it. */
   public static final int PARTITION_LEADER_EPOCH = LENGTH + Integer.BYTES;
 
-  /** Position of the magic. */
   public static final int MAGIC = PARTITION_LEADER_EPOCH + Integer.BYTES;
 
-  /** Position of the CRC. */
   public static final int CRC = MAGIC + Byte.BYTES;
 
-  /** Position of the attributes, the first that the CRC covers. */
+  /** The first field that the CRC covers. */
   public static final int ATTRIBUTES = CRC + Integer.BYTES;
 
-  /** Position of the last offset delta. */
   public static final int LAST_OFFSET_DELTA = ATTRIBUTES + Short.BYTES;
 
-  /** Position of the base timestamp. */
   public static final int BASE_TIMESTAMP = LAST_OFFSET_DELTA + Integer.BYTES;
 
-  /** Position of the max timestamp. */
   public static final int MAX_TIMESTAMP = BASE_TIMESTAMP + Long.BYTES;
 
-  /** Position of the producer id. */
   public static final int PRODUCER_ID = MAX_TIMESTAMP + Long.BYTES;
 
-  /** Position of the producer epoch. */
   public static final int PRODUCER_EPOCH = PRODUCER_ID + Long.BYTES;
 
-  /** Position of the base sequence. */
   public static final int BASE_SEQUENCE = PRODUCER_EPOCH + Short.BYTES;
 
-  /** Position of the record count. */
   public static final int RECORD_COUNT = BASE_SEQUENCE + Integer.BYTES;
 
-  /** Position of the records, and so the size of the header. */
+  /** The position of the first record, which is also the header size. */
   public static final int RECORDS = RECORD_COUNT + Integer.BYTES;
 
-  /** How many bytes of a batch the length doesn't count: base offset and length itself. */
+  /** The bytes that the length field excludes: the base offset and the field itself. */
   public static final int UNCOUNTED_BYTES = PARTITION_LEADER_EPOCH;
 
-  /** The smallest length: that of a batch without records. */
+  /** The length of an empty batch. */
   public static final int MIN_LENGTH = RECORDS - UNCOUNTED_BYTES;
 
-  /** The only magic that is read here. */
+  /** The only supported format version. */
   public static final byte MAGIC_V2 = 2;
 
-  /** The attribute bits of the codec. */
   public static final int CODEC_MASK = 0x07;
 
-  /** The attribute bit of batches whose timestamp the log set. */
   public static final int LOG_APPEND_TIME_BIT = 1 << 3;
 
-  /** The attribute bit of batches of a transaction, markers included. */
+  /** Set on all batches of a transaction, including its markers. */
   public static final int TRANSACTIONAL_BIT = 1 << 4;
 
-  /** The attribute bit of batches that hold markers and no data. */
   public static final int CONTROL_BIT = 1 << 5;
 
-  /** The attribute bit of batches whose base timestamp is a delete horizon. */
+  /** Set if the base timestamp is a delete horizon. */
   public static final int DELETE_HORIZON_BIT = 1 << 6;
 
   private BatchFormat() {}

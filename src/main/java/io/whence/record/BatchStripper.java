@@ -7,20 +7,20 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes batches without keys, values and headers, one behind the other: everything that tells where
- * and when records are and who sees them stays. Control batches keep their keys and values.
- * Invariant: what it made of a valid batch is a valid batch. Thread safety: single-writer; meant to
- * be kept, since it keeps its buffers.
+ * Copies batches into a buffer without their keys, values and headers. Preserves everything that
+ * determines the offsets, timestamps and visibility of records; control batches keep their keys and
+ * values. A valid input batch yields a valid output batch. Not thread-safe; reuse an instance to
+ * reuse its buffers.
  *
- * <p>What stays of the header: base and last offset, leader epoch, timestamp type, base and largest
- * timestamp, producer, sequence, the flags of transactions, control and delete horizon. The records
- * are not compressed; each keeps its offset and timestamp.
+ * <p>The header keeps its base and last offset, leader epoch, timestamp type, base and max
+ * timestamp, producer, sequence, and the transactional, control and delete horizon flags. The
+ * output is uncompressed.
  */
 public final class BatchStripper {
   private static final int INITIAL_BYTES = 64 << 10;
-  private static final int LARGEST_KEPT_BYTES = 4 << 20;
+  private static final int MAX_RETAINED_BYTES = 4 << 20;
 
-  /** A record without fields takes no more: length, attributes, two deltas, three counts. */
+  /** Maximum size of a stripped record: length, attributes, two deltas and three counts. */
   private static final int MAX_RECORD_BYTES = 1 + 1 + 10 + 5 + 3;
 
   private static final int NO_FIELD = -1;
@@ -38,12 +38,12 @@ public final class BatchStripper {
 
   public void clear() {
     size = 0;
-    if (bytes.length > LARGEST_KEPT_BYTES) {
+    if (bytes.length > MAX_RETAINED_BYTES) {
       resize(INITIAL_BYTES);
     }
   }
 
-  /** Forgets the last batches that it made. The bytes that are left end at a position. */
+  /** Truncates the output to {@code endPosition} bytes. */
   public void cutTo(int endPosition) {
     if (endPosition < 0 || endPosition > size) {
       throw new IllegalArgumentException("end " + endPosition + " of " + size + " bytes");
@@ -51,36 +51,35 @@ public final class BatchStripper {
     size = endPosition;
   }
 
-  /** Returns how many bytes the batches take that were made since {@link #clear}. */
+  /** Returns the size of the batches written since {@link #clear}. */
   public int sizeInBytes() {
     return size;
   }
 
   /**
-   * Returns the batches that were made since {@link #clear}, from position to limit. Good until the
-   * next change of this.
+   * Returns the batches written since {@link #clear}, from position to limit. Valid until the
+   * stripper is next modified.
    */
   public ByteBuffer bytes() {
     return view.clear().limit(size);
   }
 
   /**
-   * Points a view at a batch that was made.
+   * Points a view at a stripped batch.
    *
-   * @param position where it begins: the size before it was made
+   * @param position the value of {@link #sizeInBytes} before the batch was stripped
    */
   public RecordBatch wrap(RecordBatch batch, int position) {
     return batch.wrap(view.clear(), position);
   }
 
   /**
-   * Makes a batch behind those that were made before.
+   * Appends a stripped copy of a batch to the output. Does not verify the CRC.
    *
-   * @param batch the batch; its CRC is not looked at
-   * @param fromOffset what lies below is left out, and the batch begins there; not above its last
-   *     offset
-   * @param sink gets the records that are left, with offsets counted from where the batch begins
-   * @throws InvalidBatchException if its records are not as the header says; nothing was made then
+   * @param fromOffset records below it are dropped and the copy starts there; at most the batch's
+   *     last offset
+   * @param sink receives the remaining records, with offsets relative to the copy's base offset
+   * @throws InvalidBatchException if the records contradict the header; the output is unchanged
    */
   public void strip(RecordBatch batch, long fromOffset, RecordSink sink) {
     strip(batch, fromOffset, batch.lastOffset(), sink);
@@ -96,7 +95,7 @@ public final class BatchStripper {
       size += BatchFormat.RECORDS;
       int count =
           batch.isControl()
-              ? copyWhole(batch, baseOffset, lastOffset, sink)
+              ? copyWithPayload(batch, baseOffset, lastOffset, sink)
               : copyTimes(batch, baseOffset, lastOffset, sink);
       finish(batch, start, baseOffset, lastOffset, count);
     } catch (InvalidBatchException e) {
@@ -108,15 +107,15 @@ public final class BatchStripper {
   }
 
   private int copyTimes(RecordBatch batch, long baseOffset, long lastOffset, RecordSink sink) {
-    // Where the log sets the time, nobody sees what producers gave.
-    boolean ownTimes = batch.timestampType() == TimestampType.CREATE_TIME;
+    // With LogAppendTime, consumers never see the producer's timestamps.
+    boolean createTime = batch.timestampType() == TimestampType.CREATE_TIME;
     long baseMs = batch.baseTimestampMs();
     int count = 0;
     while (records.next()) {
       long delta = records.offset() - baseOffset;
       if (delta >= 0 && records.offset() <= lastOffset) {
         long timestampMs = records.timestampMs();
-        addRecord((int) delta, ownTimes ? timestampMs - baseMs : 0);
+        addRecord((int) delta, createTime ? timestampMs - baseMs : 0);
         sink.accept((int) delta, timestampMs);
         count++;
       }
@@ -130,7 +129,7 @@ public final class BatchStripper {
     }
     byte[] out = bytes;
     int at = size + 1;
-    out[at++] = 0; // Attributes, of which none is defined.
+    out[at++] = 0; // Attributes (unused).
     at = putVarlong(out, at, timestampDelta);
     at = putVarlong(out, at, offsetDelta);
     out[at++] = 1; // No key: -1, zig-zag.
@@ -140,14 +139,15 @@ public final class BatchStripper {
     size = at;
   }
 
-  private int copyWhole(RecordBatch batch, long baseOffset, long lastOffset, RecordSink sink) {
-    boolean ownTimes = batch.timestampType() == TimestampType.CREATE_TIME;
+  private int copyWithPayload(
+      RecordBatch batch, long baseOffset, long lastOffset, RecordSink sink) {
+    boolean createTime = batch.timestampType() == TimestampType.CREATE_TIME;
     int count = 0;
     while (records.next()) {
       long delta = records.offset() - baseOffset;
       if (delta >= 0 && records.offset() <= lastOffset) {
         long timestampDelta = records.timestampMs() - batch.baseTimestampMs();
-        addRecord((int) delta, ownTimes ? timestampDelta : 0, records.key(), records.value());
+        addRecord((int) delta, createTime ? timestampDelta : 0, records.key(), records.value());
         sink.accept((int) delta, records.timestampMs());
         count++;
       }
@@ -159,7 +159,7 @@ public final class BatchStripper {
       int offsetDelta, long timestampDelta, byte @Nullable [] key, byte @Nullable [] value) {
     int fieldBytes = sizeOf(key) + sizeOf(value);
     reserve(2 * MAX_RECORD_BYTES + fieldBytes);
-    // Written behind the longest length that there is, and then moved up to the real one.
+    // Write the body after the longest possible length prefix, then move it next to the real one.
     int bodyStart = size + 5;
     int at = bodyStart;
     bytes[at++] = 0;
@@ -187,7 +187,7 @@ public final class BatchStripper {
     return at + field.length;
   }
 
-  /** Of the values of an int, the bytes are those of a varint. */
+  /** Also encodes varints: both encodings are identical for values in the int range. */
   private static int putVarlong(byte[] out, int position, long value) {
     int at = position;
     long rest = (value << 1) ^ (value >> 63);
@@ -211,7 +211,7 @@ public final class BatchStripper {
     out.putInt(start + BatchFormat.RECORD_COUNT, recordCount);
     int shift = (int) (baseOffset - batch.baseOffset());
     if (batch.baseSequence() >= 0) {
-      // Sequences go on at 0 behind the largest int.
+      // Sequence numbers wrap to 0 after Integer.MAX_VALUE.
       out.putInt(
           start + BatchFormat.BASE_SEQUENCE, (batch.baseSequence() + shift) & Integer.MAX_VALUE);
     }

@@ -3,13 +3,12 @@ package io.whence.record;
 import java.util.Optional;
 
 /**
- * Tells batches from what a crash or a bad disk leaves behind. Invariant: no check reads what an
- * earlier one has not shown to be there. Thread safety: thread-safe, the batch is the caller's.
+ * Detects batches that were torn by a crash or corrupted on disk. Each check reads only bytes that
+ * an earlier check has shown to exist. Stateless.
  *
- * <p>The checks, in this order: the header is all there; the length is not below that of a batch
- * without records; the batch ends within what remains; the magic is 2; the CRC is right; the last
- * offset is not below the base offset; the base offset is above the last offset of the batch
- * before.
+ * <p>The checks, in order: the header is complete; the length is at least that of an empty batch;
+ * the batch ends within the remaining bytes; the magic is 2; the CRC matches; the last offset is
+ * not below the base offset; the base offset is above the previous batch's last offset.
  */
 public final class BatchValidator {
   private static final int START_OF_LOG = -1;
@@ -17,12 +16,11 @@ public final class BatchValidator {
   private BatchValidator() {}
 
   /**
-   * Checks a batch. All of it must be in its buffer, if it is there at all.
+   * Runs all checks. The buffer must hold as much of the batch as the file does.
    *
-   * @param batch the batch, wrapped at any place of a buffer
-   * @param remainingBytes how many bytes there are from its position to the end of the file
-   * @param previousLastOffset the last offset of the batch before it; -1 at the start of a log
-   * @return the first fault, or nothing
+   * @param remainingBytes the bytes from the start of the batch to the end of the file
+   * @param previousLastOffset the last offset of the previous batch; -1 at the start of a log
+   * @return the first fault, if any
    */
   public static Optional<BatchFault> fault(
       RecordBatch batch, long remainingBytes, long previousLastOffset) {
@@ -36,21 +34,14 @@ public final class BatchValidator {
     return offsetFault(batch, previousLastOffset);
   }
 
-  /**
-   * Checks a batch without its CRC. Only its header needs to be in its buffer.
-   *
-   * @param batch the batch, wrapped at any place of a buffer
-   * @param remainingBytes how many bytes there are from its position to the end of the file
-   * @param previousLastOffset the last offset of the batch before it; -1 at the start of a log
-   * @return the first fault, or nothing
-   */
+  /** Like {@link #fault}, but skips the CRC, so only the header needs to be in the buffer. */
   public static Optional<BatchFault> headerFault(
       RecordBatch batch, long remainingBytes, long previousLastOffset) {
     Optional<BatchFault> fault = frameFault(batch, remainingBytes);
     return fault.isPresent() ? fault : offsetFault(batch, previousLastOffset);
   }
 
-  /** Checks a batch without its CRC, and as the first of a log that ends with the buffer. */
+  /** Checks the header as if the batch started a log that ends at the buffer's limit. */
   static Optional<BatchFault> headerFault(RecordBatch batch) {
     return headerFault(batch, batch.remainingBytes(), START_OF_LOG);
   }

@@ -24,15 +24,15 @@ public enum CompressionCodec {
     this.compression = compression;
   }
 
-  /** Returns the number that stands for the codec in the attributes of a batch. */
+  /** Returns the codec's ID in the batch attributes. */
   public int id() {
     return id;
   }
 
   /**
-   * Returns the codec with a number.
+   * Returns the codec with the given ID.
    *
-   * @throws InvalidBatchException if there is none
+   * @throws InvalidBatchException if the ID is unknown
    */
   public static CompressionCodec forId(int id) {
     if (id < 0 || id >= BY_ID.length) {
@@ -46,10 +46,10 @@ public enum CompressionCodec {
   }
 
   /**
-   * Requires that a failure is not that the library of the codec can't be loaded. Kafka's client
-   * wraps whatever a codec runs into.
+   * Checks whether a failure was caused by the codec's native library failing to load.
+   * kafka-clients wraps every codec error, so this inspects the causes.
    *
-   * @throws WhenceException {@code UNSUPPORTED} if it is, which says nothing of the bytes
+   * @throws WhenceException {@code UNSUPPORTED} if so; the batch itself may be valid
    */
   void requireLoaded(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

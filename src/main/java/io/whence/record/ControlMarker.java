@@ -3,15 +3,13 @@ package io.whence.record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a control batch says. Its one record has a key of int16 version and int16 type: 0 abort, 1
- * commit; the rest belongs to the metadata log.
+ * The type of a control batch. The key of its single record is an int16 version and an int16 type:
+ * 0 is abort, 1 is commit, and other types belong to the metadata log.
  */
 public enum ControlMarker {
-  /** The transaction of the producer was given up. */
   ABORT,
-  /** The transaction of the producer was committed. */
   COMMIT,
-  /** Nothing about transactions. */
+  /** Not a transaction marker. */
   OTHER;
 
   private static final int KEY_BYTES = 2 * Short.BYTES;
@@ -19,9 +17,9 @@ public enum ControlMarker {
   /**
    * Reads the marker of a control batch.
    *
-   * @param cursor is used, and released
+   * @param cursor used for reading, then released
    * @return the marker; {@link #OTHER} if compaction removed it
-   * @throws InvalidBatchException if the record can't be read or has no such key
+   * @throws InvalidBatchException if the record or its key is malformed
    */
   public static ControlMarker of(RecordBatch batch, RecordCursor cursor) {
     try {

@@ -10,17 +10,16 @@ import java.util.Arrays;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Decompresses the records of batches into an array that it keeps while it is no large one.
- * Invariant: the array never grows beyond the limit, whatever the bytes claim, and is a large one
- * only between {@link LargeBatches#enter} and {@link LargeBatches#leave}. Thread safety:
- * single-writer.
+ * Decompresses batches into a reusable array. The array never exceeds the limit, whatever size the
+ * data declares. A large array is held only between {@link LargeBatches#enter} and {@link
+ * LargeBatches#leave}. Not thread-safe.
  */
 final class Decompressor {
   private static final int INITIAL_BYTES = 64 * 1024;
 
   private static final byte[] NOTHING = new byte[0];
 
-  /** While the array grows, there are two. */
+  /** Heap size divided by the largest array. Two arrays are live while it grows. */
   private static final int SHARE_OF_HEAP = 8;
 
   private final int maxBytes;
@@ -32,17 +31,17 @@ final class Decompressor {
   private int size;
   private boolean isLarge;
 
-  /** Makes one that takes no more of the heap than its share, whatever a batch may have. */
+  /** Also limits the array to a share of the heap, even if {@code maxBytes} allows more. */
   Decompressor(int maxBytes) {
-    this(maxBytes, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP, LargeBatches.OF_PROCESS);
+    this(maxBytes, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP, LargeBatches.SHARED);
   }
 
   /**
-   * Makes a decompressor.
+   * Creates a decompressor with explicit limits.
    *
-   * @param maxBytes how many bytes may come out of a valid batch
-   * @param heapBytes how many there is room for
-   * @param largeBatches lets large batches in
+   * @param maxBytes the maximum decompressed size of a valid batch
+   * @param heapBytes the maximum decompressed size that fits in the heap
+   * @param largeBatches admits one large batch at a time
    */
   Decompressor(int maxBytes, long heapBytes, LargeBatches largeBatches) {
     if (maxBytes < 0) {
@@ -54,15 +53,15 @@ final class Decompressor {
   }
 
   /**
-   * Decompresses. Whatever comes of it, {@link #release} is to be called soon.
+   * Decompresses a batch's records. Call {@link #release} promptly, even after a failure.
    *
-   * @param compressed the bytes, from position to limit
-   * @param cancellation ends the wait for others that have large batches
+   * @param compressed the bytes from position to limit
+   * @param cancellation ends the wait for other threads' large batches
    * @return a buffer whose first {@link #size} bytes are valid until the next call of any method
-   * @throws InvalidBatchException if they are not the codec's, or too many come out
-   * @throws WhenceException {@code UNSUPPORTED} if the library of the codec can't be loaded, or the
-   *     heap has no room for what comes out; {@code OVERLOADED} if others have large batches for
-   *     too long; none says anything of the bytes
+   * @throws InvalidBatchException if the data is invalid for the codec or exceeds the size limit
+   * @throws WhenceException {@code UNSUPPORTED} if the codec's library cannot be loaded or the
+   *     result does not fit in the heap, or an error of {@link LargeBatches#enter}; the batch
+   *     itself may be valid
    */
   ByteBuffer decompress(CompressionCodec codec, ByteBuffer compressed, Cancellation cancellation) {
     release();
@@ -76,19 +75,19 @@ final class Decompressor {
       throw e;
     } catch (IOException | RuntimeException | LinkageError e) {
       codec.requireLoaded(e);
-      // The codecs answer garbage with whatever they run into.
+      // The codecs throw arbitrary exceptions on malformed input.
       throw new InvalidBatchException(
           "expected records compressed with " + codec + ", found invalid data: " + e, e);
     }
     return view;
   }
 
-  /** Returns how many bytes the last call gave. */
+  /** Returns the size of the last decompressed result. */
   int size() {
     return size;
   }
 
-  /** Forgets what the last call gave, and gives a large array back. */
+  /** Discards the last result and frees the array if it is large. */
   void release() {
     size = 0;
     if (isLarge) {
@@ -121,11 +120,11 @@ final class Decompressor {
       return false;
     }
     if (scratch.length >= heapBytes) {
-      throw noRoom();
+      throw tooLargeForHeap();
     }
     long doubled = Math.max(INITIAL_BYTES, 2L * scratch.length);
     int bytes = (int) Math.min(Math.min(doubled, maxBytes), heapBytes);
-    if (bytes > largeBatches.usualBytes() && !isLarge) {
+    if (bytes > largeBatches.thresholdBytes() && !isLarge) {
       largeBatches.enter(cancellation);
       isLarge = true;
     }
@@ -134,7 +133,7 @@ final class Decompressor {
     return true;
   }
 
-  private WhenceException noRoom() {
+  private WhenceException tooLargeForHeap() {
     return WhenceException.of(
         ErrorReason.UNSUPPORTED,
         "a batch decompresses to more than "

@@ -1,6 +1,6 @@
 package io.whence.record;
 
-/** The bytes of a batch are not those of a batch. Says what was expected and what was found. */
+/** A malformed record batch. The message states what was expected and what was found. */
 public final class InvalidBatchException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

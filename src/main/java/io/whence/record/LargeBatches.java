@@ -7,39 +7,39 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets one large batch at a time be decompressed, first come, first served, so that those of many
- * threads don't fill the heap. Invariant: who is let in computes, and waits for nothing, until it
- * leaves; so every wait ends. Thread safety: thread-safe.
+ * Admits one large batch at a time for decompression, in FIFO order, so that concurrent threads
+ * cannot exhaust the heap. The permit holder must not block before it calls {@link #leave}, so
+ * every wait ends. Thread-safe.
  */
 final class LargeBatches {
-  /** For all batches of the process. */
-  static final LargeBatches OF_PROCESS = new LargeBatches(16 << 20);
+  /** Shared by the whole process. */
+  static final LargeBatches SHARED = new LargeBatches(16 << 20);
 
-  private final int usualBytes;
-  private final Semaphore room = new Semaphore(1, true);
+  private final int thresholdBytes;
+  private final Semaphore permit = new Semaphore(1, true);
 
-  /** A batch is large if it decompresses to more than {@code usualBytes}. */
-  LargeBatches(int usualBytes) {
-    this.usualBytes = usualBytes;
+  /** A batch is large if it decompresses to more than {@code thresholdBytes}. */
+  LargeBatches(int thresholdBytes) {
+    this.thresholdBytes = thresholdBytes;
   }
 
-  int usualBytes() {
-    return usualBytes;
+  int thresholdBytes() {
+    return thresholdBytes;
   }
 
   /**
-   * Waits until no other large batch is read, for as long as somebody waits for this one.
+   * Waits for the permit until the caller's deadline.
    *
-   * @throws WhenceException {@code DEADLINE_EXCEEDED} if nobody does any more, {@code DRAINING} if
-   *     the thread is interrupted
+   * @throws WhenceException {@code DEADLINE_EXCEEDED} if the deadline passes or the caller cancels;
+   *     {@code DRAINING} if the thread is interrupted
    */
   void enter(Cancellation cancellation) {
     try {
-      if (!room.tryAcquire(cancellation.remainingNanos(), TimeUnit.NANOSECONDS)) {
+      if (!permit.tryAcquire(cancellation.remainingNanos(), TimeUnit.NANOSECONDS)) {
         throw WhenceException.of(
             ErrorReason.DEADLINE_EXCEEDED,
             "deadline exceeded while waiting to decompress: batches over "
-                + usualBytes
+                + thresholdBytes
                 + " bytes are decompressed one at a time; retry with a longer deadline");
       }
     } catch (InterruptedException e) {
@@ -54,13 +54,12 @@ final class LargeBatches {
     }
   }
 
-  /** Returns how many wait, about. */
+  /** Returns the approximate number of waiting threads. */
   int waiting() {
-    return room.getQueueLength();
+    return permit.getQueueLength();
   }
 
-  /** Lets the next one in. */
   void leave() {
-    room.release();
+    permit.release();
   }
 }

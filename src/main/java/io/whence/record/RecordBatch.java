@@ -5,12 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A view of one batch in a buffer, to be moved from batch to batch without allocating. Invariant:
- * neither the buffer's bytes nor its position and limit ever change. Thread safety: single-writer;
- * whoever wraps reads.
+ * A reusable view of one batch in a buffer, which moves between batches without allocating. Never
+ * modifies the buffer's contents, position or limit. Not thread-safe.
  *
- * <p>Nothing is checked here: {@link BatchValidator} says whether there is a batch at all, and
- * reading one that isn't ends in wrong values or an {@link IndexOutOfBoundsException}.
+ * <p>Does not validate; use {@link BatchValidator}. Reading a malformed batch returns wrong values
+ * or throws {@link IndexOutOfBoundsException}.
  */
 public final class RecordBatch {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -30,14 +29,14 @@ public final class RecordBatch {
   public RecordBatch wrap(ByteBuffer buffer, int position) {
     if (isOtherBuffer(buffer)) {
       this.buffer = buffer;
-      // The CRC can only be fed by moving a position, and the caller's must stay.
+      // Computing the CRC moves the buffer's position, so use a duplicate.
       checksummed = buffer.duplicate();
     }
     this.position = position;
     return this;
   }
 
-  @SuppressWarnings("ReferenceEquality") // Equal contents in another buffer would not do.
+  @SuppressWarnings("ReferenceEquality") // Buffer identity matters, not contents.
   private boolean isOtherBuffer(ByteBuffer other) {
     return buffer != other;
   }
@@ -61,32 +60,30 @@ public final class RecordBatch {
     return lastOffset() + 1;
   }
 
-  /** Returns the last offset less the base offset. */
   public int lastOffsetDelta() {
     return buffer.getInt(position + BatchFormat.LAST_OFFSET_DELTA);
   }
 
-  /** Returns how many bytes the batch takes, header and all. A long, since garbage may say 2^31. */
+  /** Returns the size including the header. A corrupt length can overflow an int. */
   public long sizeInBytes() {
     return (long) length() + BatchFormat.UNCOUNTED_BYTES;
   }
 
-  /** Returns the leader epoch in which the batch was written; negative when it doesn't say. */
+  /** Returns the leader epoch in which the batch was written; negative if unknown. */
   public int partitionLeaderEpoch() {
     return buffer.getInt(position + BatchFormat.PARTITION_LEADER_EPOCH);
   }
 
-  /** Returns the version of the format; 2 for everything that is read here. */
   public byte magic() {
     return buffer.get(position + BatchFormat.MAGIC);
   }
 
-  /** Returns the CRC-32C that the batch says it has. */
+  /** Returns the CRC-32C stored in the header. */
   public int crc() {
     return buffer.getInt(position + BatchFormat.CRC);
   }
 
-  /** Returns the CRC-32C that the batch has. All of it must be in the buffer. */
+  /** Computes the CRC-32C. The whole batch must be in the buffer. */
   public int computeCrc() {
     int end = Math.toIntExact(position + sizeInBytes());
     crc.reset();
@@ -94,15 +91,14 @@ public final class RecordBatch {
     return (int) crc.getValue();
   }
 
-  /** Returns whether the batch has the CRC-32C that it says it has. */
   public boolean isCrcValid() {
     return crc() == computeCrc();
   }
 
   /**
-   * Returns how the records are compressed.
+   * Returns the compression codec.
    *
-   * @throws InvalidBatchException for a codec that there isn't
+   * @throws InvalidBatchException if the codec is unknown
    */
   public CompressionCodec codec() {
     return CompressionCodec.forId(attributes() & BatchFormat.CODEC_MASK);
@@ -127,7 +123,7 @@ public final class RecordBatch {
     return has(BatchFormat.DELETE_HORIZON_BIT);
   }
 
-  /** Returns the time from which the timestamp deltas of the records count, in epoch ms. */
+  /** Returns the base of the records' timestamp deltas, in epoch ms. */
   public long baseTimestampMs() {
     return buffer.getLong(position + BatchFormat.BASE_TIMESTAMP);
   }
@@ -157,7 +153,7 @@ public final class RecordBatch {
     return buffer.getInt(position + BatchFormat.RECORD_COUNT);
   }
 
-  /** Returns the bytes of the batch, in a view of their own on the buffer. */
+  /** Returns a slice of the buffer that holds exactly this batch. */
   public ByteBuffer bytes() {
     return buffer.slice(position, Math.toIntExact(sizeInBytes()));
   }

@@ -8,11 +8,10 @@ import java.util.List;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /**
- * Encodes records into batches. Invariant: a batch made here passes Kafka's own checks. Thread
- * safety: thread-safe, it has no state.
+ * Encodes records into batches that pass Kafka's validation. Stateless.
  *
- * <p>A batch starts at offset 0 and in no leader epoch; both are set at the end, under whatever
- * lock gives out offsets, since the CRC doesn't cover them.
+ * <p>A new batch has base offset 0 and no leader epoch. The CRC covers neither, so both can be set
+ * later under the lock that assigns offsets.
  */
 public final class RecordBatchBuilder {
   private static final int NO_EPOCH = -1;
@@ -22,12 +21,11 @@ public final class RecordBatchBuilder {
   private RecordBatchBuilder() {}
 
   /**
-   * Encodes a batch of records whose timestamps their producer sets.
+   * Encodes a CreateTime batch.
    *
-   * @param records the records, in order; at least one
-   * @param codec how to compress them
-   * @param defaultTimestampMs the timestamp of records without one, in epoch milliseconds; negative
-   *     for none
+   * @param records at least one record
+   * @param defaultTimestampMs the timestamp for records without one, in epoch milliseconds;
+   *     negative for none
    * @return a heap buffer from position 0 to its limit
    */
   public static ByteBuffer createTime(
@@ -49,11 +47,10 @@ public final class RecordBatchBuilder {
   }
 
   /**
-   * Encodes a batch of records whose timestamp the log sets; their own are dropped.
+   * Encodes a LogAppendTime batch, dropping the records' own timestamps.
    *
-   * @param records the records, in order; at least one
-   * @param codec how to compress them
-   * @param appendTimestampMs the time of the log in epoch milliseconds, not negative
+   * @param records at least one record
+   * @param appendTimestampMs the append time in epoch milliseconds, not negative
    * @return a heap buffer from position 0 to its limit
    */
   public static ByteBuffer logAppendTime(
@@ -72,11 +69,10 @@ public final class RecordBatchBuilder {
   }
 
   /**
-   * Says where in the log a batch lies.
+   * Sets the base offset and leader epoch.
    *
-   * @param batch a batch from position 0 on; its position and limit stay
-   * @param baseOffset the offset of its first record
-   * @param leaderEpoch the leader epoch that appends it; -1 for none
+   * @param batch starts at index 0; its position and limit do not change
+   * @param leaderEpoch -1 for none
    */
   public static void assignOffsets(ByteBuffer batch, long baseOffset, int leaderEpoch) {
     batch.putLong(BatchFormat.BASE_OFFSET, baseOffset);
@@ -121,11 +117,11 @@ public final class RecordBatchBuilder {
   /**
    * Compresses records.
    *
-   * @param bytes room for the header, then the records
-   * @param size how many of the bytes are taken
-   * @return room for the header, then the records as they are stored
-   * @throws io.whence.model.WhenceException {@code UNSUPPORTED} if the library of the codec can't
-   *     be loaded
+   * @param bytes space for the header, followed by the records
+   * @param size the number of bytes in use
+   * @return space for the header, followed by the compressed records
+   * @throws io.whence.model.WhenceException {@code UNSUPPORTED} if the codec's library cannot be
+   *     loaded
    */
   static ByteBuffer compressed(byte[] bytes, int size, CompressionCodec codec) {
     if (codec == CompressionCodec.NONE) {

@@ -10,11 +10,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through the records of a batch, to be moved from batch to batch. Going on allocates nothing
- * but what a codec needs; keys, values and headers are read only when asked for. Invariant: the
- * offsets it gives increase and lie in the batch. Thread safety: single-writer.
+ * A reusable cursor over the records of a batch. Advancing allocates only what the codec needs;
+ * keys, values and headers are decoded on demand. The offsets it returns increase and fall within
+ * the batch. Not thread-safe.
  *
- * <p>A record:
+ * <p>Record layout:
  *
  * <pre>
  *   varint length of the rest, int8 attributes, varlong timestamp delta, varint offset delta,
@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  *   varint header count, per header: varint key length, key, varint value length (-1 null), value
  * </pre>
  *
- * Bytes that aren't so end in an {@link InvalidBatchException}, after which the cursor can be reset
- * to another batch. Whoever has reset it calls {@link #release} when the batch is read, in any case
- * and without waiting for anything in between: others may wait for the memory.
+ * Malformed bytes cause an {@link InvalidBatchException}, after which the cursor can be reset to
+ * another batch. After every reset, call {@link #release} without blocking in between, even on
+ * failure: other threads may be waiting for the memory.
  */
 public final class RecordCursor {
   /** The largest decompressed size of one batch that a log reads. */
@@ -59,19 +59,19 @@ public final class RecordCursor {
     this.decompressor = decompressor;
   }
 
-  /** Moves before the first record of a batch, as below, for somebody who never gives up. */
+  /** Like {@link #reset(RecordBatch, Cancellation)}, without cancellation. */
   public void reset(RecordBatch batch) {
     reset(batch, Cancellation.NONE);
   }
 
   /**
-   * Moves before the first record of a batch. Neither the batch nor its buffer may change while the
-   * cursor is used, but the view may be moved on.
+   * Positions the cursor before the first record of a batch. The batch's bytes must not change
+   * while the cursor is in use, but the {@code batch} view may be moved.
    *
-   * @param cancellation ends the wait where the batch is a large one, and others are read
-   * @throws InvalidBatchException if the batch is not one, as far as its header tells, or its
-   *     records don't decompress; the CRC is not looked at
-   * @throws io.whence.model.WhenceException if it can't be decompressed for reasons of the server
+   * @param cancellation ends the wait to decompress a large batch
+   * @throws InvalidBatchException if the header is malformed or the records do not decompress; the
+   *     CRC is not verified
+   * @throws io.whence.model.WhenceException if the server cannot decompress a possibly valid batch
    */
   public void reset(RecordBatch batch, Cancellation cancellation) {
     release();
@@ -93,7 +93,7 @@ public final class RecordCursor {
     offsetDelta = -1;
   }
 
-  /** Moves to no batch, and gives back the memory that a large one has taken. */
+  /** Detaches from the batch and frees the memory of a large one. */
   public void release() {
     recordsLeft = 0;
     fieldsPosition = NO_RECORD;
@@ -122,10 +122,10 @@ public final class RecordCursor {
   }
 
   /**
-   * Moves to the next record.
+   * Advances to the next record.
    *
-   * @return whether there is one
-   * @throws InvalidBatchException if what follows is not a record, or follows the last one
+   * @return false at the end of the batch
+   * @throws InvalidBatchException if the record is malformed or bytes follow the last record
    */
   public boolean next() {
     in.setWindow(recordEnd, recordsEnd);
@@ -143,7 +143,7 @@ public final class RecordCursor {
     int length = in.readLength("record");
     recordEnd = in.position() + length;
     in.setWindow(in.position(), recordEnd);
-    in.readByte(); // Attributes, of which none is defined.
+    in.readByte(); // Attributes (unused).
     long timestampDelta = in.readVarlong();
     timestampMs = logAppendTime ? maxTimestampMs : baseTimestampMs + timestampDelta;
     takeOffsetDelta(in.readVarint());
@@ -199,7 +199,7 @@ public final class RecordCursor {
     skipNullable("key");
     skipNullable("value");
     int count = in.readVarint();
-    // The count of garbage may be anything; the bytes run out before memory does.
+    // A corrupt count can be huge, but the input runs out before memory does.
     if (count < 0) {
       throw new InvalidBatchException("expected a header count, found " + count);
     }
@@ -217,18 +217,18 @@ public final class RecordCursor {
     return List.copyOf(headers);
   }
 
-  /** Returns how many bytes the record takes, decompressed. */
+  /** Returns the decompressed size of the current record. */
   public int sizeInBytes() {
     requireRecord();
     return recordEnd - recordStart;
   }
 
-  /** Returns how many bytes the records behind this one take, decompressed. */
+  /** Returns the decompressed size of the records after the current one. */
   int remainingBytes() {
     return recordsEnd - recordEnd;
   }
 
-  /** Copies the record as it is encoded, with its deltas to the header of its batch. */
+  /** Copies the encoded record. Its deltas remain relative to its batch header. */
   void copyTo(byte[] target, int position) {
     requireRecord();
     in.copy(recordStart, recordEnd, target, position);

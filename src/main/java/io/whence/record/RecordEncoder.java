@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records of format version 2 one after the other into a growing array that leaves room for
- * the batch header. Thread safety: single-writer.
+ * Encodes format version 2 records into a growing array, after space reserved for the batch header.
+ * Not thread-safe.
  */
 final class RecordEncoder {
   private static final int MAX_VARINT_BYTES = 5;
@@ -19,24 +19,24 @@ final class RecordEncoder {
     bytes = new byte[Math.addExact(expectedBytes, BatchFormat.RECORDS)];
   }
 
-  /** Returns the array; the first 61 bytes are room for the header. */
+  /** Returns the array; the first 61 bytes are reserved for the header. */
   byte[] array() {
     return bytes;
   }
 
-  /** Returns how many bytes of the array are taken, header included. */
+  /** Returns the number of bytes in use, including the header. */
   int size() {
     return size;
   }
 
   void append(int offsetDelta, long timestampDelta, SourceRecord record) {
-    // The length comes first and takes as many bytes as it needs, so the rest is written behind
-    // the longest one and then moved up to the real one.
+    // The length prefix is a varint, so write the body after the longest possible prefix and then
+    // move it next to the real one.
     int start = size;
     int bodyStart = start + MAX_VARINT_BYTES;
-    ensureRoom(MAX_VARINT_BYTES + MAX_HEAD_BYTES);
+    ensureCapacity(MAX_VARINT_BYTES + MAX_HEAD_BYTES);
     size = bodyStart;
-    bytes[size++] = 0; // Attributes, of which none is defined.
+    bytes[size++] = 0; // Attributes (unused).
     writeVarlong(timestampDelta);
     writeVarint(offsetDelta);
     writeNullable(record.key());
@@ -59,7 +59,7 @@ final class RecordEncoder {
       return;
     }
     writeVarint(field.length);
-    ensureRoom(field.length);
+    ensureCapacity(field.length);
     System.arraycopy(field, 0, bytes, size, field.length);
     size += field.length;
   }
@@ -73,7 +73,7 @@ final class RecordEncoder {
   }
 
   private void writeUnsigned(long value) {
-    ensureRoom(10);
+    ensureCapacity(10);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       bytes[size++] = (byte) ((rest & 0x7F) | 0x80);
@@ -82,7 +82,7 @@ final class RecordEncoder {
     bytes[size++] = (byte) rest;
   }
 
-  private void ensureRoom(int count) {
+  private void ensureCapacity(int count) {
     int needed = Math.addExact(size, count);
     if (needed > bytes.length) {
       long doubled = Math.min(2L * bytes.length, Integer.MAX_VALUE - 8);

@@ -3,25 +3,23 @@ package io.whence.record;
 import java.nio.ByteBuffer;
 
 /**
- * Reads the parts of records from a window of a buffer. Invariant: nothing outside the window is
- * read and nothing longer than it allocated, whatever lengths the bytes claim. Thread safety:
- * single-writer.
+ * Reads record fields from a window of a buffer. Never reads outside the window or allocates more
+ * than its size, whatever lengths the data declares. Not thread-safe.
  *
- * <p>Numbers are varints: groups of seven bits from the lowest up, a set high bit when more follow,
- * the sign in the lowest bit (zig-zag).
+ * <p>Numbers are zig-zag varints: seven bits per byte, least significant first, with the high bit
+ * set if more bytes follow and the sign in the lowest bit.
  */
 final class RecordInput {
   private ByteBuffer data = ByteBuffer.allocate(0);
   private int position;
   private int end;
 
-  /** Moves to another buffer. */
   void open(ByteBuffer data, int position, int end) {
     this.data = data;
     setWindow(position, end);
   }
 
-  /** Moves to another part of the buffer, from a position to an end, exclusive. */
+  /** Restricts reads to {@code [position, end)}. */
   void setWindow(int position, int end) {
     this.position = position;
     this.end = end;
@@ -103,7 +101,7 @@ final class RecordInput {
     return bytes;
   }
 
-  /** Copies a part of the buffer, from a position to an end, exclusive; the window stays. */
+  /** Copies {@code [from, to)} of the buffer without moving the window. */
   void copy(int from, int to, byte[] target, int targetPosition) {
     data.get(from, target, targetPosition, to - from);
   }

@@ -1,16 +1,16 @@
 package io.whence.record;
 
-/** Takes where and when the records of a batch are, one by one. */
+/** Receives the offset and timestamp of each record in a batch. */
 @FunctionalInterface
 public interface RecordSink {
-  /** Takes nothing. */
+  /** Ignores all records. */
   RecordSink NOTHING = (offsetDelta, timestampMs) -> {};
 
   /**
-   * Takes a record.
+   * Receives one record.
    *
-   * @param offsetDelta its offset, counted from the base offset of the batch
-   * @param timestampMs its timestamp in epoch milliseconds; negative for none
+   * @param offsetDelta relative to the batch's base offset
+   * @param timestampMs epoch milliseconds; negative for none
    */
   void accept(int offsetDelta, long timestampMs);
 }

@@ -3,9 +3,8 @@ package io.whence.record;
 import java.nio.ByteBuffer;
 
 /**
- * Checks the lengths inside snappy data, which the codec allocates by without asking whether they
- * can be true. Invariant: data that passes makes the codec allocate no more than its own size and
- * the limit. Thread safety: thread-safe, it has no state.
+ * Validates the lengths declared in snappy data, because the codec allocates them unchecked. For
+ * data that passes, the codec allocates no more than the data's own size and the limit. Stateless.
  *
  * <p>Two forms are in use. Java clients write frames:
  *
@@ -17,8 +16,8 @@ import java.nio.ByteBuffer;
  * </pre>
  *
  * Some other clients write one bare snappy block. A block starts with its decompressed length as an
- * unsigned varint. Frames may follow each other; the codec goes down one level of recursion at each
- * header, so a header must be followed by a chunk.
+ * unsigned varint. Frames may be concatenated. The codec recurses at each header, so a header must
+ * be followed by a chunk.
  */
 final class SnappyFrames {
   private static final long FRAME_MAGIC = 0x82_53_4E_41_50_50_59_00L;
@@ -28,11 +27,11 @@ final class SnappyFrames {
   private SnappyFrames() {}
 
   /**
-   * Checks data.
+   * Checks the declared lengths.
    *
-   * @param data the bytes, from position to limit; neither is moved
-   * @param maxBytes how many bytes a block may decompress to
-   * @throws InvalidBatchException if a length can't be true or is above the limit
+   * @param data the bytes from position to limit; neither is moved
+   * @param maxBytes the maximum decompressed size of a block
+   * @throws InvalidBatchException if a length is impossible or exceeds the limit
    */
   static void check(ByteBuffer data, int maxBytes) {
     int position = data.position();
@@ -42,7 +41,7 @@ final class SnappyFrames {
     }
     position += HEADER_BYTES;
     boolean afterHeader = true;
-    // The codec takes less than four bytes at the end for the end.
+    // The codec treats fewer than four trailing bytes as the end of the stream.
     while (data.limit() - position >= Integer.BYTES) {
       int size = data.getInt(position);
       if (size == FRAME_MAGIC_START && !afterHeader) {

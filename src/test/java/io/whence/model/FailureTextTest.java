@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 
 class FailureTextTest {
   @Test
-  void failureThatSaysNothing_isNamed() {
+  void exceptionWithoutMessage_usesClassName() {
     assertThat(FailureText.of(new TimeoutException())).isEqualTo("TimeoutException");
     assertThat(FailureText.of(new IllegalStateException(" "))).isEqualTo("IllegalStateException");
   }
 
   @Test
-  void rootCause_isSaidInBrackets_once() {
+  void rootCause_isAppendedOnceInParentheses() {
     Throwable root = new IllegalArgumentException("no such file: trust.jks");
     Throwable outside =
         new IllegalStateException("no client", new IllegalStateException("no TLS", root));

@@ -16,13 +16,13 @@ class TopicNameTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", ".", "..", "a/b", "a b", "ä", "a\u0000", "a:b", "١"})
-  void otherName_refused(String name) {
+  void illegalName_isRejected(String name) {
     assertThatThrownBy(() -> TopicName.requireValid(name))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void length_upTo249() {
+  void nameLength_isLimitedTo249() {
     assertThatCode(() -> TopicName.requireValid("a".repeat(249))).doesNotThrowAnyException();
     assertThatThrownBy(() -> TopicName.requireValid("a".repeat(250)))
         .hasMessageContaining("250")

@@ -22,7 +22,7 @@ class BatchFilterTest {
   private final BatchFilter filter = new BatchFilter(10_000_000);
 
   @Test
-  void filter_randomBatches_leaveValidBatchesWithWhatIsKept() {
+  void filter_randomBatches_yieldsValidBatchesOfRetainedRecords() {
     System.out.println("BatchFilterTest.filter seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
       String as = "seed " + seed + " round " + round;
@@ -38,16 +38,16 @@ class BatchFilterTest {
       List<ReadRecord> expected = new ArrayList<>();
       kept.stream().forEach(i -> expected.add(records.get(i)));
 
-      ByteBuffer made = filter.filter(new RecordBatch().wrap(original, 0), kept::get);
+      ByteBuffer result = filter.filter(new RecordBatch().wrap(original, 0), kept::get);
 
-      assertThat(ReadRecord.byKafka(made)).as(as).isEqualTo(expected);
-      assertThat(ReadRecord.byCursor(made)).as(as).isEqualTo(expected);
-      assertSameFrame(made, original, as);
-      assertThat(header(made).maxTimestamp())
+      assertThat(ReadRecord.byKafka(result)).as(as).isEqualTo(expected);
+      assertThat(ReadRecord.byCursor(result)).as(as).isEqualTo(expected);
+      assertSameFrame(result, original, as);
+      assertThat(header(result).maxTimestamp())
           .as(as)
           .isEqualTo(expected.stream().mapToLong(ReadRecord::timestampMs).max().orElse(-1));
-      assertThat(header(made).compressionType()).isEqualTo(header(original).compressionType());
-      assertThat(header(made).deleteHorizonMs()).isEqualTo(header(original).deleteHorizonMs());
+      assertThat(header(result).compressionType()).isEqualTo(header(original).compressionType());
+      assertThat(header(result).deleteHorizonMs()).isEqualTo(header(original).deleteHorizonMs());
     }
   }
 
@@ -58,28 +58,28 @@ class BatchFilterTest {
       String as = "seed " + seed + " round " + round;
       ByteBuffer original = ByteBuffer.wrap(batch());
 
-      ByteBuffer made = BatchFilter.emptied(new RecordBatch().wrap(original, 0));
+      ByteBuffer result = BatchFilter.emptied(new RecordBatch().wrap(original, 0));
 
-      assertThat(made.limit()).isEqualTo(BatchFormat.RECORDS);
-      assertThat(ReadRecord.byKafka(made)).as(as).isEmpty();
-      assertThat(ReadRecord.byCursor(made)).as(as).isEmpty();
-      assertSameFrame(made, original, as);
-      assertThat(header(made).maxTimestamp()).isEqualTo(-1);
+      assertThat(result.limit()).isEqualTo(BatchFormat.RECORDS);
+      assertThat(ReadRecord.byKafka(result)).as(as).isEmpty();
+      assertThat(ReadRecord.byCursor(result)).as(as).isEmpty();
+      assertSameFrame(result, original, as);
+      assertThat(header(result).maxTimestamp()).isEqualTo(-1);
     }
   }
 
   @Test
-  void filter_nothingKept_isRefused() {
+  void filter_noRecordRetained_isRejected() {
     RecordBatch batch = new RecordBatch().wrap(ByteBuffer.wrap(batch()), 0);
     assertThatThrownBy(() -> filter.filter(batch, i -> false))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  private static void assertSameFrame(ByteBuffer made, ByteBuffer original, String as) {
-    assertThat(BatchValidator.fault(new RecordBatch().wrap(made, 0), made.limit(), -1))
+  private static void assertSameFrame(ByteBuffer result, ByteBuffer original, String as) {
+    assertThat(BatchValidator.fault(new RecordBatch().wrap(result, 0), result.limit(), -1))
         .as(as)
         .isEmpty();
-    MutableRecordBatch ours = header(made);
+    MutableRecordBatch ours = header(result);
     MutableRecordBatch theirs = header(original);
     assertThat(ours.baseOffset()).as(as).isEqualTo(theirs.baseOffset());
     assertThat(ours.lastOffset()).as(as).isEqualTo(theirs.lastOffset());

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Damaged bytes whose CRC nobody checked end in a normal result or an InvalidBatchException. */
+/** Corrupt batches with an unverified CRC either parse or throw InvalidBatchException. */
 class BatchFuzzTest {
   private static final int ROUNDS = 6_000;
   private static final int MAX_DECOMPRESSED_BYTES = 1 << 20;
@@ -20,18 +20,18 @@ class BatchFuzzTest {
   private final RecordBatch batch = new RecordBatch();
 
   @Test
-  void damagedBatches_readOrRejected() {
+  void corruptBatches_areParsedOrRejected() {
     long seed = new Random().nextLong();
     System.out.println("BatchFuzzTest.damagedBatches seed " + seed);
     int rejected =
         assertTimeoutPreemptively(
-            Duration.ofMinutes(2), () -> rejectedOfDamaged(seed), () -> "seed " + seed);
+            Duration.ofMinutes(2), () -> countRejectedCorruptions(seed), () -> "seed " + seed);
 
     assertThat(rejected).isBetween(ROUNDS / 10, ROUNDS - ROUNDS / 100);
   }
 
   @Test
-  void noise_rejectedOrRead() {
+  void randomBytes_areParsedOrRejected() {
     long seed = new Random().nextLong();
     System.out.println("BatchFuzzTest.noise seed " + seed);
     Random random = new Random(seed);
@@ -39,15 +39,15 @@ class BatchFuzzTest {
     for (int round = 0; round < ROUNDS; round++) {
       byte[] bytes = new byte[BatchFormat.RECORDS + random.nextInt(300)];
       random.nextBytes(bytes);
-      makeFrameLookRight(bytes, random);
+      writePlausibleHeader(bytes, random);
       rejected += isRejected(bytes, seed, round) ? 1 : 0;
     }
 
-    // Only batches that say they have no records and have no bytes for them can be read.
+    // Only batches with a record count of 0 and no record bytes parse.
     assertThat(rejected).isGreaterThan(ROUNDS - ROUNDS / 20);
   }
 
-  private static void makeFrameLookRight(byte[] bytes, Random random) {
+  private static void writePlausibleHeader(byte[] bytes, Random random) {
     ByteBuffer.wrap(bytes)
         .putLong(BatchFormat.BASE_OFFSET, random.nextInt(1_000))
         .putInt(BatchFormat.LENGTH, bytes.length - BatchFormat.UNCOUNTED_BYTES)
@@ -57,7 +57,7 @@ class BatchFuzzTest {
         .putInt(BatchFormat.RECORD_COUNT, random.nextInt(1_000));
   }
 
-  private int rejectedOfDamaged(long seed) {
+  private int countRejectedCorruptions(long seed) {
     Random random = new Random(seed);
     RandomRecords records = new RandomRecords(random);
     CompressionCodec[] codecs = CompressionCodec.values();
@@ -66,31 +66,31 @@ class BatchFuzzTest {
       CompressionCodec codec = codecs[random.nextInt(codecs.length)];
       ByteBuffer batch = RecordBatchBuilder.createTime(records.next(20), codec, 0);
       byte[] bytes = Arrays.copyOf(batch.array(), batch.limit());
-      rejected += isRejected(damage(bytes, random), seed, round) ? 1 : 0;
+      rejected += isRejected(corrupt(bytes, random), seed, round) ? 1 : 0;
     }
     return rejected;
   }
 
-  private static byte[] damage(byte[] bytes, Random random) {
-    byte[] damaged = bytes.clone();
+  private static byte[] corrupt(byte[] bytes, Random random) {
+    byte[] corrupted = bytes.clone();
     for (int i = random.nextInt(4); i >= 0; i--) {
-      damaged[anyPosition(damaged.length, random)] ^= (byte) (1 << random.nextInt(8));
+      corrupted[anyPosition(corrupted.length, random)] ^= (byte) (1 << random.nextInt(8));
     }
     if (random.nextInt(4) == 0) {
-      Arrays.fill(damaged, anyPosition(damaged.length, random), damaged.length, (byte) -1);
+      Arrays.fill(corrupted, anyPosition(corrupted.length, random), corrupted.length, (byte) -1);
     }
     if (random.nextInt(4) == 0) {
-      damaged = Arrays.copyOf(damaged, random.nextInt(damaged.length));
-      if (damaged.length >= BatchFormat.RECORDS && random.nextBoolean()) {
-        ByteBuffer.wrap(damaged)
-            .putInt(BatchFormat.LENGTH, damaged.length - BatchFormat.UNCOUNTED_BYTES);
+      corrupted = Arrays.copyOf(corrupted, random.nextInt(corrupted.length));
+      if (corrupted.length >= BatchFormat.RECORDS && random.nextBoolean()) {
+        ByteBuffer.wrap(corrupted)
+            .putInt(BatchFormat.LENGTH, corrupted.length - BatchFormat.UNCOUNTED_BYTES);
       }
     }
-    return damaged;
+    return corrupted;
   }
 
   private static int anyPosition(int length, Random random) {
-    // Half of the damage at the start: headers, and the lengths that codecs believe.
+    // Corrupt the start half of the time: it holds the header and the lengths that codecs trust.
     return random.nextInt(random.nextBoolean() ? Math.min(length, 90) : length);
   }
 

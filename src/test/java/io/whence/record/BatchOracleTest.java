@@ -16,7 +16,7 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
-/** Our batches and Kafka's are the same. */
+/** Compares our batch encoding and decoding with Kafka's. */
 class BatchOracleTest {
   private static final int ROUNDS = 2_500;
 
@@ -38,7 +38,7 @@ class BatchOracleTest {
   }
 
   @Test
-  void batchesWrittenByUs_areValidAndReadTheSame() {
+  void batchesWrittenByWhence_areValidAndReadTheSameInKafka() {
     System.out.println("BatchOracleTest.batchesWrittenByUs seed " + seed);
     for (int round = 0; round < ROUNDS; round++) {
       List<SourceRecord> records = randomRecords.next(30);
@@ -123,26 +123,26 @@ class BatchOracleTest {
   }
 
   private void assertSameHeader(ByteBuffer buffer, String round) {
-    MutableRecordBatch kafkas =
+    MutableRecordBatch theirs =
         MemoryRecords.readableRecords(buffer.duplicate()).batches().iterator().next();
     RecordBatch ours = new RecordBatch().wrap(buffer, 0);
     assertThat(BatchValidator.fault(ours, buffer.limit(), -1)).as(round).isEmpty();
-    assertThat(ours.baseOffset()).as(round).isEqualTo(kafkas.baseOffset());
-    assertThat(ours.lastOffset()).as(round).isEqualTo(kafkas.lastOffset());
-    assertThat(ours.nextOffset()).as(round).isEqualTo(kafkas.nextOffset());
-    assertThat(ours.sizeInBytes()).as(round).isEqualTo(kafkas.sizeInBytes());
-    assertThat(ours.partitionLeaderEpoch()).as(round).isEqualTo(kafkas.partitionLeaderEpoch());
-    assertThat(ours.crc() & 0xFFFFFFFFL).as(round).isEqualTo(kafkas.checksum());
-    assertThat(ours.codec().id()).as(round).isEqualTo(kafkas.compressionType().id);
-    assertThat(ours.timestampType().name()).as(round).isEqualTo(kafkas.timestampType().name());
-    assertThat(ours.isTransactional()).as(round).isEqualTo(kafkas.isTransactional());
-    assertThat(ours.isControl()).as(round).isEqualTo(kafkas.isControlBatch());
-    assertThat(ours.hasDeleteHorizon()).as(round).isEqualTo(kafkas.deleteHorizonMs().isPresent());
-    assertThat(ours.maxTimestampMs()).as(round).isEqualTo(kafkas.maxTimestamp());
-    assertThat(ours.producerId()).as(round).isEqualTo(kafkas.producerId());
-    assertThat(ours.producerEpoch()).as(round).isEqualTo(kafkas.producerEpoch());
-    assertThat(ours.baseSequence()).as(round).isEqualTo(kafkas.baseSequence());
-    assertThat(ours.recordCount()).as(round).isEqualTo(kafkas.countOrNull());
+    assertThat(ours.baseOffset()).as(round).isEqualTo(theirs.baseOffset());
+    assertThat(ours.lastOffset()).as(round).isEqualTo(theirs.lastOffset());
+    assertThat(ours.nextOffset()).as(round).isEqualTo(theirs.nextOffset());
+    assertThat(ours.sizeInBytes()).as(round).isEqualTo(theirs.sizeInBytes());
+    assertThat(ours.partitionLeaderEpoch()).as(round).isEqualTo(theirs.partitionLeaderEpoch());
+    assertThat(ours.crc() & 0xFFFFFFFFL).as(round).isEqualTo(theirs.checksum());
+    assertThat(ours.codec().id()).as(round).isEqualTo(theirs.compressionType().id);
+    assertThat(ours.timestampType().name()).as(round).isEqualTo(theirs.timestampType().name());
+    assertThat(ours.isTransactional()).as(round).isEqualTo(theirs.isTransactional());
+    assertThat(ours.isControl()).as(round).isEqualTo(theirs.isControlBatch());
+    assertThat(ours.hasDeleteHorizon()).as(round).isEqualTo(theirs.deleteHorizonMs().isPresent());
+    assertThat(ours.maxTimestampMs()).as(round).isEqualTo(theirs.maxTimestamp());
+    assertThat(ours.producerId()).as(round).isEqualTo(theirs.producerId());
+    assertThat(ours.producerEpoch()).as(round).isEqualTo(theirs.producerEpoch());
+    assertThat(ours.baseSequence()).as(round).isEqualTo(theirs.baseSequence());
+    assertThat(ours.recordCount()).as(round).isEqualTo(theirs.countOrNull());
   }
 
   private CompressionCodec codec() {
@@ -150,7 +150,7 @@ class BatchOracleTest {
     return codecs[random.nextInt(codecs.length)];
   }
 
-  /** Maps of files are direct and often read-only, what comes from clients is on the heap. */
+  /** Mapped files are direct and often read-only; client requests are on the heap. */
   private ByteBuffer inAnyKindOfBuffer(ByteBuffer batch) {
     ByteBuffer copy =
         random.nextBoolean()

@@ -14,7 +14,7 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.junit.jupiter.api.Test;
 
-/** Kafka's own classes read from stripped batches what they read from the originals. */
+/** Kafka's classes read the same offsets and timestamps from stripped and original batches. */
 class BatchStripperTest {
   private static final int ROUNDS = 3_000;
   private static final int MAX_BYTES = 1 << 20;
@@ -24,8 +24,8 @@ class BatchStripperTest {
   private final RandomRecords randomRecords = new RandomRecords(random);
   private final BatchStripper stripper = new BatchStripper(MAX_BYTES);
 
-  /** What a sink was told. */
-  private record Told(long offset, long timestampMs) {}
+  /** A record passed to the sink. */
+  private record SinkRecord(long offset, long timestampMs) {}
 
   @Test
   void anyBatch_readByKafka_hasTheSameRecordsWithoutPayload() {
@@ -50,32 +50,32 @@ class BatchStripperTest {
   }
 
   private void assertStripped(byte[] original, long from, String round) {
-    MutableRecordBatch expected = kafkas(ByteBuffer.wrap(original));
+    MutableRecordBatch expected = kafkaBatch(ByteBuffer.wrap(original));
     int start = stripper.sizeInBytes();
-    List<Told> told = new ArrayList<>();
+    List<SinkRecord> received = new ArrayList<>();
     long baseOffset = Math.max(from, expected.baseOffset());
 
     stripper.strip(
         new RecordBatch().wrap(ByteBuffer.wrap(original), 0),
         from,
-        (delta, timestampMs) -> told.add(new Told(baseOffset + delta, timestampMs)));
+        (delta, timestampMs) -> received.add(new SinkRecord(baseOffset + delta, timestampMs)));
 
-    ByteBuffer made = stripper.bytes().position(start).slice();
-    RecordBatch ours = new RecordBatch().wrap(made, 0);
-    assertThat(BatchValidator.fault(ours, made.limit(), -1)).as(round).isEmpty();
-    assertThat(ours.sizeInBytes()).as(round).isEqualTo(made.limit());
-    MutableRecordBatch found = kafkas(made);
+    ByteBuffer output = stripper.bytes().position(start).slice();
+    RecordBatch ours = new RecordBatch().wrap(output, 0);
+    assertThat(BatchValidator.fault(ours, output.limit(), -1)).as(round).isEmpty();
+    assertThat(ours.sizeInBytes()).as(round).isEqualTo(output.limit());
+    MutableRecordBatch found = kafkaBatch(output);
     found.ensureValid();
     assertSameHeader(found, expected, baseOffset, round);
-    List<Told> records = new ArrayList<>();
+    List<SinkRecord> records = new ArrayList<>();
     List<Record> left = new ArrayList<>();
     for (Record record : expected) {
       if (record.offset() >= from) {
-        records.add(new Told(record.offset(), record.timestamp()));
+        records.add(new SinkRecord(record.offset(), record.timestamp()));
         left.add(record);
       }
     }
-    assertThat(told).as(round).isEqualTo(records);
+    assertThat(received).as(round).isEqualTo(records);
     assertSameRecords(found, left, expected.isControlBatch(), round);
   }
 
@@ -117,7 +117,7 @@ class BatchStripperTest {
     assertThat(i).as(round).isEqualTo(expected.size());
   }
 
-  private static MutableRecordBatch kafkas(ByteBuffer buffer) {
+  private static MutableRecordBatch kafkaBatch(ByteBuffer buffer) {
     return MemoryRecords.readableRecords(buffer).batches().iterator().next();
   }
 
@@ -139,11 +139,11 @@ class BatchStripperTest {
       }
     }
     builder.lastOffsetDelta(delta + random.nextInt(5)).leaderEpoch(random.nextInt(9) - 1);
-    dress(builder, producer);
+    randomizeHeader(builder, producer);
     return builder.build();
   }
 
-  private void dress(BatchBuilder builder, int producer) {
+  private void randomizeHeader(BatchBuilder builder, int producer) {
     if (random.nextInt(4) == 0) {
       builder.deleteHorizon(random.nextLong() >>> 1);
     }
@@ -166,7 +166,7 @@ class BatchStripperTest {
   }
 
   @Test
-  void brokenRecords_nothingMade_andTheNextIsWhole() {
+  void corruptRecords_leaveOutputUnchangedAndStripperUsable() {
     byte[] good = BatchBuilder.batch(5).records(1, 2, 3).build();
     byte[] bad = BatchBuilder.batch(8).codec(CompressionCodec.LZ4).records(4, 5).build();
     bad[BatchFormat.RECORDS + 1] ^= 1;
@@ -180,11 +180,11 @@ class BatchStripperTest {
         .isInstanceOf(InvalidBatchException.class);
 
     assertThat(stripper.sizeInBytes()).isEqualTo(size);
-    assertStripped(BatchBuilder.batch(10).records(7, 8).build(), 0, "behind the broken one");
+    assertStripped(BatchBuilder.batch(10).records(7, 8).build(), 0, "after the corrupt batch");
   }
 
   @Test
-  void hundredBytesOfPayload_lessThanTenBytesARecord() {
+  void hundredBytePayloads_stripToUnderTenBytesPerRecord() {
     BatchBuilder builder = BatchBuilder.batch(0);
     for (int i = 0; i < 1_000; i++) {
       builder.record(new SourceRecord(1_000_000 + i, null, new byte[100], List.of()));

@@ -15,14 +15,14 @@ class BatchValidatorTest {
   private final RecordBatch view = new RecordBatch().wrap(buffer, 0);
 
   @Test
-  void soundBatch_noFault() {
+  void validBatch_hasNoFault() {
     assertThat(BatchValidator.fault(view, size, 9)).isEmpty();
     assertThat(BatchValidator.headerFault(view, size, 9)).isEmpty();
     assertThat(BatchValidator.fault(view, Long.MAX_VALUE, START_OF_LOG)).isEmpty();
   }
 
   @Test
-  void sixtyBytesLeft_headerMissing() {
+  void fewerBytesThanHeader_reportsIncompleteHeader() {
     assertThat(BatchValidator.fault(view, 60, START_OF_LOG))
         .contains(new BatchFault("a batch header of 61 bytes", "60 bytes"));
     assertThat(BatchValidator.fault(new RecordBatch(), 0, START_OF_LOG))
@@ -54,13 +54,13 @@ class BatchValidatorTest {
   }
 
   @Test
-  void olderMagic_named() {
+  void olderMagic_isReported() {
     buffer.put(BatchFormat.MAGIC, (byte) 1);
     assertBothFault(size, START_OF_LOG, "magic 2", "magic 1");
   }
 
   @Test
-  void flippedBit_onlyFullCheckSeesIt() {
+  void flippedBit_isDetectedOnlyByCrcCheck() {
     int crc = view.crc();
     buffer.put(size - 1, (byte) (buffer.get(size - 1) ^ 1));
 
@@ -71,7 +71,7 @@ class BatchValidatorTest {
   }
 
   @Test
-  void lastOffsetBelowBaseOffset_named() {
+  void lastOffsetBelowBaseOffset_isReported() {
     buffer.putInt(BatchFormat.LAST_OFFSET_DELTA, -1);
     fixCrc();
     assertBothFault(
@@ -79,7 +79,7 @@ class BatchValidatorTest {
   }
 
   @Test
-  void lastOffsetBeyondLong_named() {
+  void lastOffsetOverflow_isReported() {
     buffer.putLong(BatchFormat.BASE_OFFSET, Long.MAX_VALUE);
     assertBothFault(
         size,
@@ -89,12 +89,12 @@ class BatchValidatorTest {
   }
 
   @Test
-  void baseOffsetNotAbovePrevious_named() {
+  void baseOffsetNotAbovePreviousBatch_isReported() {
     assertBothFault(size, 10, "a base offset above 10", "base offset 10");
   }
 
   @Test
-  void severalFaults_firstOfTheOrder() {
+  void severalFaults_firstCheckIsReported() {
     buffer.put(BatchFormat.MAGIC, (byte) 0).putInt(BatchFormat.LENGTH, 0);
     assertBothFault(size, 10, "a batch length of at least 49", "length 0");
   }

@@ -14,23 +14,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Where a codec's library can't be unpacked, nothing is said of the bytes. */
+/** A codec library that cannot be extracted is not reported as a corrupt batch. */
 class CodecLibraryTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
   @EnumSource(names = {"SNAPPY", "ZSTD"})
-  void libraryThatCantBeLoaded_isNoDamage(CompressionCodec codec) throws Exception {
+  void unloadableLibrary_failsAsUnsupportedNotCorrupt(CompressionCodec codec) throws Exception {
     byte[] batch = BatchBuilder.batch(0).records(100, 200, 300).codec(codec).build();
     Path file = Files.write(directory.resolve("batch"), batch);
     assertThat(read(System.getProperty("java.io.tmpdir"), file))
         .isEqualTo("3 records, 3 records, written");
 
-    Path missing = file.resolve("missing"); // A file is no directory: nobody can make it.
+    Path missing = file.resolve("missing"); // Cannot be created: its parent is a file.
     String failure = read(missing.toString(), file);
 
     assertThat(failure)
-        .as("the second time, too, when it is not tried any more")
+        .as("also on later calls, which do not retry loading")
         .matches("(?s)UNSUPPORTED .*, UNSUPPORTED .*, UNSUPPORTED .*")
         .contains(codec.name(), "java.io.tmpdir (" + missing, "noexec");
   }
@@ -59,14 +59,14 @@ class CodecLibraryTest {
     return Files.readString(output);
   }
 
-  /** Reads a batch twice, in a JVM of its own. */
+  /** Reads a batch twice in a separate JVM. */
   static final class Reading {
     private Reading() {}
 
     public static void main(String[] args) throws IOException {
       ByteBuffer batch = ByteBuffer.wrap(Files.readAllBytes(Path.of(args[0])));
-      String told = String.join(", ", List.of(read(batch), read(batch), write(batch)));
-      Files.writeString(Path.of(args[1]), told);
+      String results = String.join(", ", List.of(read(batch), read(batch), write(batch)));
+      Files.writeString(Path.of(args[1]), results);
     }
 
     private static String write(ByteBuffer batch) {

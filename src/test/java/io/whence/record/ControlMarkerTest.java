@@ -10,25 +10,25 @@ import org.junit.jupiter.api.Test;
 
 class ControlMarkerTest {
   @Test
-  void transactionMarkers_told() {
+  void commitAndAbortMarkers_areRecognized() {
     assertThat(markerOf(BatchBuilder.commit(4, 1, 0, 100))).isEqualTo(ControlMarker.COMMIT);
     assertThat(markerOf(BatchBuilder.abort(4, 1, 0, 100))).isEqualTo(ControlMarker.ABORT);
   }
 
   @Test
-  void otherTypes_other() {
+  void nonTransactionControlTypes_areOther() {
     assertThat(markerOf(controlBatch(0, 0, 0, 2))).isEqualTo(ControlMarker.OTHER);
     assertThat(markerOf(controlBatch(0, 0, 1, 0))).isEqualTo(ControlMarker.OTHER);
     assertThat(markerOf(controlBatch(0, 0, 255, 255))).isEqualTo(ControlMarker.OTHER);
   }
 
   @Test
-  void newerVersionWithMoreBytes_typeRead() {
+  void newerVersionWithLongerKey_typeIsStillRead() {
     assertThat(markerOf(controlBatch(0, 9, 0, 1, 42))).isEqualTo(ControlMarker.COMMIT);
   }
 
   @Test
-  void emptiedByCompaction_other() {
+  void markerRemovedByCompaction_isOther() {
     assertThat(markerOf(BatchBuilder.batch(3).control().build())).isEqualTo(ControlMarker.OTHER);
   }
 

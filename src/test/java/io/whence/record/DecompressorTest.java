@@ -28,7 +28,7 @@ class DecompressorTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void moreThanTheHeapHasRoomFor_isNoFaultOfTheBatch(CompressionCodec codec) throws IOException {
+  void batchTooLargeForHeap_failsAsUnsupported(CompressionCodec codec) throws IOException {
     Decompressor decompressor = new Decompressor(LIMIT, HEAP, ANY);
     ByteBuffer large = zeros(codec, HEAP + 1);
 
@@ -43,7 +43,7 @@ class DecompressorTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void moreThanABatchMayHave_isAFaultOfTheBatch(CompressionCodec codec) throws IOException {
+  void batchOverSizeLimit_isInvalid(CompressionCodec codec) throws IOException {
     Decompressor decompressor = new Decompressor(LIMIT, 4 * LIMIT, ANY);
 
     ByteBuffer large = zeros(codec, LIMIT + 1);

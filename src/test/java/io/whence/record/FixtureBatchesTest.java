@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The segments of a real broker read as Kafka's classes read them. */
+/** Whence and Kafka's classes read the same records from a real broker's segments. */
 class FixtureBatchesTest {
   @TempDir private Path directory;
 
@@ -27,7 +27,7 @@ class FixtureBatchesTest {
         "transactions",
         "consumer-offsets"
       })
-  void segmentsOfBroker_readTheSame(String fixture) throws Exception {
+  void brokerSegments_readTheSameAsInKafka(String fixture) throws Exception {
     FixtureArchive.unpack(fixture, directory);
     List<Path> segments;
     try (Stream<Path> paths = Files.walk(directory)) {

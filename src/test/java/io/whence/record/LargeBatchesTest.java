@@ -18,12 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** One large batch at a time is decompressed; others are not held up by it. */
+/** Large batches are decompressed one at a time, without delaying small ones. */
 class LargeBatchesTest {
-  private static final int USUAL = 256 << 10;
-  private static final int LIMIT = 16 * USUAL;
-  private static final RecordBatch LARGE = batch(4 * USUAL, CompressionCodec.ZSTD);
-  private static final RecordBatch USUALLY = batch(USUAL / 2, CompressionCodec.ZSTD);
+  private static final int THRESHOLD = 256 << 10;
+  private static final int LIMIT = 16 * THRESHOLD;
+  private static final RecordBatch LARGE = batch(4 * THRESHOLD, CompressionCodec.ZSTD);
+  private static final RecordBatch SMALL = batch(THRESHOLD / 2, CompressionCodec.ZSTD);
 
   private static RecordBatch batch(int valueBytes, CompressionCodec codec) {
     byte[] batch =
@@ -59,7 +59,7 @@ class LargeBatchesTest {
 
   @Test
   void secondLargeBatch_waitsUntilTheFirstIsReleased() throws Exception {
-    LargeBatches largeBatches = new LargeBatches(USUAL);
+    LargeBatches largeBatches = new LargeBatches(THRESHOLD);
     RecordCursor first = cursor(largeBatches);
     RecordCursor second = cursor(largeBatches);
     first.reset(LARGE);
@@ -67,40 +67,40 @@ class LargeBatchesTest {
     CompletableFuture<Integer> read =
         CompletableFuture.supplyAsync(() -> read(second, LARGE, Cancellation.NONE));
     await().atMost(Duration.ofSeconds(60)).until(() -> largeBatches.waiting() == 1);
-    assertThat(read(cursor(largeBatches), USUALLY, Cancellation.NONE)).isEqualTo(2);
-    RecordBatch stored = batch(4 * USUAL, CompressionCodec.NONE);
+    assertThat(read(cursor(largeBatches), SMALL, Cancellation.NONE)).isEqualTo(2);
+    RecordBatch stored = batch(4 * THRESHOLD, CompressionCodec.NONE);
     assertThat(read(cursor(largeBatches), stored, Cancellation.NONE)).isEqualTo(2);
     assertThat(first.next()).isTrue();
-    assertThat(first.value()).hasSize(4 * USUAL);
+    assertThat(first.value()).hasSize(4 * THRESHOLD);
     assertThat(read).isNotDone();
 
     first.release();
 
     assertThat(read.get(60, SECONDS)).isEqualTo(2);
-    assertThat(first.next()).as("it is at no batch any more").isFalse();
+    assertThat(first.next()).as("released cursor has no records").isFalse();
   }
 
   @Test
-  void whoGivesUp_fails_andTakesNothing() {
-    LargeBatches largeBatches = new LargeBatches(USUAL);
+  void cancelledWaiter_failsWithoutHoldingThePermit() {
+    LargeBatches largeBatches = new LargeBatches(THRESHOLD);
     RecordCursor first = cursor(largeBatches);
     RecordCursor second = cursor(largeBatches);
     first.reset(LARGE);
 
-    assertThat(failure(second, untilIn(1))).isEqualTo(ErrorReason.DEADLINE_EXCEEDED);
+    assertThat(failure(second, cancelled(1))).isEqualTo(ErrorReason.DEADLINE_EXCEEDED);
     Thread.currentThread().interrupt();
     assertThat(failure(second, Cancellation.NONE)).isEqualTo(ErrorReason.DRAINING);
     assertThat(Thread.interrupted()).isTrue();
     first.release();
-    assertThat(failure(second, untilIn(Long.MAX_VALUE))).isEqualTo(ErrorReason.DEADLINE_EXCEEDED);
+    assertThat(failure(second, cancelled(Long.MAX_VALUE))).isEqualTo(ErrorReason.DEADLINE_EXCEEDED);
 
     assertThat(read(second, LARGE, Cancellation.NONE)).isEqualTo(2);
     assertThat(read(first, LARGE, Cancellation.NONE)).isEqualTo(2);
   }
 
   @Test
-  void whoCameFirst_isLetInFirst() throws Exception {
-    LargeBatches largeBatches = new LargeBatches(USUAL);
+  void waiters_areAdmittedInFifoOrder() throws Exception {
+    LargeBatches largeBatches = new LargeBatches(THRESHOLD);
     RecordCursor first = cursor(largeBatches);
     first.reset(LARGE);
     List<Integer> order = new CopyOnWriteArrayList<>();
@@ -125,12 +125,12 @@ class LargeBatchesTest {
     assertThat(order).containsExactly(0, 1, 2, 3);
   }
 
-  /** Nobody waits any more, and so long it was possible to wait. */
-  private static Cancellation untilIn(long remainingNanos) {
+  /** A cancelled caller that still reports the given remaining time. */
+  private static Cancellation cancelled(long remainingNanos) {
     return new Cancellation() {
       @Override
       public void check() {
-        throw WhenceException.of(ErrorReason.DEADLINE_EXCEEDED, "nobody waits");
+        throw WhenceException.of(ErrorReason.DEADLINE_EXCEEDED, "cancelled");
       }
 
       @Override
@@ -141,10 +141,10 @@ class LargeBatchesTest {
   }
 
   @Test
-  void batchThatIsTooLarge_keepsNobodyOut() {
-    LargeBatches largeBatches = new LargeBatches(USUAL);
-    RecordCursor first = new RecordCursor(new Decompressor(LIMIT, 2 * USUAL, largeBatches));
-    RecordCursor second = new RecordCursor(new Decompressor(2 * USUAL, LIMIT, largeBatches));
+  void oversizedBatch_releasesThePermit() {
+    LargeBatches largeBatches = new LargeBatches(THRESHOLD);
+    RecordCursor first = new RecordCursor(new Decompressor(LIMIT, 2 * THRESHOLD, largeBatches));
+    RecordCursor second = new RecordCursor(new Decompressor(2 * THRESHOLD, LIMIT, largeBatches));
 
     assertThat(failure(first, Cancellation.NONE)).isEqualTo(ErrorReason.UNSUPPORTED);
     assertThatThrownBy(() -> read(second, LARGE, Cancellation.NONE))
@@ -154,12 +154,12 @@ class LargeBatchesTest {
   }
 
   @Test
-  void cursorThatGoesOnToAnotherBatch_keepsNobodyOut() {
-    LargeBatches largeBatches = new LargeBatches(USUAL);
+  void resetToAnotherBatch_releasesThePermit() {
+    LargeBatches largeBatches = new LargeBatches(THRESHOLD);
     RecordCursor first = cursor(largeBatches);
     first.reset(LARGE);
     first.reset(LARGE);
-    first.reset(USUALLY);
+    first.reset(SMALL);
 
     assertThat(read(cursor(largeBatches), LARGE, Cancellation.NONE)).isEqualTo(2);
   }

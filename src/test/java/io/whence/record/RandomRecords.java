@@ -13,7 +13,7 @@ final class RandomRecords {
     this.random = random;
   }
 
-  /** Makes 1 to {@code maxCount} records. */
+  /** Generates 1 to {@code maxCount} records. */
   List<SourceRecord> next(int maxCount) {
     int count = 1 + random.nextInt(maxCount);
     List<SourceRecord> records = new ArrayList<>();

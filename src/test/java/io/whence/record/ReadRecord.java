@@ -11,7 +11,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** A record as one of two readers gave it, in a form that tests can compare. */
+/** A record read by Whence or by Kafka, in comparable form. */
 record ReadRecord(long offset, long timestampMs, String key, String value, String headers) {
 
   /** Reads all batches of a buffer with our cursor. */
@@ -28,7 +28,7 @@ record ReadRecord(long offset, long timestampMs, String key, String value, Strin
     return records;
   }
 
-  /** Reads all batches of a buffer with Kafka's classes, and has them check everything. */
+  /** Reads and validates all batches of a buffer with Kafka's classes. */
   static List<ReadRecord> byKafka(ByteBuffer buffer) {
     List<ReadRecord> records = new ArrayList<>();
     for (MutableRecordBatch batch : MemoryRecords.readableRecords(buffer.duplicate()).batches()) {

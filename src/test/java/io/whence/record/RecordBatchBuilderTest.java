@@ -17,7 +17,7 @@ class RecordBatchBuilderTest {
 
   @ParameterizedTest
   @EnumSource
-  void randomRecords_comeBack(CompressionCodec codec) {
+  void randomRecords_roundTrip(CompressionCodec codec) {
     long seed = new Random().nextLong();
     System.out.println("RecordBatchBuilderTest seed " + seed);
     List<SourceRecord> records = new RandomRecords(new Random(seed)).next(500);
@@ -32,7 +32,7 @@ class RecordBatchBuilderTest {
   }
 
   @Test
-  void createTime_maxIsLargestAndDefaultFillsIn() {
+  void createTime_appliesDefaultAndSetsMaxTimestamp() {
     ByteBuffer batch =
         RecordBatchBuilder.createTime(
             List.of(record(50), record(-1), record(20)), CompressionCodec.NONE, 70);
@@ -54,7 +54,7 @@ class RecordBatchBuilderTest {
   }
 
   @Test
-  void logAppendTime_everyRecordHasTheTimeOfTheLog() {
+  void logAppendTime_everyRecordHasTheAppendTime() {
     ByteBuffer batch =
         RecordBatchBuilder.logAppendTime(
             List.of(record(50), record(-1)), CompressionCodec.ZSTD, 900);

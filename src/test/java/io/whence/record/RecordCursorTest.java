@@ -30,7 +30,7 @@ class RecordCursorTest {
   }
 
   @Test
-  void gaps_offsetsFromDeltas() {
+  void offsetGaps_offsetsFollowDeltas() {
     assertThat(
             stamps(
                 batch(40).recordAt(3, 1).recordAt(4, 2).recordAt(9, 3).lastOffsetDelta(20).build()))
@@ -50,7 +50,7 @@ class RecordCursorTest {
   }
 
   @Test
-  void withoutTimestamps_minusOne() {
+  void recordsWithoutTimestamps_reportMinusOne() {
     assertThat(stamps(batch(0).records(-1, -1).build())).containsExactly("0@-1", "1@-1");
   }
 
@@ -129,7 +129,7 @@ class RecordCursorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-1, 2, 3})
-  void offsetNotAboveTheOneBefore_rejected(int delta) {
+  void nonIncreasingOffset_rejected(int delta) {
     assertInvalid(
         batch(0).recordAt(3, 1).recordAt(delta, 2).lastOffsetDelta(9).build(),
         "expected an offset delta of 4 to 9, found " + delta);
@@ -254,7 +254,7 @@ class RecordCursorTest {
         .hasMessageContaining(message);
   }
 
-  /** Makes an uncompressed batch that says it holds one record, from these bytes. */
+  /** Builds an uncompressed batch with these record bytes and a record count of 1. */
   private static byte[] withRecordBytes(int... recordBytes) {
     ByteBuffer buffer = ByteBuffer.allocate(BatchFormat.RECORDS + recordBytes.length);
     buffer.put(batch(0).lastOffsetDelta(0).build());

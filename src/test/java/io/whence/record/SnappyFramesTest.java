@@ -13,7 +13,7 @@ class SnappyFramesTest {
   };
 
   @Test
-  void soundFrames_accepted() {
+  void validFrames_accepted() {
     ByteBuffer data =
         ByteBuffer.allocate(100).put(HEADER).putInt(2).put(block(5, 2)).put(HEADER).putInt(1);
     data.put(block(3, 1)).flip();
@@ -62,7 +62,7 @@ class SnappyFramesTest {
         .flip();
   }
 
-  /** Makes a block that says it decompresses to a length below 128. */
+  /** Builds a block that declares a decompressed length below 128. */
   private static byte[] block(int decompressedLength, int size) {
     byte[] block = new byte[size];
     block[0] = (byte) decompressedLength;

@@ -10,18 +10,17 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to read the log of one partition of an archive. Thread safety: immutable.
+ * The checkpoints and options for loading one partition of an archive. Immutable.
  *
- * @param cleanShutdown whether the broker shut down in order, so that nothing is to be recovered
- * @param checkpointedLogStartOffset what the log-start-offset-checkpoint says; null without a line
- * @param checkpointedRecoveryPoint what the recovery-point-offset-checkpoint says; null without a
- *     line
+ * @param cleanShutdown whether the broker shut down cleanly, so that no recovery is needed
+ * @param checkpointedLogStartOffset the entry in log-start-offset-checkpoint; null if absent
+ * @param checkpointedRecoveryPoint the entry in recovery-point-offset-checkpoint; null if absent
  * @param checkpointedHighWatermark the entry in replication-offset-checkpoint; null if absent
  * @param cleanedOffset compaction may have removed records below this offset
- * @param salvage keeps what lies behind damage instead of ending the log there
- * @param cacheDirectory where indexes outlive the process; null for nowhere
- * @param memory what all logs share
- * @param events is told of damage that readers find
+ * @param salvage whether to keep the data after corruption instead of ending the log there
+ * @param cacheDirectory where indexes are cached across restarts; null to disable the cache
+ * @param memory the caches and budgets shared by all logs
+ * @param events notified of corruption that readers find
  */
 public record ArchiveRules(
     boolean cleanShutdown,

@@ -28,9 +28,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Loads the log of a partition directory that a broker wrote, without changing anything in it. What
- * a broker would repair when it starts after a crash is repaired in memory. Thread safety:
- * single-writer; one a partition.
+ * Loads a partition directory written by a broker, without modifying it. Applies the broker's crash
+ * recovery in memory. Not thread-safe; create one per partition.
  */
 public final class ArchivedLog {
   private final Path directory;
@@ -40,8 +39,8 @@ public final class ArchivedLog {
   private final List<SegmentView> segments = new ArrayList<>();
   private final List<Damage> damages = new ArrayList<>();
 
-  /** Where the log was cut, with an empty range: shown, but no answer could lie there. */
-  private final List<Damage> cut = new ArrayList<>();
+  /** Truncation points. They are reported, but their ranges are empty and affect no lookup. */
+  private final List<Damage> truncations = new ArrayList<>();
 
   private final List<String> warnings = new ArrayList<>();
   private boolean ended;
@@ -57,12 +56,11 @@ public final class ArchivedLog {
   public record Loaded(LogSnapshot log, List<String> warnings) {}
 
   /**
-   * Loads a log.
+   * Loads the log in a partition directory.
    *
-   * @param directory the partition directory
-   * @throws IOException if a file can't be read
-   * @throws WhenceException if nothing can be told of the log as a whole: {@code
-   *     UNSUPPORTED_FORMAT}, {@code DAMAGED_LOG}, {@code STORAGE_ERROR}
+   * @throws IOException if a file cannot be read
+   * @throws WhenceException {@code UNSUPPORTED_FORMAT}, {@code DAMAGED_LOG} or {@code
+   *     STORAGE_ERROR} if the whole log is unusable
    */
   public static Loaded load(Path directory, ArchiveRules rules) throws IOException {
     try {
@@ -90,7 +88,7 @@ public final class ArchivedLog {
     return new Loaded(snapshot(), List.copyOf(warnings));
   }
 
-  /** Returns from which segment on a broker would check every batch; above all if it would not. */
+  /** Returns the base offset from which a broker would run recovery, or the maximum long. */
   private long recoverFrom(NavigableMap<Long, Path> files) {
     if (rules.cleanShutdown()) {
       return Long.MAX_VALUE;
@@ -101,13 +99,13 @@ public final class ArchivedLog {
 
   private void loadSegment(long baseOffset, Path path, OptionalLong nextBase, boolean recovers)
       throws IOException {
-    requireBehindLast(baseOffset, path);
+    requireNoOverlap(baseOffset, path);
     if (!segments.isEmpty()) {
       checkGapBefore(baseOffset);
     }
     SegmentFile file = new SegmentFile(path, false, Disk.REAL, rules.events());
     long fingerprint = ArchivedIndexCache.fingerprint(path);
-    RegularFiles.require(path); // Some others have a size of 0, and would count as empty.
+    RegularFiles.require(path); // Special files can report size 0 and would look empty.
     long size = Files.size(path);
     Optional<SegmentView> cached = cache.read(file, baseOffset, size, fingerprint);
     if (cached.isPresent()) {
@@ -125,11 +123,11 @@ public final class ArchivedLog {
     segments.add(view);
     damages.addAll(result.damages());
     result.tail().ifPresent(tail -> endSegment(tail, recovers, endBefore, nextBase));
-    boolean cut = result.tail().isEmpty() && reportCut(path, nextBase);
-    boolean isWhole = result.damages().isEmpty() && result.tail().isEmpty() && !cut;
+    boolean truncated = result.tail().isEmpty() && reportTruncation(path, nextBase);
+    boolean isIntact = result.damages().isEmpty() && result.tail().isEmpty() && !truncated;
     segments.set(
         segments.size() - 1,
-        isWhole ? cache.write(view, fingerprint, warnings) : cache.withinBudget(view));
+        isIntact ? cache.write(view, fingerprint, warnings) : cache.withinBudget(view));
   }
 
   private void checkGapBefore(long baseOffset) {
@@ -141,8 +139,8 @@ public final class ArchivedLog {
     return result.timeline().map(SegmentTimeline::compacted);
   }
 
-  /** Searches rely on offsets that ascend from segment to segment. */
-  private void requireBehindLast(long baseOffset, Path path) {
+  /** Lookups require offsets to ascend across segments. */
+  private void requireNoOverlap(long baseOffset, Path path) {
     long end = segments.isEmpty() ? 0 : lastIndex().nextOffset();
     if (baseOffset < end) {
       String last = segments.get(segments.size() - 1).file().path().toString();
@@ -160,17 +158,17 @@ public final class ArchivedLog {
     }
   }
 
-  /** Returns whether the indexes of the last segment name records behind the end of its file. */
-  private boolean reportCut(Path path, OptionalLong nextBase) {
+  /** Reports and returns whether the last segment's indexes refer to records missing from it. */
+  private boolean reportTruncation(Path path, OptionalLong nextBase) {
     SegmentIndex last = lastIndex();
     IndexWitness.OffsetGap gap =
         new IndexWitness.OffsetGap(
             last.baseOffset(), last.nextOffset(), nextBase.orElse(Long.MAX_VALUE));
-    OptionalLong named =
+    OptionalLong indexed =
         nextBase.isPresent() && gap.startOffset() < gap.endOffset()
             ? IndexWitness.lastOffsetIn(gap, path)
             : OptionalLong.empty();
-    named.ifPresent(
+    indexed.ifPresent(
         offset ->
             damages.add(
                 new Damage(
@@ -179,29 +177,30 @@ public final class ArchivedLog {
                     last.sizeBytes(),
                     "records up to indexed offset " + offset,
                     "the end of the file")));
-    return named.isPresent();
+    return indexed.isPresent();
   }
 
   private void endSegment(Damage tail, boolean recovers, long endBefore, OptionalLong nextBase) {
     long nextOffset = tail.range().startOffset();
     if (recovers) {
       ended = true;
-      cut.add(tail);
+      truncations.add(tail);
       warnings.add(tail + "; the log ends there, as it would after broker recovery");
       return;
     }
     if (tail.position() == 0) {
-      // Nothing in the file confirms its name: what is missing may begin where the last one ends.
+      // No batch confirms the file's base offset, so the loss may start at the previous segment's
+      // end.
       nextOffset = Math.min(nextOffset, endBefore);
     }
-    // What was on the disk before the last stop had offsets up to the recovery point.
+    // The data flushed before the last shutdown reached the recovery point.
     long lostUpTo = nextBase.orElse(rules.recoveryPoint().orElse(0));
     if (lostUpTo > nextOffset) {
       damages.add(tail.over(new OffsetRange(nextOffset, lostUpTo)));
     } else if (nextBase.isPresent()) {
       warnings.add(tail + "; no offsets are missing");
     } else {
-      cut.add(tail);
+      truncations.add(tail);
       warnings.add(tail + "; the remaining data is unreadable, so the log ends there");
     }
   }
@@ -237,7 +236,7 @@ public final class ArchivedLog {
             ProducerSnapshots.openBefore(directory, firstOffset, logEndOffset),
             damages);
     List<Damage> known = new ArrayList<>(damages);
-    known.addAll(cut);
+    known.addAll(truncations);
     head.ifPresent(absent -> known.add(0, absent));
     HeadCut.apply(segments, logStartOffset);
     return new LogSnapshot(segments, logStartOffset, logEndOffset, transactions, known)

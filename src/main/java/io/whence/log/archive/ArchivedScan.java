@@ -9,18 +9,18 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/** Reads whole archived segments, and leaves no file open. Thread safety: thread-safe. */
+/** Scans whole archived segments and closes their files afterwards. Stateless. */
 final class ArchivedScan {
-  /** Kafka's default; how dense our own index is needn't be how dense Kafka's is. */
+  /** Kafka's default. Our index need not match the density of the broker's. */
   static final int INDEX_INTERVAL_BYTES = 4096;
 
   private ArchivedScan() {}
 
   /**
-   * Reads a segment from front to back.
+   * Scans a segment from start to end.
    *
-   * @param nextSegment the base offset of the segment behind, if there is one
-   * @throws IOException if the file is larger than a segment can be
+   * @param nextSegment the base offset of the next segment, if any
+   * @throws IOException if the file exceeds the maximum segment size
    */
   static SegmentScanner.Result of(
       SegmentFile file, long baseOffset, SegmentScanner.OnFault onFault, OptionalLong nextSegment)
@@ -34,7 +34,7 @@ final class ArchivedScan {
       return new SegmentScanner(file, size, builder, onFault, nextSegment)
           .scan(/* skipOlderFormats= */ true);
     } finally {
-      // Archives have more segments than a process may have open files.
+      // An archive can have more segments than the process has file descriptors.
       file.close();
     }
   }

@@ -10,10 +10,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Which .log files of a partition directory a broker would load, by base offset, with the leftovers
- * of a crash treated as it would: {@code .deleted} and {@code .cleaned} do not count, and a
- * finished {@code .swap} takes the place of the files that it covers. Only looks. Thread safety:
- * single-writer.
+ * Lists the .log files that a broker would load from a partition directory, by base offset. As in
+ * broker recovery, {@code .deleted} and {@code .cleaned} files are ignored, and a complete {@code
+ * .swap} file replaces the files that it covers. Read-only. Not thread-safe.
  */
 public final class ArchivedSegments {
   private final TreeMap<Long, Path> logs = new TreeMap<>();
@@ -23,9 +22,9 @@ public final class ArchivedSegments {
   private ArchivedSegments() {}
 
   /**
-   * Lists the files.
+   * Lists the segment files.
    *
-   * @param nextOffset tells where a .log file ends: the offset after its last batch
+   * @param nextOffset returns the offset after the last batch of a file
    */
   public static TreeMap<Long, Path> list(Path directory, ToLongFunction<Path> nextOffset)
       throws IOException {
@@ -55,7 +54,7 @@ public final class ArchivedSegments {
 
   private void swapIn(ToLongFunction<Path> nextOffset) {
     if (!cleaned.isEmpty()) {
-      // The cleaner had not finished: swaps from there on are of the same unfinished pass.
+      // The cleaner was interrupted; swaps from there on belong to the same unfinished pass.
       swaps.tailMap(cleaned.firstKey(), true).clear();
     }
     if (swaps.isEmpty()) {

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * What a broker's own index files say of records that a .log file no longer holds. A file that was
- * emptied, or cut between two batches, shows in nothing else: to offsets alone it looks compacted.
- * Indexes are not trusted for anything but this. Only looks. Thread safety: thread-safe.
+ * Uses a broker's index files to detect records that are missing from a .log file. A file that was
+ * emptied, or truncated at a batch boundary, otherwise looks compacted. The indexes are trusted for
+ * nothing else. Read-only and stateless.
  */
 final class IndexWitness {
   private static final int OFFSET_ENTRY_BYTES = 8;
@@ -21,10 +21,9 @@ final class IndexWitness {
   private IndexWitness() {}
 
   /**
-   * Returns the highest offset in a gap that an index of the segment names, if one does.
+   * Returns the highest offset within a gap that one of the segment's indexes refers to.
    *
-   * @param log the .log file
-   * @param gap offsets that the file should hold and doesn't
+   * @param gap the offsets that may be missing from the .log file
    */
   static OptionalLong lastOffsetIn(OffsetGap gap, Path log) {
     long inIndex =
@@ -35,13 +34,7 @@ final class IndexWitness {
     return last < 0 ? OptionalLong.empty() : OptionalLong.of(last);
   }
 
-  /**
-   * Offsets that are missing.
-   *
-   * @param baseOffset of the segment
-   * @param startOffset the first that is missing
-   * @param endOffset exclusive
-   */
+  /** The missing offsets {@code [startOffset, endOffset)} of the segment at {@code baseOffset}. */
   record OffsetGap(long baseOffset, long startOffset, long endOffset) {}
 
   private static long highest(
@@ -56,12 +49,12 @@ final class IndexWitness {
       }
       entries = ByteBuffer.wrap(Files.readAllBytes(file));
     } catch (IOException e) {
-      return -1; // It says nothing.
+      return -1; // An unreadable index is no evidence.
     }
     long highest = -1;
     for (int at = 0; at + entryBytes <= entries.limit(); at += entryBytes) {
       int relative = entries.getInt(at + offsetAt);
-      boolean unused = entries.getLong(at) == 0; // Indexes of a killed broker end in zeros.
+      boolean unused = entries.getLong(at) == 0; // A killed broker's indexes end in zeros.
       long offset = gap.baseOffset() + relative;
       if (!unused && offset >= gap.startOffset() && offset < gap.endOffset()) {
         highest = Math.max(highest, offset);

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Reads Kafka's snapshots of producer state, for the transactions that are open. A snapshot only
- * saves time: the log tells the same, so a damaged one counts as none. Thread safety: immutable.
+ * Reads the open transactions from a Kafka producer state snapshot. A snapshot only summarizes the
+ * log, so a corrupt one is treated as absent. Immutable.
  *
- * <p>The file is named after the offset up to which it knows the log, exclusive. Numbers are
+ * <p>The file is named after the offset up to which it covers the log, exclusive. Numbers are
  * big-endian.
  *
  * <pre>
@@ -50,7 +50,7 @@ final class ProducerSnapshotFile {
 
   private final AtomicFile file;
 
-  /** Makes a reader; touches no file. */
+  /** Does no I/O. */
   ProducerSnapshotFile(Path path) {
     file = new AtomicFile(path);
   }
@@ -58,17 +58,17 @@ final class ProducerSnapshotFile {
   /**
    * Reads the open transactions.
    *
-   * @return the first offset of each open transaction by producer id; nothing if there is no file,
-   *     or one that is damaged or of another version
+   * @return the first offset of each open transaction by producer ID; empty if the file is missing,
+   *     corrupt or of an unsupported version
    */
   Optional<Map<Long, Long>> readOpenTransactions() throws IOException {
     return file.read()
         .map(ByteBuffer::wrap)
-        .filter(ProducerSnapshotFile::isSound)
+        .filter(ProducerSnapshotFile::isValid)
         .map(ProducerSnapshotFile::openTransactions);
   }
 
-  private static boolean isSound(ByteBuffer bytes) {
+  private static boolean isValid(ByteBuffer bytes) {
     if (bytes.limit() < ENTRIES || bytes.getShort(0) != VERSION_1) {
       return false;
     }

@@ -10,18 +10,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The producer snapshots of a partition directory. They alone know of transactions that began in
- * segments that are gone. Only looks. Thread safety: thread-safe.
+ * Reads the producer snapshots of a partition directory, the only record of transactions that began
+ * in deleted segments. Read-only and stateless.
  */
 final class ProducerSnapshots {
   private ProducerSnapshots() {}
 
   /**
-   * Returns the transactions that began before the first segment and were open at the newest sound
-   * snapshot: producer to first offset. A marker behind the snapshot may have ended them since.
+   * Returns the first offset, by producer ID, of each transaction that began before the first
+   * segment and was open at the newest valid snapshot. A later marker may have ended it.
    *
    * @param firstOffset the base offset of the first segment
-   * @param logEndOffset snapshots of offsets above it are of a log that was cut since
+   * @param logEndOffset snapshots above it predate a truncation and are ignored
    */
   static Map<Long, Long> openBefore(Path directory, long firstOffset, long logEndOffset)
       throws IOException {
@@ -39,7 +39,7 @@ final class ProducerSnapshots {
   private static TreeMap<Long, Path> list(Path directory) throws IOException {
     TreeMap<Long, Path> snapshots = new TreeMap<>();
     try (Stream<Path> files = Files.list(directory)) {
-      // What is no file can't be a snapshot; opening a named pipe would wait for ever.
+      // Skip special files: opening a named pipe would block forever.
       files
           .filter(Files::isRegularFile)
           .forEach(

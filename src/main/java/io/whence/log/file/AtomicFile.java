@@ -13,11 +13,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A small file that is only ever replaced as a whole. Invariant: after a crash it holds the old
- * content or the new, all of it. Thread safety: single-writer; readers may come at any time.
+ * A small file that is replaced atomically: after a crash it holds either the old or the new
+ * content in full. Allows one writer and any number of concurrent readers.
  */
 public final class AtomicFile {
-  /** What the name of an unfinished file ends in. */
   public static final String TEMPORARY_SUFFIX = ".tmp";
 
   private final Path path;
@@ -41,17 +40,16 @@ public final class AtomicFile {
     }
   }
 
-  /** Reads the whole file as UTF-8, if there is one; bytes that aren't become U+FFFD. */
+  /** Reads the file as UTF-8, if it exists. Malformed bytes become U+FFFD. */
   Optional<String> readText() throws IOException {
     return read().map(bytes -> new String(bytes, StandardCharsets.UTF_8));
   }
 
-  /** Replaces the file; on the disk when it returns. */
   void writeText(String text) throws IOException {
     write(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Replaces the file; on the disk when it returns. */
+  /** Durably replaces the file. */
   public void write(byte[] content) throws IOException {
     try {
       writeTemporary(content);
@@ -79,7 +77,7 @@ public final class AtomicFile {
     }
   }
 
-  /** A disk that is full needs the room. */
+  /** Frees the space, since the disk may be full. */
   private void discardTemporary(IOException cause) {
     try {
       Files.deleteIfExists(temporary);
@@ -88,14 +86,14 @@ public final class AtomicFile {
     }
   }
 
-  /** Deletes the file, if there is one; gone from the disk when it returns. */
+  /** Durably deletes the file, if it exists. */
   void delete() throws IOException {
     if (Files.deleteIfExists(path)) {
       forceDirectory(directory());
     }
   }
 
-  /** Puts what was created, renamed and deleted in a directory on the disk. */
+  /** Fsyncs a directory, making creations, renames and deletions in it durable. */
   public static void forceDirectory(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);

@@ -5,13 +5,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The text form that all checkpoints of Kafka have. Invariant: what is read has the version and the
- * number of lines that it says. Thread safety: thread-safe, it has no state.
+ * Reads and writes the text format of Kafka's checkpoint files. Reading verifies the version and
+ * the entry count. Stateless.
  *
  * <pre>
  *   0              the version
- *   2              how many lines follow
- *   orders 0 42    fields with one space between
+ *   2              the number of entries
+ *   orders 0 42    space-separated fields
  *   orders 1 7
  * </pre>
  */
@@ -22,9 +22,9 @@ public final class CheckpointLines {
   private CheckpointLines() {}
 
   /**
-   * Reads the entries of a file; none when there is no file or an empty one.
+   * Reads the entries; empty if the file is missing or empty.
    *
-   * @param fieldCount how many fields each entry has
+   * @param fieldCount the number of fields per entry
    */
   public static List<Line> read(AtomicFile file, int fieldCount) throws IOException {
     String text = file.readText().orElse("");
@@ -67,10 +67,10 @@ public final class CheckpointLines {
     return "'" + text + "'";
   }
 
-  /** The fields of one line, and where it stands for messages. */
+  /** The fields of one line, with its location for error messages. */
   public record Line(Path path, int number, List<String> fields) {
     private static Line parse(Path path, int number, String text, int fieldCount) {
-      // Kafka's readers take any white space between fields.
+      // Kafka accepts any whitespace between fields.
       List<String> fields = List.of(text.strip().split("\\s+"));
       Line line = new Line(path, number, fields);
       if (fields.size() != fieldCount) {
@@ -90,7 +90,7 @@ public final class CheckpointLines {
           return number;
         }
       } catch (NumberFormatException e) {
-        // Told below, with the place.
+        // Reported below, with the line number.
       }
       throw corrupt("a number from 0 to " + max, quoted(text(field)));
     }

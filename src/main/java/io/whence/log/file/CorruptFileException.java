@@ -2,7 +2,7 @@ package io.whence.log.file;
 
 import java.nio.file.Path;
 
-/** A small file of a log does not hold what it should. */
+/** A checkpoint or other metadata file of a log is malformed. */
 public final class CorruptFileException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -5,13 +5,10 @@ import io.whence.model.OffsetRange;
 import io.whence.model.WhenceException;
 
 /**
- * A part of a log that can't be read. Thread safety: immutable.
+ * An unreadable part of a log. Immutable.
  *
  * @param range the offsets that may be affected
- * @param path the file
  * @param position the byte position in the file
- * @param expected what should be there
- * @param found what is there
  * @param olderFormat whether the data is intact but predates message format v2
  */
 public record Damage(
@@ -26,7 +23,7 @@ public record Damage(
     this(range, path, position, expected, found, false);
   }
 
-  /** Returns the same damage, with the offsets that are lost with it. */
+  /** Returns a copy with a different range of affected offsets. */
   public Damage over(OffsetRange lost) {
     return new Damage(lost, path, position, expected, found, olderFormat);
   }

@@ -11,17 +11,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keeps a directory from other processes, by the same lock file as Kafka's. Thread safety:
- * thread-safe.
- */
+/** Locks a directory against other processes, with the same lock file as Kafka. Thread-safe. */
 public final class DirectoryLock implements AutoCloseable {
-  /** The name of the lock file. */
   static final String FILE_NAME = ".lock";
 
   /**
-   * What this process has open. Not left to the lock files: a process loses its lock when it closes
-   * any descriptor of the file, such as that of a second try.
+   * The directories locked by this process. The file lock alone is not enough: a process loses it
+   * on closing any descriptor of the file, including that of a second attempt to lock.
    */
   private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
@@ -35,14 +31,14 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Takes the lock of a directory that is there.
+   * Locks an existing directory.
    *
-   * @throws IOException if it can't be written, or this or another process has the lock
+   * @throws IOException if it is not writable or is already locked, by this or another process
    */
   public static DirectoryLock take(Path path) throws IOException {
     Path realPath = path.toRealPath();
     if (!OPEN.add(realPath)) {
-      throw taken(path, "this process");
+      throw alreadyLocked(path, "this process");
     }
     try {
       return new DirectoryLock(realPath, lockedFile(path));
@@ -56,7 +52,7 @@ public final class DirectoryLock implements AutoCloseable {
     FileChannel file = openFile(path);
     try {
       if (tryLock(file) == null) {
-        throw taken(path, "another process");
+        throw alreadyLocked(path, "another process");
       }
       return file;
     } catch (IOException | RuntimeException e) {
@@ -78,11 +74,11 @@ public final class DirectoryLock implements AutoCloseable {
     try {
       return file.tryLock();
     } catch (OverlappingFileLockException e) {
-      return null; // Held by this very process.
+      return null; // Held by this process.
     }
   }
 
-  private static IOException taken(Path path, String holder) {
+  private static IOException alreadyLocked(Path path, String holder) {
     return new IOException(
         path
             + ": "
@@ -92,7 +88,7 @@ public final class DirectoryLock implements AutoCloseable {
             + "; stop it, or use another directory");
   }
 
-  /** Lets another process have the directory. Does nothing the second time. */
+  /** Releases the lock. Idempotent. */
   @Override
   public void close() throws IOException {
     if (closed.compareAndSet(false, true)) {

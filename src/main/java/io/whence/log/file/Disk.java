@@ -5,19 +5,18 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * The operations on .log files that a disk can fail. A port: tests fail them on purpose and count
- * what is read. Thread safety: thread-safe.
+ * The I/O operations on .log files. Tests substitute an implementation to inject failures and count
+ * reads. Thread-safe.
  */
 public interface Disk {
-  /** The disk of the operating system. */
   Disk REAL = new Disk() {};
 
-  /** Reads some bytes; returns how many, negative at the end of the file. */
+  /** Returns the number of bytes read, or a negative number at the end of the file. */
   default int read(FileChannel file, ByteBuffer target, long position) throws IOException {
     return file.read(target, position);
   }
 
-  /** Writes some bytes; returns how many. */
+  /** Returns the number of bytes written. */
   default int write(FileChannel file, ByteBuffer bytes, long position) throws IOException {
     return file.write(bytes, position);
   }
@@ -26,7 +25,7 @@ public interface Disk {
     file.truncate(size);
   }
 
-  /** Returns when everything that was written before is on disk. */
+  /** Makes all earlier writes durable. */
   default void force(FileChannel file) throws IOException {
     file.force(false);
   }

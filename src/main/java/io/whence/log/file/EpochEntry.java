@@ -1,13 +1,11 @@
 package io.whence.log.file;
 
 /**
- * Where a leader epoch begins in a log.
+ * The start of a leader epoch in a log.
  *
- * @param epoch the number of the epoch, from 0
- * @param startOffset the first offset that was or will be written in it, inclusive
+ * @param startOffset the first offset that was or will be written in the epoch
  */
 public record EpochEntry(int epoch, long startOffset) {
-  /** Rejects negative numbers. */
   public EpochEntry {
     if (epoch < 0 || startOffset < 0) {
       throw new IllegalArgumentException(

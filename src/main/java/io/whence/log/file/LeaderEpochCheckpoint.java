@@ -6,26 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The leader epochs of a partition, in the form of Kafka. An entry is {@code epoch startOffset}.
- * Invariant: epochs and their start offsets increase. Thread safety: single-writer.
+ * A partition's leader epoch checkpoint, in Kafka's format. Each entry is {@code epoch
+ * startOffset}, and both values increase. Not thread-safe.
  */
 public final class LeaderEpochCheckpoint {
-  /** The name of the file in the directory of a partition. */
   public static final String FILE_NAME = "leader-epoch-checkpoint";
 
   private static final int FIELDS = 2;
 
   private final AtomicFile file;
 
-  /** Makes a checkpoint; touches no file. */
+  /** Does no I/O. */
   public LeaderEpochCheckpoint(Path path) {
     file = new AtomicFile(path);
   }
 
   /**
-   * Reads the epochs, the oldest first; none when there is no file.
+   * Reads the epochs, oldest first; empty if the file is missing.
    *
-   * @throws CorruptFileException if the file does not have the form or the entries do not increase
+   * @throws CorruptFileException if the file is malformed or the entries do not increase
    */
   public List<EpochEntry> read() throws IOException {
     List<EpochEntry> entries = new ArrayList<>();
@@ -40,7 +39,7 @@ public final class LeaderEpochCheckpoint {
     return List.copyOf(entries);
   }
 
-  /** Replaces the epochs; on the disk when it returns. */
+  /** Durably replaces the epochs. */
   public void write(List<EpochEntry> entries) throws IOException {
     List<String> lines = new ArrayList<>();
     for (EpochEntry entry : entries) {

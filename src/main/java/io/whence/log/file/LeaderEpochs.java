@@ -4,25 +4,22 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Where the leader epochs of a log begin, as far as that is known. Invariant: epochs and their
- * start offsets increase. Thread safety: immutable.
+ * The known leader epochs of a log. Epochs and their start offsets increase. Immutable.
  *
- * @param entries the oldest first
+ * @param entries oldest first
  */
 public record LeaderEpochs(List<EpochEntry> entries) {
-  /** Nothing is known. */
   public static final LeaderEpochs NONE = new LeaderEpochs(List.of());
 
-  /** Copies the list. */
   public LeaderEpochs {
     entries = List.copyOf(entries);
   }
 
   /**
-   * Returns where the largest epoch ends that is not above one, as a later one begins there. What
-   * was read beyond in that epoch, the log has no more.
+   * Returns the end of the largest epoch at or below {@code epoch}, which is the start of the next
+   * one. Records of that epoch that were read beyond this offset are no longer in the log.
    *
-   * @return the offset, exclusive; empty where such an epoch or a later one isn't known
+   * @return the offset, exclusive; empty if no such epoch or no later one is known
    */
   public OptionalLong endOf(int epoch) {
     for (int i = entries.size() - 2; i >= 0; i--) {
@@ -30,7 +27,7 @@ public record LeaderEpochs(List<EpochEntry> entries) {
         EpochEntry next = entries.get(i + 1);
         return next.epoch() > epoch
             ? OptionalLong.of(next.startOffset())
-            : OptionalLong.empty(); // The last one, which goes on.
+            : OptionalLong.empty(); // The latest epoch has no end yet.
       }
     }
     return OptionalLong.empty();

@@ -3,32 +3,28 @@ package io.whence.log.file;
 import io.whence.model.TopicPartition;
 import java.nio.file.Path;
 
-/** Is told what happens in logs. Called under the lock of a log: returns at once. */
+/** A listener for log events. Called under the log's lock, so it must not block. */
 public interface LogEvents {
-  /** Hears nothing. */
   LogEvents NOOP = new LogEvents() {};
 
-  /** Batches were put on disk together. */
+  /** One fsync made {@code batchCount} batches durable. */
   default void flushed(TopicPartition partition, int batchCount, long nanos) {}
 
   default void rolled(TopicPartition partition, long baseOffset) {}
 
-  /** The log start offset rose. */
+  /** The log start offset advanced. */
   default void trimmed(TopicPartition partition, long logStartOffset, String reason) {}
 
-  /** A record with a timestamp after the clock keeps a segment from being deleted. */
+  /** A future timestamp prevents retention from deleting a segment. */
   default void retentionBlocked(TopicPartition partition, long baseOffset, long timestampMs) {}
 
-  /** Something was repaired or found damaged. */
+  /** Something was repaired or found to be corrupt. */
   default void warned(TopicPartition partition, String warning) {}
 
   /**
-   * A reader found damage in a .log file that was whole when it was opened; told once of each file,
-   * by the first who finds some.
+   * A reader found corruption in a .log file that was intact when opened. Reported once per file.
    *
    * @param position the byte position in the file
-   * @param expected what should be there
-   * @param found what is there
    */
   default void damaged(Path log, long position, String expected, String found) {}
 }

@@ -10,37 +10,35 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One offset per partition of a log directory, in the form of Kafka: recovery points, log start
- * offsets, or high watermarks, one file for each. An entry is {@code topic partition offset}.
- * Thread safety: single-writer.
+ * A Kafka checkpoint file with one offset per partition of a log directory, such as recovery
+ * points, log start offsets or high watermarks. Each entry is {@code topic partition offset}. Not
+ * thread-safe.
  */
 public final class OffsetCheckpoint {
-  /** The file of recovery points: offsets below are on the disk. */
+  /** Offsets below a recovery point are durable. */
   public static final String RECOVERY_POINT = "recovery-point-offset-checkpoint";
 
-  /** The file of log start offsets that are above the first segment. */
+  /** Lists the log start offsets that are above the first segment's base offset. */
   public static final String LOG_START_OFFSET = "log-start-offset-checkpoint";
 
-  /** The file of high watermarks. */
   public static final String HIGH_WATERMARK = "replication-offset-checkpoint";
 
-  /** The file of offsets up to which the log cleaner has compacted. */
+  /** Lists the offsets up to which the log cleaner has compacted. */
   public static final String CLEANER = "cleaner-offset-checkpoint";
 
   private static final int FIELDS = 3;
 
   private final AtomicFile file;
 
-  /** Makes a checkpoint; touches no file. */
+  /** Does no I/O. */
   public OffsetCheckpoint(Path path) {
     file = new AtomicFile(path);
   }
 
   /**
-   * Reads the offsets; none when there is no file. A partition that stands there twice has the last
-   * offset.
+   * Reads the offsets; empty if the file is missing. The last entry for a partition wins.
    *
-   * @throws CorruptFileException if the file does not have the form
+   * @throws CorruptFileException if the file is malformed
    */
   public Map<TopicPartition, Long> read() throws IOException {
     Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
@@ -51,7 +49,7 @@ public final class OffsetCheckpoint {
     return Collections.unmodifiableMap(offsets);
   }
 
-  /** Replaces the offsets; on the disk when it returns. */
+  /** Durably replaces the offsets. */
   public void write(Map<TopicPartition, Long> offsets) throws IOException {
     List<String> lines = new ArrayList<>();
     offsets.forEach(

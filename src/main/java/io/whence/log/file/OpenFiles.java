@@ -7,21 +7,20 @@ import java.lang.management.ManagementFactory;
 import java.util.LinkedHashSet;
 
 /**
- * Bounds how many .log files are open, so that the number of segments is not bounded by what the
- * operating system allows a process. A file that is over the bound is closed unless it was used
- * since it was last looked at, and opens again when it is needed. Thread safety: thread-safe; its
- * lock is never taken under that of a file.
+ * Limits the number of open .log files, so that the file descriptor limit does not cap the number
+ * of segments. Evicts with the clock (second chance) algorithm; a closed file reopens on demand.
+ * Thread-safe; its lock is never taken while holding a file's lock.
  */
 final class OpenFiles {
-  private static final int SMALLEST_LIMIT = 64;
+  private static final int MIN_LIMIT = 64;
   private static final int LIMIT_IF_UNKNOWN = 1024;
 
-  /** The files of this process; half of what it may open, the rest is for connections. */
-  static final OpenFiles OF_PROCESS = new OpenFiles(limitOfProcess());
+  /** Uses half of the process's file descriptors, leaving the rest for connections. */
+  static final OpenFiles SHARED = new OpenFiles(processLimit());
 
   private final int limit;
 
-  /** By when they were opened or looked at last, the longest ago first. */
+  /** Ordered by when each file was last opened or considered for eviction, oldest first. */
   @GuardedBy("this")
   private final LinkedHashSet<SegmentFile> files = new LinkedHashSet<>();
 
@@ -29,19 +28,19 @@ final class OpenFiles {
     this.limit = limit;
   }
 
-  private static int limitOfProcess() {
+  private static int processLimit() {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
       long half = system.getMaxFileDescriptorCount() / 2;
-      return (int) Math.max(SMALLEST_LIMIT, Math.min(half, Integer.MAX_VALUE));
+      return (int) Math.max(MIN_LIMIT, Math.min(half, Integer.MAX_VALUE));
     }
     return LIMIT_IF_UNKNOWN;
   }
 
-  /** Takes note that a file was opened, and closes others if there are too many. */
+  /** Registers an opened file and closes others if the limit is exceeded. */
   synchronized void opened(SegmentFile file) throws IOException {
     files.remove(file);
     files.add(file);
-    // Twice around at the most: the first time takes note of what is used, the second closes it.
+    // At most two passes: the first clears the used flags, the second closes the files.
     for (int tries = 2 * files.size(); tries > 0 && files.size() > limit; tries--) {
       SegmentFile oldest = files.iterator().next();
       files.remove(oldest);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which topic a partition directory belongs to, in the form of Kafka. Thread safety: single-writer.
+ * Kafka's file that holds the topic ID of a partition directory. Not thread-safe.
  *
  * <pre>
  *   version: 0
@@ -15,7 +15,6 @@ import java.util.Optional;
  * </pre>
  */
 public final class PartitionMetadataFile {
-  /** The name of the file in the directory of a partition. */
   public static final String FILE_NAME = "partition.metadata";
 
   private static final String VERSION_LINE = "version: 0";
@@ -23,15 +22,15 @@ public final class PartitionMetadataFile {
 
   private final AtomicFile file;
 
-  /** Makes a file; touches no file. */
+  /** Does no I/O. */
   public PartitionMetadataFile(Path path) {
     file = new AtomicFile(path);
   }
 
   /**
-   * Reads the id of the topic, if there is a file.
+   * Reads the topic ID; empty if the file is missing.
    *
-   * @throws CorruptFileException if the file does not have the form
+   * @throws CorruptFileException if the file is malformed
    */
   public Optional<TopicId> read() throws IOException {
     return file.readText().map(this::parse);
@@ -62,7 +61,7 @@ public final class PartitionMetadataFile {
     return new CorruptFileException(file.path(), "line " + (index + 1), expected, "'" + line + "'");
   }
 
-  /** Replaces the file; on the disk when it returns. */
+  /** Durably replaces the file. */
   public void write(TopicId topicId) throws IOException {
     file.writeText(VERSION_LINE + "\n" + TOPIC_ID + topicId);
   }

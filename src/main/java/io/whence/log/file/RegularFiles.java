@@ -6,14 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** Refuses what only looks like a file. Thread safety: thread-safe. */
+/** Rejects named pipes, devices and other special files. Stateless. */
 public final class RegularFiles {
   private RegularFiles() {}
 
   /**
-   * Fails unless a path leads to a regular file: to open a named pipe waits for ever.
+   * Fails unless the path is a regular file. Opening a named pipe would block forever.
    *
-   * @throws java.nio.file.NoSuchFileException if there is nothing
+   * @throws java.nio.file.NoSuchFileException if the path does not exist
    */
   public static void require(Path path) throws IOException {
     if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile()) {

@@ -5,13 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A little room on disk that is kept for what frees room: to trim a log or to delete a topic, a
- * small file must be written first, which a full disk would refuse. Thread safety: thread-safe.
+ * Reserves a little disk space for operations that free space. Trimming a log or deleting a topic
+ * must write a small file first, which would fail on a full disk. Thread-safe.
  */
 public final class Reserve {
   private static final String FILE_NAME = ".whence-reserve";
   private static final int BYTES = 64 << 10;
-  private static final int LEAST_BYTES = 4 << 10;
+  private static final int MIN_BYTES = 4 << 10;
 
   private final Path path;
 
@@ -19,17 +19,17 @@ public final class Reserve {
     this.path = directory.resolve(FILE_NAME);
   }
 
-  /** A write that frees room in the end. */
+  /** A write that leads to space being freed. */
   @FunctionalInterface
   public interface Write {
-    /** Writes. Runs a second time if the first found no room. */
+    /** Runs a second time if the disk was full. */
     void run() throws IOException;
   }
 
-  /** Takes the room, or as much as there is, if it isn't taken. */
+  /** Reserves the space, or as much as is available, unless it is already reserved. */
   public synchronized void keep() {
     boolean kept = Files.exists(path);
-    for (int bytes = BYTES; !kept && bytes >= LEAST_BYTES; bytes /= 2) {
+    for (int bytes = BYTES; !kept && bytes >= MIN_BYTES; bytes /= 2) {
       kept = tryKeep(bytes);
     }
   }
@@ -39,11 +39,11 @@ public final class Reserve {
       new AtomicFile(path).write(new byte[bytes]);
       return true;
     } catch (IOException e) {
-      return false; // The disk is full already, and this is tried again from time to time.
+      return false; // The disk is already full; this is retried periodically.
     }
   }
 
-  /** Writes, and gives up the room for it if need be. */
+  /** Runs a write, releasing the reserved space for it if the disk is full. */
   public synchronized void write(Write write) throws IOException {
     try {
       write.run();

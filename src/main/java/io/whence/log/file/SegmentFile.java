@@ -17,12 +17,12 @@ import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The .log file of a segment. Opens on first use, and again after {@link #close}; stays open else,
- * so that a reader with an older snapshot can finish after the segment was deleted. Thread safety:
- * thread-safe; writes are the business of the one writer of its partition.
+ * The .log file of a segment. Opens on first use and again after {@link #close}. Otherwise it stays
+ * open, so that readers of older snapshots can finish after the segment is deleted. Thread-safe,
+ * but only the partition's single writer may write.
  *
- * <p>Invariant: after a force that failed none succeeds before the file is cut. The system tells of
- * a lost write only once, so the success of the next force would mean nothing.
+ * <p>Invariant: after a failed fsync, no fsync succeeds until the file is truncated. The operating
+ * system reports a lost write only once, so a later success would prove nothing.
  */
 public final class SegmentFile {
   private static final int CRC_CHUNK_BYTES = 1 << 20;
@@ -30,7 +30,7 @@ public final class SegmentFile {
 
   private final Object lock = new Object();
 
-  /** Held while the disk works; taken after the lock of a log, never before. */
+  /** Held during fsync; taken after the log's lock, never before. */
   private final Object forceLock = new Object();
 
   private final boolean writable;
@@ -47,12 +47,12 @@ public final class SegmentFile {
   @GuardedBy("forceLock")
   private boolean forceFailed;
 
-  /** Whether a reader has found damage; what the first one found was told. */
+  /** Whether a reader has found and reported corruption. */
   private volatile boolean damaged;
 
   /**
-   * How often the file was changed, and how many of these changes a force covers. Until that is all
-   * of them the channel stays open: the failure of a write is told to this channel only.
+   * The number of modifications; {@code forcedChanges} counts those that are fsynced. The channel
+   * stays open until the two are equal, because a write error is reported only to this channel.
    */
   @GuardedBy("lock")
   private long changes;
@@ -60,13 +60,13 @@ public final class SegmentFile {
   @GuardedBy("lock")
   private long forcedChanges;
 
-  /** How many writes, cuts and forces are under way: the channel stays open under them. */
+  /** The number of writes, truncations and fsyncs in progress, which keep the channel open. */
   @GuardedBy("lock")
   private int busy;
 
   private volatile @Nullable FileChannel channel;
 
-  /** A hint, set by readers and taken back by {@link #closeIfIdle}. */
+  /** An eviction hint, set on each use and cleared by {@link #closeIfIdle}. */
   private volatile boolean used;
 
   public SegmentFile(Path path, boolean writable) {
@@ -74,7 +74,7 @@ public final class SegmentFile {
   }
 
   public SegmentFile(Path path, boolean writable, Disk disk, LogEvents events) {
-    this(path, writable, disk, OpenFiles.OF_PROCESS, events);
+    this(path, writable, disk, OpenFiles.SHARED, events);
   }
 
   SegmentFile(Path path, boolean writable, Disk disk, OpenFiles openFiles, LogEvents events) {
@@ -100,10 +100,10 @@ public final class SegmentFile {
   }
 
   /**
-   * Reads bytes.
+   * Reads exactly {@code length} bytes.
    *
-   * @param target where to put them; filled from 0 to {@code length}, then flipped
-   * @throws WhenceException {@code DAMAGED_LOG} if the file ends before
+   * @param target filled from index 0, then flipped
+   * @throws WhenceException {@code DAMAGED_LOG} if the file is too short
    */
   public void read(long position, int length, ByteBuffer target) {
     target.clear().limit(length);
@@ -127,7 +127,7 @@ public final class SegmentFile {
       } catch (ClosedByInterruptException e) {
         throw e;
       } catch (ClosedChannelException e) {
-        // Closed under this reader: by an interrupt of another one, or to stay below a limit.
+        // Another reader's interrupt or the open file limit closed the channel.
         target.position(filled);
         if (tries == READ_TRIES) {
           throw e;
@@ -150,7 +150,7 @@ public final class SegmentFile {
     return checksum.getValue();
   }
 
-  /** Writes bytes at a position; on return the file may hold a part of them if this throws. */
+  /** Writes bytes at a position. After a failure, the file may hold some of them. */
   public void write(ByteBuffer bytes, long position) throws IOException {
     begin();
     try {
@@ -173,7 +173,7 @@ public final class SegmentFile {
     }
   }
 
-  /** Returns when everything that was written before is on disk. */
+  /** Makes all earlier writes durable. */
   public void force() throws IOException {
     synchronized (forceLock) {
       if (forceFailed) {
@@ -199,7 +199,7 @@ public final class SegmentFile {
     }
   }
 
-  /** Cuts off what may not have got to the disk; what is left is there when this returns. */
+  /** Truncates and fsyncs the file, discarding data that a failed fsync may have lost. */
   public void cutTo(long size) throws IOException {
     synchronized (forceLock) {
       forceFailed = true;
@@ -209,7 +209,7 @@ public final class SegmentFile {
     }
   }
 
-  /** Renames the file; readers go on. */
+  /** Renames the file without disturbing readers. */
   public void renameTo(Path target) throws IOException {
     synchronized (lock) {
       Files.move(path, target);
@@ -217,7 +217,7 @@ public final class SegmentFile {
     }
   }
 
-  /** Lets go of the descriptor; the next use takes a new one. */
+  /** Closes the descriptor. The next use reopens the file. */
   public void close() throws IOException {
     synchronized (lock) {
       FileChannel open = channel;
@@ -229,10 +229,10 @@ public final class SegmentFile {
   }
 
   /**
-   * Closes unless the file is being changed or forced, was used since the last call, or has
-   * something that is not on disk.
+   * Closes the file unless a write or fsync is in progress, it was used since the last call, or it
+   * has unflushed changes.
    *
-   * @return whether it is closed
+   * @return whether the file is now closed
    */
   boolean closeIfIdle() throws IOException {
     synchronized (lock) {
@@ -245,7 +245,7 @@ public final class SegmentFile {
     }
   }
 
-  /** Closes for good: the path may soon be that of another file. */
+  /** Closes the file permanently, because another file may reuse its path. */
   public void retire() throws IOException {
     synchronized (lock) {
       retired = true;
@@ -253,7 +253,7 @@ public final class SegmentFile {
     }
   }
 
-  /** Returns how many changes were made before. */
+  /** Marks an operation as in progress and returns the number of completed changes. */
   private long begin() {
     synchronized (lock) {
       busy++;
@@ -261,7 +261,7 @@ public final class SegmentFile {
     }
   }
 
-  /** Counts a change when it is made: a force that began before need not cover it. */
+  /** Counts a change on completion, because an fsync that began earlier may not cover it. */
   private void endChange() {
     synchronized (lock) {
       busy--;
@@ -272,7 +272,7 @@ public final class SegmentFile {
   private FileChannel channel() throws IOException {
     used = true;
     FileChannel open = channel;
-    // An interrupt of one reader closes the channel under all of them.
+    // Interrupting one reader closes the channel for all of them.
     if (open != null && open.isOpen()) {
       return open;
     }
@@ -301,13 +301,7 @@ public final class SegmentFile {
     }
   }
 
-  /**
-   * Says that a reader has found damage in what was whole when it was opened.
-   *
-   * @param position where in the file
-   * @param expected what should be there
-   * @param found what is there
-   */
+  /** Reports corruption at a byte position of a file that was intact when opened. */
   public void foundDamaged(long position, String expected, String found) {
     boolean isFirst;
     synchronized (lock) {

@@ -29,16 +29,16 @@ public final class SegmentNames {
 
   private SegmentNames() {}
 
-  /** Returns the path of a file. Plain digits, whatever the locale. */
+  /** Returns the path of a segment file, with ASCII digits regardless of locale. */
   public static Path path(Path directory, long baseOffset, String suffix) {
     String digits = Long.toString(baseOffset);
     return directory.resolve("0".repeat(DIGITS - digits.length()) + digits + suffix);
   }
 
-  /** Returns the base offset in a name with this suffix; nothing if it isn't such a name. */
+  /** Parses the base offset from a file name with this suffix; empty if it does not match. */
   public static OptionalLong baseOffset(String name, String suffix) {
     if (!name.endsWith(suffix)) {
-      return OptionalLong.empty(); // Most are not: cheaper than the pattern.
+      return OptionalLong.empty(); // The common case, and cheaper than the regex.
     }
     Matcher matcher = BASE_OFFSET.matcher(name);
     if (!matcher.matches() || !suffix.equals(matcher.group(2))) {
@@ -47,13 +47,13 @@ public final class SegmentNames {
     try {
       return OptionalLong.of(Long.parseLong(matcher.group(1)));
     } catch (NumberFormatException e) {
-      return OptionalLong.empty(); // More digits than an offset has.
+      return OptionalLong.empty(); // The number overflows a long.
     }
   }
 
   /**
-   * Returns a path for a .log that is about to be deleted. What a compaction replaced may still
-   * wait for its readers under the usual one.
+   * Returns an unused path for a .log file that is about to be deleted. The usual name may still be
+   * taken by a compacted segment that awaits deletion.
    */
   public static Path freeDeletedPath(Path directory, long baseOffset) {
     Path path = path(directory, baseOffset, LOG + DELETED);

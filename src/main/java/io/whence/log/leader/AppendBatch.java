@@ -6,7 +6,6 @@ import java.util.List;
 
 /** One or more records to append, in order, as one batch. */
 public record AppendBatch(List<SourceRecord> records, CompressionCodec codec) {
-  /** Rejects empty batches. */
   public AppendBatch {
     if (records.isEmpty()) {
       throw new IllegalArgumentException("records: a batch needs at least one record");

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The directory that holds the logs of this server, with the files that Kafka keeps beside them.
- * Invariant: one process at a time, by the same lock file as Kafka's. Thread safety: thread-safe.
+ * The embedded source's log directory, including Kafka's checkpoint files. Kafka's lock file
+ * restricts it to one process at a time. Thread-safe.
  */
 public final class DataDirectory implements PartitionLog.LogStartStore, AutoCloseable {
   private static final String KAFKA_META = "meta.properties";
@@ -41,7 +41,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   @GuardedBy("lock")
   private boolean closed;
 
-  /** The marker of an orderly stop is written, or another process may have the directory. */
+  /** Set once the clean shutdown marker is written or the directory lock is released. */
   @GuardedBy("lock")
   private boolean ended;
 
@@ -61,9 +61,10 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   }
 
   /**
-   * Opens a directory, and makes it if there is none.
+   * Opens a directory, creating it if needed.
    *
-   * @throws IOException if it can't be written, another process has it, or it is a Kafka broker's
+   * @throws IOException if it is not writable, is locked by another process, or belongs to a Kafka
+   *     broker
    */
   public static DataDirectory open(Path path) throws IOException {
     createDirectory(path);
@@ -107,7 +108,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     return topics;
   }
 
-  /** Replaces the topics by fewer, even on a disk that is full; on disk when it returns. */
+  /** Durably replaces the topic list with a shorter one, even on a full disk. */
   public void writeFewerTopics(Iterable<TopicsFile.Entry> entries) throws IOException {
     reserve.write(() -> topics.write(entries));
   }
@@ -116,7 +117,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     return path.resolve(partition.toString());
   }
 
-  /** Returns up to where a partition was known to be on disk when last stored, exclusive. */
+  /** Returns the checkpointed offset below which a partition is known to be durable. */
   public long recoveryPoint(TopicPartition partition) {
     synchronized (lock) {
       return recoveryPoints.getOrDefault(partition, 0L);
@@ -141,10 +142,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     }
   }
 
-  /**
-   * Forgets what was stored of partitions that are deleted, so that new ones of the same names
-   * begin at 0.
-   */
+  /** Removes the checkpoints of deleted partitions, so that recreated ones start at 0. */
   public void forget(Collection<TopicPartition> partitions) throws IOException {
     synchronized (lock) {
       requireNotEnded();
@@ -160,9 +158,9 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
   }
 
   /**
-   * Stores up to where partitions are on disk, and forgets all others.
+   * Replaces all recovery points.
    *
-   * @param offsets gives the offsets; runs while nothing can be forgotten
+   * @param offsets called under the lock, so that it cannot race with {@link #forget}
    */
   public void storeRecoveryPoints(Supplier<Map<TopicPartition, Long>> offsets) throws IOException {
     synchronized (lock) {
@@ -175,7 +173,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     }
   }
 
-  /** Says that everything was put on disk in order; nothing may be written after. */
+  /** Records a clean shutdown. Later writes fail. */
   public void markClean(Map<TopicPartition, Long> highWatermarks) throws IOException {
     synchronized (lock) {
       requireNotEnded();
@@ -193,7 +191,7 @@ public final class DataDirectory implements PartitionLog.LogStartStore, AutoClos
     }
   }
 
-  /** Lets another process have the directory. */
+  /** Releases the directory lock. */
   @Override
   public void close() throws IOException {
     synchronized (lock) {

@@ -13,8 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A batch that was checked and encoded, and has yet to get its offsets. Made before the lock of a
- * log is taken, since checking and compressing take long. Thread safety: single-writer.
+ * A validated and encoded batch that has no offsets yet. Built before taking the log's lock,
+ * because validation and compression are slow. Not thread-safe.
  */
 final class EncodedBatch {
   private final ByteBuffer bytes;
@@ -60,7 +60,7 @@ final class EncodedBatch {
         : RecordBatchBuilder.logAppendTime(records, batch.codec(), nowMs);
   }
 
-  /** Gives the batch its place and returns its bytes. */
+  /** Assigns the base offset and leader epoch, and returns the encoded bytes. */
   ByteBuffer place(long baseOffset, int leaderEpoch) {
     RecordBatchBuilder.assignOffsets(bytes, baseOffset, leaderEpoch);
     return bytes.duplicate();
@@ -77,7 +77,7 @@ final class EncodedBatch {
       throw invalidTimestamp(
           index, timestampMs, beforeMaxMs, "before", LogSetting.MESSAGE_TIMESTAMP_BEFORE_MAX_MS);
     }
-    // Not a difference: one of a timestamp near the largest long and the clock could overflow.
+    // Compare before subtracting: the difference could overflow for extreme timestamps.
     if (timestampMs > nowMs && timestampMs - nowMs > afterMaxMs) {
       throw invalidTimestamp(
           index, timestampMs, afterMaxMs, "after", LogSetting.MESSAGE_TIMESTAMP_AFTER_MAX_MS);

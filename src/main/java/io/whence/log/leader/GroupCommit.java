@@ -8,10 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The appends of a log that are written and wait for the disk. All that wait share the next flush.
- * Invariant: an append succeeds only by a flush that began after its write, with no failure of the
- * disk since its write (I2). Thread safety: single-writer; the lock of the log guards it, and what
- * {@link #takeSettled} returns runs outside of it.
+ * Tracks written appends that are waiting for fsync; all of them share the next flush. An append
+ * succeeds only through a flush that began after its write, with no disk failure since that write
+ * (I2). Guarded by the log's lock; the callbacks from {@link #takeSettled} run outside it.
  */
 final class GroupCommit {
   private List<Waiting> waiting = new ArrayList<>();
@@ -19,20 +18,20 @@ final class GroupCommit {
   private final List<Runnable> settled = new ArrayList<>();
   private boolean running;
 
-  /** How often the disk refused to say that something is on it. */
+  /** The number of failed flushes. */
   private int failures;
 
   private record Waiting(OffsetRange range, CompletableFuture<OffsetRange> done) {}
 
   /**
-   * What a flush is to put on disk.
+   * A flush in progress.
    *
-   * @param view what will be on disk then
-   * @param failures how often the disk had failed when it began
+   * @param view the data that the flush makes durable
+   * @param failures the failure count when the flush began
    */
   record Flush(SegmentView view, int failures) {}
 
-  /** Adds an append that is written. Returns whether somebody has to begin to flush. */
+  /** Adds a written append. Returns whether the caller must start a flush. */
   boolean add(OffsetRange range, CompletableFuture<OffsetRange> done) {
     waiting.add(new Waiting(range, done));
     boolean first = !running;
@@ -44,13 +43,13 @@ final class GroupCommit {
     return running;
   }
 
-  /** Returns whether the next flush has something to do; if not, flushing ends here. */
-  boolean goesOn() {
+  /** Returns whether another flush is needed; if not, marks flushing as stopped. */
+  boolean needsFlush() {
     running = !waiting.isEmpty();
     return running;
   }
 
-  /** Begins a flush for all that wait; nothing if a failure told them all meanwhile. */
+  /** Begins a flush of all pending appends; empty if they have all failed in the meantime. */
   Optional<Flush> begin(SegmentView view) {
     if (waiting.isEmpty()) {
       return Optional.empty();
@@ -60,12 +59,12 @@ final class GroupCommit {
     return Optional.of(new Flush(view, failures));
   }
 
-  /** Returns whether the success of a flush counts: the disk has not failed since it began. */
+  /** Returns whether no flush has failed since this one began. */
   boolean isValid(Flush flush) {
     return flush.failures() == failures;
   }
 
-  /** Ends a flush that succeeded. Returns how many appends it was for. */
+  /** Completes the current flush and returns the number of appends that it covered. */
   int succeed() {
     int count = flushing.size();
     flushing.forEach(append -> settled.add(() -> append.done().complete(append.range())));
@@ -74,9 +73,9 @@ final class GroupCommit {
   }
 
   /**
-   * Fails everything that waits or is being flushed, and voids the flush that is under way.
+   * Fails all pending and flushing appends and invalidates the current flush.
    *
-   * @param highWatermark what is below is on disk all the same
+   * @param highWatermark appends below it are already durable and succeed
    */
   void fail(RuntimeException failure, long highWatermark) {
     failures++;
@@ -92,7 +91,7 @@ final class GroupCommit {
     flushing = new ArrayList<>();
   }
 
-  /** Returns what tells those whose fate is decided. */
+  /** Removes and returns the callbacks that complete succeeded or failed appends. */
   List<Runnable> takeSettled() {
     List<Runnable> taken = List.copyOf(settled);
     settled.clear();

@@ -28,7 +28,7 @@ final class LeaderSegments extends LogSegments {
   /** The fsynced part of the active segment. */
   private SegmentView durable;
 
-  private boolean broken;
+  private boolean flushFailed;
 
   /** Takes over segments that are already durable; {@code damages} is ordered by offset. */
   LeaderSegments(List<LogSegment> segments, List<Damage> damages, long logStartOffset) {
@@ -81,15 +81,15 @@ final class LeaderSegments extends LogSegments {
   }
 
   /** Records a failed flush: the unflushed tail must be truncated before the next append. */
-  void breakOff() {
-    broken = true;
+  void markFlushFailed() {
+    flushFailed = true;
   }
 
   /** Truncates the tail left by a failed flush (I2). */
-  void cutIfBroken() throws IOException {
-    if (broken) {
+  void truncateFailedTail() throws IOException {
+    if (flushFailed) {
       segments.set(segments.size() - 1, active().cutTo(durable));
-      broken = false;
+      flushFailed = false;
     }
   }
 
@@ -98,7 +98,7 @@ final class LeaderSegments extends LogSegments {
     List<LogSegment> below = super.raiseStart(newLogStartOffset);
     damages.removeIf(damage -> damage.range().endOffset() <= newLogStartOffset);
     if (segments.size() == 1) {
-      cutHead(MAX_ACTIVE_CUT_OFFSETS); // Others are cut outside of the lock.
+      cutHead(MAX_ACTIVE_CUT_OFFSETS); // Sealed segments are trimmed outside the lock.
     }
     return below;
   }
@@ -119,7 +119,7 @@ final class LeaderSegments extends LogSegments {
       durable =
           allDurable
               ? head.view()
-              // Until the next flush, since its timeline is of another part of the records.
+              // No timeline until the next flush: the new one also covers unflushed records.
               : new SegmentView(durable.file(), durable.index(), Optional.empty());
     }
   }
@@ -166,15 +166,15 @@ final class LeaderSegments extends LogSegments {
    * Returns the sealed segments before the first corrupt one. Later segments must not be compacted,
    * because a tombstone there may delete a record in the corrupt range.
    */
-  List<LogSegment> soundSealed() {
-    List<LogSegment> sound = new ArrayList<>();
-    for (int i = 0; i + 1 < segments.size() && isSound(i); i++) {
-      sound.add(segments.get(i));
+  List<LogSegment> intactSealed() {
+    List<LogSegment> intact = new ArrayList<>();
+    for (int i = 0; i + 1 < segments.size() && isIntact(i); i++) {
+      intact.add(segments.get(i));
     }
-    return sound;
+    return intact;
   }
 
-  private boolean isSound(int i) {
+  private boolean isIntact(int i) {
     LogSegment segment = segments.get(i);
     long end = segments.get(i + 1).baseOffset();
     return !segment.isEmpty()

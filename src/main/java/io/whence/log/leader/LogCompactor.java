@@ -47,11 +47,11 @@ final class LogCompactor {
       requireNotStopped();
       cleaner.requireFinished();
       return SegmentCleaner.compact(
-          soundSealed(),
+          intactSealed(),
           context.config(),
           keeper,
           this::requireNotStopped,
-          this::isThere,
+          this::isInLog,
           this::rewrite);
     }
   }
@@ -60,7 +60,7 @@ final class LogCompactor {
   void stop() {
     stopped = true;
     synchronized (running) {
-      // Its files are gone or in place now, and another process may open the directory.
+      // The compaction's files are now deleted or installed, so the directory can be reopened.
     }
   }
 
@@ -74,13 +74,13 @@ final class LogCompactor {
     }
   }
 
-  private List<LogSegment> soundSealed() {
+  private List<LogSegment> intactSealed() {
     synchronized (lock) {
-      return segments.soundSealed();
+      return segments.intactSealed();
     }
   }
 
-  private boolean isThere(LogSegment segment) {
+  private boolean isInLog(LogSegment segment) {
     synchronized (lock) {
       return segments.contains(List.of(segment));
     }

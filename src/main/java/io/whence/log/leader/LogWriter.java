@@ -68,7 +68,7 @@ final class LogWriter {
     } catch (WhenceException e) {
       done.completeExceptionally(e);
     } finally {
-      tellSettled();
+      notifyCompleted();
     }
   }
 
@@ -81,8 +81,8 @@ final class LogWriter {
     synchronized (lock) {
       requireOpen();
       try {
-        // Before the offset is compared: what a failed flush left behind has no offsets any more.
-        segments.cutIfBroken();
+        // Truncate first, so that batches from a failed flush do not count toward the next offset.
+        segments.truncateFailedTail();
         requireNext(expectedBaseOffset);
         BatchStats stats = encoded.stats(segments.active().nextOffset());
         if (segments.active().isFullFor(stats, context.config(), nowMs)) {
@@ -128,15 +128,15 @@ final class LogWriter {
   /** Flushes once and requeues if needed, so that a busy log cannot monopolize a thread. */
   private void flushOnce() {
     nextFlush().ifPresent(this::flush);
-    tellSettled();
-    if (goesOn()) {
+    notifyCompleted();
+    if (needsFlush()) {
       startFlushing();
     }
   }
 
-  private boolean goesOn() {
+  private boolean needsFlush() {
     synchronized (lock) {
-      boolean more = commits.goesOn();
+      boolean more = commits.needsFlush();
       if (!more) {
         lock.notifyAll();
       }
@@ -158,7 +158,7 @@ final class LogWriter {
     } catch (IOException | RuntimeException e) {
       synchronized (lock) {
         if (commits.isValid(flush)) {
-          giveUp(e);
+          failPending(e);
         }
       }
     }
@@ -180,12 +180,12 @@ final class LogWriter {
 
   /** Fails the pending appends and truncates them, now or before the next append. */
   @GuardedBy("lock")
-  private void giveUp(Exception cause) {
+  private void failPending(Exception cause) {
     WhenceException failure = StorageFailures.ofWrite(cause, segments.active().file().path());
     commits.fail(failure, segments.highWatermark());
-    segments.breakOff();
+    segments.markFlushFailed();
     try {
-      segments.cutIfBroken();
+      segments.truncateFailedTail();
     } catch (IOException e) {
       context.warn("could not truncate unacknowledged batches: " + e);
     }
@@ -199,7 +199,7 @@ final class LogWriter {
       segments.setDurable(segments.active().view());
       publish();
     } catch (IOException e) {
-      giveUp(e);
+      failPending(e);
       throw e;
     }
   }
@@ -281,7 +281,7 @@ final class LogWriter {
   }
 
   /** Completes appends and notifies watchers outside the lock, since they run arbitrary code. */
-  void tellSettled() {
+  void notifyCompleted() {
     List<Runnable> settled;
     synchronized (lock) {
       settled = commits.takeSettled();

@@ -67,21 +67,21 @@ public final class PartitionLog {
   }
 
   /**
-   * Appends a batch. The stage completes with the offsets of its records when they are on disk.
+   * Appends a batch.
    *
-   * @return fails with a {@link WhenceException} when the batch is not in the log
+   * @return completes with the records' offsets once they are durable; fails with a {@link
+   *     WhenceException} if the batch was not appended
    */
   public CompletionStage<OffsetRange> append(AppendBatch batch) {
     return append(batch, OptionalLong.empty());
   }
 
   /**
-   * Appends a batch if its first record gets the expected offset. The stage completes with the
-   * offsets of its records when they are on disk.
+   * Appends a batch only if its first record would get the expected offset.
    *
-   * @param expectedBaseOffset the end of all that was appended, on disk or not; exclusive
-   * @return fails with a {@link WhenceException} when the batch is not in the log; with {@code
-   *     CONFLICT} when another offset comes next
+   * @param expectedBaseOffset the log end offset, including appends that are not yet durable
+   * @return completes with the records' offsets once they are durable; fails with a {@link
+   *     WhenceException} if the batch was not appended, with {@code CONFLICT} if the offset differs
    */
   public CompletionStage<OffsetRange> append(AppendBatch batch, long expectedBaseOffset) {
     return append(batch, OptionalLong.of(expectedBaseOffset));
@@ -108,11 +108,11 @@ public final class PartitionLog {
   }
 
   /**
-   * Raises the log start offset; a lower one changes nothing.
+   * Raises the log start offset. A lower offset has no effect.
    *
-   * @param store is called, before anything changes, with the new log start offset
-   * @return the log start offset as it is now
-   * @throws WhenceException {@code OFFSET_OUT_OF_RANGE} above the high watermark
+   * @param store called with the new log start offset before anything changes
+   * @return the resulting log start offset
+   * @throws WhenceException {@code OFFSET_OUT_OF_RANGE} if the offset is above the high watermark
    */
   public long trim(long newLogStartOffset, LogStartStore store) throws IOException {
     long logStartOffset;
@@ -148,7 +148,7 @@ public final class PartitionLog {
         if (writer.isStopped()) {
           return;
         }
-        segments.cutIfBroken();
+        segments.truncateFailedTail();
         Retention retention = new Retention(context);
         // Include unflushed data: a roll makes it durable, and it may be too new to delete.
         List<SegmentView> views = segments.writtenViews();
@@ -163,7 +163,7 @@ public final class PartitionLog {
             segments.startAfter(count), "retention", (p, offset) -> storeIfPossible(offset, store));
       }
     } finally {
-      writer.tellSettled();
+      writer.notifyCompleted();
     }
   }
 
@@ -265,7 +265,7 @@ public final class PartitionLog {
         }
         writer.stop(ErrorReason.DRAINING);
         try {
-          segments.cutIfBroken();
+          segments.truncateFailedTail();
           segments.active().seal();
           writeEpoch();
         } finally {
@@ -273,7 +273,7 @@ public final class PartitionLog {
         }
       }
     } finally {
-      writer.tellSettled();
+      writer.notifyCompleted();
     }
   }
 
@@ -295,7 +295,7 @@ public final class PartitionLog {
         segments.retire();
       }
     } finally {
-      writer.tellSettled();
+      writer.notifyCompleted();
       writer.watchers().tellAll();
     }
   }
@@ -303,7 +303,7 @@ public final class PartitionLog {
   /** Makes log start offsets durable. */
   @FunctionalInterface
   public interface LogStartStore {
-    /** Returns when the offset is on disk. */
+    /** Returns once the offset is durable. */
     void store(TopicPartition partition, long logStartOffset) throws IOException;
   }
 }

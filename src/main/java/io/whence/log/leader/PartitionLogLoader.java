@@ -54,10 +54,10 @@ public final class PartitionLogLoader {
   }
 
   /**
-   * Opens a log; makes an empty one in an empty directory.
+   * Opens a log, or creates one if the directory is empty.
    *
-   * @param recoveryPoint everything below was acknowledged, as far as is known; exclusive
-   * @param logStartOffset the log start offset as it was stored; 0 for none
+   * @param recoveryPoint all offsets below it are known to have been acknowledged
+   * @param logStartOffset the checkpointed log start offset; 0 for none
    */
   public static PartitionLog open(
       Path directory,
@@ -127,7 +127,7 @@ public final class PartitionLogLoader {
     }
   }
 
-  /** Empty segments that are not the last do not count: they may overlap. */
+  /** Skips empty segments other than the last, because they may overlap. */
   private static @Nullable Long nextBase(long baseOffset, NavigableMap<Long, Path> logs)
       throws IOException {
     Long next = logs.higherKey(baseOffset);
@@ -165,7 +165,7 @@ public final class PartitionLogLoader {
       segment.file().cutTo(segment.sizeBytes());
     }
     if (segment.bytesSinceCheckpoint() > 0) {
-      // Written before the crash, and perhaps not yet on disk; from now on it is published.
+      // Data written before the crash may not be durable yet, and is about to be published.
       segment.file().force();
     }
   }

@@ -25,12 +25,12 @@ final class Retention {
     this.nowMs = context.nowMs();
   }
 
-  /** Returns how many segments, from the oldest on, are to be deleted. */
+  /** Returns how many of the oldest segments to delete. */
   int deletableSegments(List<SegmentView> segments) {
-    return Math.max(tooMuch(segments), tooOld(segments));
+    return Math.max(countOverSize(segments), countExpired(segments));
   }
 
-  private int tooMuch(List<SegmentView> segments) {
+  private int countOverSize(List<SegmentView> segments) {
     long limit = context.config().number(LogSetting.RETENTION_BYTES);
     if (limit < 0) {
       return 0;
@@ -47,19 +47,19 @@ final class Retention {
     return count;
   }
 
-  private int tooOld(List<SegmentView> segments) {
+  private int countExpired(List<SegmentView> segments) {
     long limit = context.config().number(LogSetting.RETENTION_MS);
     int count = 0;
-    while (limit >= 0 && count < segments.size() && isTooOld(segments.get(count), limit)) {
+    while (limit >= 0 && count < segments.size() && isExpired(segments.get(count), limit)) {
       count++;
     }
     return count;
   }
 
-  private boolean isTooOld(SegmentView segment, long limit) {
+  private boolean isExpired(SegmentView segment, long limit) {
     TimestampHealth times = segment.index().timestamps();
     if (times.maxTimestampMs().isEmpty()) {
-      return false; // Nothing says how old it is.
+      return false; // Its age is unknown.
     }
     long newestMs = times.maxMs();
     if (newestMs > nowMs) {
@@ -74,7 +74,7 @@ final class Retention {
     return nowMs - newestMs > limit;
   }
 
-  /** Returns the largest timestamp that is not after the clock; the smallest of all if none is. */
+  /** Returns the largest timestamp not in the future, or the smallest if all are. */
   private long newestUpToNow(SegmentView segment) {
     LogSnapshot log =
         new LogSnapshot(

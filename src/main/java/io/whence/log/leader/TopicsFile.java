@@ -17,17 +17,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The file that says which topics a data directory has, in the form of Kafka's checkpoints: name,
- * id, number of partitions and settings in a line. A topic with 0 partitions is being deleted.
- * Thread safety: single-writer.
+ * Lists the topics of a data directory in Kafka's checkpoint format. Each line has a name, ID,
+ * partition count and settings. A topic with 0 partitions is being deleted. Not thread-safe.
  */
 public final class TopicsFile {
-  /** The name of the file. */
   public static final String FILE_NAME = "whence-topics";
 
   private static final int FIELDS = 4;
 
-  /** How many partitions a topic may have. */
   public static final int MAX_PARTITIONS = 10_000;
 
   private static final String NO_SETTINGS = "-";
@@ -37,32 +34,29 @@ public final class TopicsFile {
   /**
    * One topic.
    *
-   * @param name the name
-   * @param id the id
-   * @param partitionCount how many partitions it has; 0 while it is being deleted
-   * @param config the settings that were given, by Kafka's names
+   * @param partitionCount 0 while the topic is being deleted
+   * @param config the explicit settings, by their Kafka names
    */
   public record Entry(String name, TopicId id, int partitionCount, Map<String, String> config) {
-    /** Copies the settings. */
     public Entry {
       config = Map.copyOf(config);
     }
 
-    /** Returns whether the directories of the topic are still to be removed. */
+    /** Returns whether the topic's directories have yet to be removed. */
     public boolean isDeleting() {
       return partitionCount == 0;
     }
   }
 
-  /** Makes a file; touches none. */
+  /** Does no I/O. */
   public TopicsFile(Path directory) {
     file = new AtomicFile(directory.resolve(FILE_NAME));
   }
 
   /**
-   * Reads the topics; none when there is no file.
+   * Reads the topics; empty if the file is missing.
    *
-   * @throws CorruptFileException if the file does not have the form
+   * @throws CorruptFileException if the file is malformed
    */
   public List<Entry> read() throws IOException {
     List<Entry> entries = new ArrayList<>();
@@ -78,7 +72,7 @@ public final class TopicsFile {
     return entries;
   }
 
-  /** Replaces the topics; on the disk when it returns. */
+  /** Durably replaces the topics. */
   public void write(Iterable<Entry> entries) throws IOException {
     List<String> lines = new ArrayList<>();
     for (Entry entry : entries) {

@@ -15,9 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What a compaction makes of a group of segments. Counts for nothing while its name ends in {@code
- * .cleaned}; from {@link #commit} on it is what there is of them, also after a crash. Thread
- * safety: single-writer.
+ * The segment that replaces a compacted group. Recovery discards it while its name ends in {@code
+ * .cleaned}; after {@link #commit} it supersedes the group, even across a crash. Not thread-safe.
  */
 public final class CleanedSegment {
   private static final int WRITE_BYTES = 1 << 20;
@@ -37,7 +36,7 @@ public final class CleanedSegment {
     this.builder = builder;
   }
 
-  /** Makes an empty one, over what an earlier try left. */
+  /** Creates an empty segment, replacing any file left by an earlier attempt. */
   static CleanedSegment create(LogContext context, long baseOffset) throws IOException {
     Path directory = context.directory();
     Path path = SegmentNames.path(directory, baseOffset, SegmentNames.LOG + SegmentNames.CLEANED);
@@ -51,19 +50,19 @@ public final class CleanedSegment {
   }
 
   /**
-   * Adds what is kept of a segment.
+   * Appends the retained records of a segment.
    *
-   * @param isLast whether none follows. The last batch stays then, if need be without records: that
-   *     the log goes on right behind it shows that nothing is missing.
+   * @param isLast whether the segment is the last of its group. Its last batch is then kept, even
+   *     if empty, so that recovery sees no offset gap before the next segment.
    */
   void addKept(SegmentSurvey survey, boolean isLast, Cancellation cancellation) throws IOException {
     SealedBatches batches = new SealedBatches(survey.segment().view(), cancellation);
     int first = 0;
     while (batches.next()) {
       RecordBatch batch = batches.batch();
-      boolean stays = SegmentSurvey.staysAsItIs(batch);
-      int count = stays ? 0 : batch.recordCount();
-      if (stays || (count > 0 && survey.keepsAll(first, count))) {
+      boolean unchanged = SegmentSurvey.isTransactionMetadata(batch);
+      int count = unchanged ? 0 : batch.recordCount();
+      if (unchanged || (count > 0 && survey.keepsAll(first, count))) {
         add(batch.bytes());
       } else if (!survey.keepsNone(first, count)) {
         int firstOfBatch = first;
@@ -101,24 +100,24 @@ public final class CleanedSegment {
     writtenBytes += count;
   }
 
-  /** Puts all of it on disk. */
+  /** Writes the buffered bytes and fsyncs the file. */
   void finish() throws IOException {
     writePending();
     file.force();
   }
 
   /**
-   * Makes it count in place of the segments that it was made from. If this fails it doesn't, unless
-   * {@link #isThere} says that it can't be told.
+   * Commits the swap by renaming the file to {@code .swap}. After a failure, the swap is not
+   * committed if the file can be discarded; if it still {@link #exists}, the outcome is unknown.
    */
   void commit() throws IOException {
     file.renameTo(path(SegmentNames.LOG + SegmentNames.SWAP));
     AtomicFile.forceDirectory(directory);
   }
 
-  /** Gives it the name of a segment. None of the others may be there any more, nor an index. */
+  /** Renames the file to {@code .log}. The replaced segments and their indexes must be deleted. */
   void finishSwap() throws IOException {
-    // What was deleted must not come back beside the new file: the index of an old one, say.
+    // Make the deletions durable first, or a crash could leave an old index next to the new file.
     AtomicFile.forceDirectory(directory);
     file.renameTo(path(SegmentNames.LOG));
   }
@@ -140,8 +139,8 @@ public final class CleanedSegment {
     Files.deleteIfExists(file.path());
   }
 
-  /** Returns whether it exists under any name. */
-  boolean isThere() {
+  /** Returns whether the file exists under its current name. */
+  boolean exists() {
     return Files.exists(file.path());
   }
 

@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Consecutive segments of which a compaction makes one. Invariant: what is left of them fits into a
- * segment by the rules for a roll. Thread safety: single-writer.
+ * Consecutive segments that compaction merges into one. Their retained records fit in one segment
+ * under the roll limits. Not thread-safe.
  */
 public final class CompactionGroup {
   private final LogConfig config;
   private final List<SegmentSurvey> surveys = new ArrayList<>();
 
-  /** With room for a batch that says where the segment ends. */
+  /** Includes space for an empty batch that marks the end of the segment. */
   private long keptBytes = BatchFormat.RECORDS;
 
   private long indexBytes;
@@ -24,7 +24,7 @@ public final class CompactionGroup {
     this.config = config;
   }
 
-  /** Adds the segment that follows, if it fits; the first one always does. */
+  /** Adds the next segment if it fits. The first one always does. */
   public boolean tryAdd(SegmentSurvey survey) {
     SegmentIndex index = survey.segment().view().index();
     long moreIndexBytes = (index.blocks().blockCount() + 1L) * KafkaIndexFiles.TIME_ENTRY_BYTES;
@@ -44,7 +44,7 @@ public final class CompactionGroup {
         && survey.segment().nextOffset() - 1 - baseOffset() <= Integer.MAX_VALUE;
   }
 
-  /** Returns whether there is something to drop or to merge. */
+  /** Returns whether there are records to remove or segments to merge. */
   public boolean isDue() {
     return droppedCount > 0 || surveys.size() > 1;
   }

@@ -9,20 +9,17 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Deletes files of removed segments once their readers have had time to be done. Thread safety:
- * thread-safe.
- */
+/** Deletes the files of removed segments after a delay that lets readers finish. Thread-safe. */
 public final class DelayedDeleter implements LogEnvironment.FileDeleter {
   private final ScheduledExecutorService scheduler;
   private final Duration delay;
   private final Set<LogEnvironment.Deletion> pending = ConcurrentHashMap.newKeySet();
 
   /**
-   * Makes a deleter.
+   * Creates a deleter.
    *
-   * @param scheduler runs the deletions; once it is shut down, they wait for {@link #deletePending}
-   * @param delay how long readers have; 0 or more
+   * @param scheduler runs the deletions; after its shutdown they wait for {@link #deletePending}
+   * @param delay how long readers have to finish; not negative
    */
   public DelayedDeleter(ScheduledExecutorService scheduler, Duration delay) {
     this.scheduler = scheduler;
@@ -36,11 +33,11 @@ public final class DelayedDeleter implements LogEnvironment.FileDeleter {
       ScheduledFuture<?> unused =
           scheduler.schedule(() -> delete(deletion), delay.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      // Stopping, which deletes what is pending.
+      // The server is shutting down and will call deletePending.
     }
   }
 
-  /** Deletes what was to be deleted later; no reader may be left. */
+  /** Runs all pending deletions now. All readers must have finished. */
   public void deletePending() {
     pending.forEach(this::delete);
   }
@@ -50,7 +47,7 @@ public final class DelayedDeleter implements LogEnvironment.FileDeleter {
       try {
         deletion.run();
       } catch (IOException e) {
-        // Marked as deleted: the next start tries again.
+        // The file is already marked as deleted, so the next startup retries.
       }
     }
   }

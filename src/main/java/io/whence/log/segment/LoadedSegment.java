@@ -14,29 +14,28 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A segment that was found on disk, read from where the checkpoint of its index ends.
+ * A segment recovered from disk by scanning from its index checkpoint.
  *
- * @param segment the segment up to its last whole batch
- * @param damages what can't be read between batches that can
- * @param tail what is wrong behind the last whole batch, if there is something behind it
- * @param warnings what the operator should know
+ * @param segment the segment up to its last complete batch
+ * @param damages unreadable ranges between valid batches
+ * @param tail the invalid bytes after the last complete batch, if any
+ * @param warnings messages for the operator
  */
 public record LoadedSegment(
     LogSegment segment, List<Damage> damages, Optional<Damage> tail, List<String> warnings) {
 
   /**
-   * What was stored of a log.
+   * The checkpointed offsets of a log.
    *
-   * @param recoveryPoint from where on a crash may have harmed its files
+   * @param recoveryPoint data from this offset onward may have been torn by a crash
    * @param logStartOffset the earliest offset that a client may read, inclusive
    */
   public record StoredOffsets(long recoveryPoint, long logStartOffset) {}
 
   /**
-   * Reads a segment. Changes nothing.
+   * Reads a segment without modifying it.
    *
-   * @param endOffset where the next segment begins; the largest long if there is none
-   * @param stored what was stored of the log
+   * @param endOffset the next segment's base offset; {@link Long#MAX_VALUE} if there is none
    */
   public static LoadedSegment load(
       Path path, long baseOffset, long endOffset, StoredOffsets stored, LogContext context)
@@ -74,7 +73,7 @@ public record LoadedSegment(
     SegmentScanner.Result result =
         scan(file, checkpoint, resumed.builder(), SegmentScanner.OnFault.SKIP, endOffset);
     if (resumed.builder().nextOffset() > endOffset) {
-      // What was found behind damage is not of this log: a payload may hold batches of another.
+      // The batches found after the corruption are not this log's: a payload can embed batches.
       resumed = checkpoint.fresh();
       result = scan(file, checkpoint, resumed.builder(), SegmentScanner.OnFault.STOP, endOffset);
     }

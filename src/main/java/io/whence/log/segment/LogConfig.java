@@ -23,11 +23,10 @@ public final class LogConfig {
   }
 
   /**
-   * Makes settings.
+   * Validates settings and applies the defaults.
    *
-   * @param given values by Kafka's names; what is not given has its default
-   * @throws WhenceException {@code INVALID_ARGUMENT} for an unknown name or a value against its
-   *     rule
+   * @param given values by their Kafka names
+   * @throws WhenceException {@code INVALID_ARGUMENT} for an unknown name or an invalid value
    */
   public static LogConfig of(Map<String, String> given) {
     given.forEach(LogConfig::validate);
@@ -60,8 +59,8 @@ public final class LogConfig {
   }
 
   /**
-   * Returns these settings for a log whose batches may be larger than {@code segment.bytes}, and
-   * get a segment of their own then. Kafka refuses them, but only when they are appended.
+   * Returns a copy that allows batches larger than {@code segment.bytes}, each in its own segment.
+   * Kafka rejects such batches, but only on append.
    */
   public LogConfig withLargeBatches() {
     return new LogConfig(given, true);
@@ -74,7 +73,7 @@ public final class LogConfig {
         : LogSetting.MAX_MESSAGE_BYTES;
   }
 
-  /** Returns the settings that were given, by name. */
+  /** Returns the explicitly configured settings, by name. */
   public Map<String, String> given() {
     return given;
   }

@@ -8,16 +8,15 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 
 /**
- * What a log needs from outside. Thread safety: immutable.
+ * The dependencies of a log. Immutable.
  *
- * @param clock the time
- * @param flusher runs what waits for the disk; a few threads
- * @param deleter deletes files of removed segments, some time later
- * @param checkpointBytes how many new bytes of the active segment make a checkpoint of its index,
- *     so that no more than these are read again after a crash; of a large segment, an eighth of it
- * @param events is told what happens
- * @param disk where .log files are
- * @param memory what all logs share
+ * @param flusher a small pool that runs fsyncs
+ * @param deleter deletes the files of removed segments after a delay
+ * @param checkpointBytes bytes appended to the active segment between index checkpoints, which
+ *     bounds the rescan after a crash; a large segment uses an eighth of its size instead
+ * @param events the listener for log events
+ * @param disk performs I/O on .log files
+ * @param memory the caches and budgets shared by all logs
  */
 public record LogEnvironment(
     InstantSource clock,
@@ -28,7 +27,7 @@ public record LogEnvironment(
     Disk disk,
     LogMemory memory) {
 
-  /** Makes an environment with memory of its own. */
+  /** Uses an unshared {@link LogMemory} with default limits. */
   public LogEnvironment(
       InstantSource clock,
       Executor flusher,
@@ -39,7 +38,7 @@ public record LogEnvironment(
     this(clock, flusher, deleter, checkpointBytes, events, disk, LogMemory.usual());
   }
 
-  /** Makes an environment on the disk of the operating system. */
+  /** Uses the real file system. */
   public LogEnvironment(
       InstantSource clock,
       Executor flusher,
@@ -49,7 +48,7 @@ public record LogEnvironment(
     this(clock, flusher, deleter, checkpointBytes, events, Disk.REAL);
   }
 
-  /** Deletes files some time later, when readers of older snapshots are done. */
+  /** Deletes files after a delay that lets readers of older snapshots finish. */
   @FunctionalInterface
   public interface FileDeleter {
     void deleteLater(Deletion deletion);

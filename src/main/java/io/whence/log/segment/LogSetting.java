@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A setting of a topic, by Kafka's name and with Kafka's default where Kafka has it. The order is
- * that of the documentation.
+ * A topic setting, with Kafka's name and default where Kafka has the setting. Declared in
+ * documentation order.
  */
 public enum LogSetting {
   SEGMENT_BYTES(
@@ -69,7 +69,7 @@ public enum LogSetting {
   private final long min;
   private final long max;
 
-  @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
   private final List<String> choices;
 
   private final String description;
@@ -100,12 +100,12 @@ public enum LogSetting {
     return defaultValue;
   }
 
-  /** Returns what it means, with its unit. */
+  /** Returns the documentation text, including the unit. */
   public String description() {
     return description;
   }
 
-  /** Returns which values there are, in words. */
+  /** Describes the valid values. */
   public String rule() {
     return choices.isEmpty() ? "a whole number from " + min + " to " + max : "one of " + choices;
   }

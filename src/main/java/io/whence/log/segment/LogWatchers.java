@@ -7,40 +7,39 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Those who want to be told when a log has records of a time. Where nobody does, a new end costs
- * one read of a volatile field; where somebody does, one look at the newest segments more. Thread
- * safety: thread-safe.
+ * Notifies listeners when a log may have new records at or after their target timestamps.
+ * Publishing a log end costs one volatile read without listeners, plus a check of the newest
+ * segments with them. Thread-safe.
  *
- * <p>No wake-up is lost: an end is published before {@link #lowestTargetMs} is read, and a target
- * is entered before its owner reads the end, so that one of the two sees the other.
+ * <p>No wake-up is lost: the log end is published before {@link #lowestTargetMs} is read, and a
+ * target is registered before its owner reads the log end, so at least one side sees the other.
  */
 public final class LogWatchers {
-  /** Nobody wants to be told. No target is as high: to be told too often does no harm. */
-  private static final long NOBODY = Long.MAX_VALUE;
+  /** Means no listeners. Targets are capped below it; a spurious notification is harmless. */
+  private static final long NO_TARGET = Long.MAX_VALUE;
 
   private final Object lock = new Object();
 
-  /** Held for a few steps in memory only, as the thread that publishes takes it. */
+  /** The publishing thread takes the lock, so hold it only for brief in-memory work. */
   @GuardedBy("lock")
   private final TreeMap<Target, Runnable> byTarget = new TreeMap<>();
 
   @GuardedBy("lock")
   private long added;
 
-  private volatile long lowestTargetMs = NOBODY;
+  private volatile long lowestTargetMs = NO_TARGET;
 
-  /** Up to where all were told. Two threads that tell at once may set it back; they tell twice. */
-  private volatile long toldOffset;
+  /** Listeners were notified up to here. A race can lower it, which only repeats notifications. */
+  private volatile long notifiedOffset;
 
   /**
-   * Adds somebody.
+   * Registers a listener for records at or after {@code targetMs}.
    *
-   * @param targetMs is told of records at or after this time
-   * @param onRecords is run by the thread that published; must return at once
+   * @param onRecords runs on the publishing thread; must not block
    */
   public LogWatch add(long targetMs, Runnable onRecords) {
     synchronized (lock) {
-      Target target = new Target(Math.min(targetMs, NOBODY - 1), added++);
+      Target target = new Target(Math.min(targetMs, NO_TARGET - 1), added++);
       byTarget.put(target, onRecords);
       lowestTargetMs = byTarget.firstKey().targetMs();
       return () -> remove(target);
@@ -50,21 +49,21 @@ public final class LogWatchers {
   private void remove(Target target) {
     synchronized (lock) {
       byTarget.remove(target);
-      lowestTargetMs = byTarget.isEmpty() ? NOBODY : byTarget.firstKey().targetMs();
+      lowestTargetMs = byTarget.isEmpty() ? NO_TARGET : byTarget.firstKey().targetMs();
     }
   }
 
-  /** Tells those whose time may have come. Not under the lock of the log. */
+  /** Notifies listeners whose target may have been reached. Do not hold the log's lock. */
   public void tell(LogSnapshot log) {
     long lowest = lowestTargetMs;
-    if (lowest == NOBODY) {
+    if (lowest == NO_TARGET) {
       return;
     }
-    long fromOffset = toldOffset;
+    long fromOffset = notifiedOffset;
     long endOffset = log.highWatermark();
     if (endOffset > fromOffset) {
       long largestMs = log.largestTimestampMs(fromOffset);
-      toldOffset = endOffset;
+      notifiedOffset = endOffset;
       if (largestMs >= lowest) {
         reachedBy(largestMs).forEach(Runnable::run);
       }
@@ -72,17 +71,17 @@ public final class LogWatchers {
   }
 
   /**
-   * Forgets that all were told of what lies from an offset on: it was cut off, or only now some see
-   * it.
+   * Makes records from {@code fromOffset} onward notify again, because they were truncated or have
+   * only now become visible to some readers.
    */
   public void forget(long fromOffset) {
-    toldOffset = Math.min(toldOffset, fromOffset);
+    notifiedOffset = Math.min(notifiedOffset, fromOffset);
   }
 
-  /** Tells everybody: the log is no more, or more of it is known. */
+  /** Notifies all listeners, because the log was deleted or more of it is known. */
   public void tellAll() {
-    if (lowestTargetMs != NOBODY) {
-      reachedBy(NOBODY - 1).forEach(Runnable::run);
+    if (lowestTargetMs != NO_TARGET) {
+      reachedBy(NO_TARGET - 1).forEach(Runnable::run);
     }
   }
 
@@ -98,7 +97,7 @@ public final class LogWatchers {
     }
   }
 
-  /** A target; several may be equal, so they are told apart by their number. */
+  /** The sequence number distinguishes equal timestamps. */
   private record Target(long targetMs, long number) implements Comparable<Target> {
     @Override
     public int compareTo(Target other) {

@@ -6,8 +6,6 @@ import io.whence.record.RecordCursor;
 /** Decides which records a compaction keeps. */
 @FunctionalInterface
 public interface RecordKeeper {
-  /**
-   * Returns whether to keep a record. Both arguments are views that change with the next record.
-   */
+  /** Returns whether to keep a record. Both arguments are views, valid only during the call. */
   boolean keeps(RecordBatch batch, RecordCursor record);
 }

@@ -11,10 +11,7 @@ import io.whence.record.BatchFault;
 import io.whence.record.RecordBatch;
 import java.util.Optional;
 
-/**
- * Goes through the batches of a segment that is no longer appended to, each checked before it is
- * given. Thread safety: single-writer.
- */
+/** Iterates over the batches of a sealed segment, validating each. Not thread-safe. */
 final class SealedBatches {
   private final SegmentView view;
   private final BatchWindow window;
@@ -32,10 +29,10 @@ final class SealedBatches {
   }
 
   /**
-   * Moves to the next batch.
+   * Advances to the next batch.
    *
-   * @return whether there is one
-   * @throws WhenceException {@code DAMAGED_LOG} if something else is there
+   * @return false at the end of the segment
+   * @throws WhenceException {@code DAMAGED_LOG} if the batch is corrupt
    */
   boolean next() {
     if (end == window.size()) {
@@ -52,7 +49,7 @@ final class SealedBatches {
     return true;
   }
 
-  /** Returns the batch; it changes with the next move. */
+  /** Returns a view of the current batch, valid until {@link #next}. */
   RecordBatch batch() {
     return window.batch();
   }

@@ -35,7 +35,7 @@ public final class SegmentCleaner {
    *
    * @param sealed consecutive segments, oldest first
    * @param config limits the size of the replacements
-   * @param isThere whether a segment is still in the log
+   * @param isInLog whether a segment is still in the log
    * @return the number of removed records
    */
   public static long compact(
@@ -43,13 +43,13 @@ public final class SegmentCleaner {
       LogConfig config,
       RecordKeeper keeper,
       Cancellation cancellation,
-      Predicate<LogSegment> isThere,
+      Predicate<LogSegment> isInLog,
       Rewriter rewriter)
       throws IOException {
     long removed = 0;
     CompactionGroup group = new CompactionGroup(config);
     for (LogSegment segment : sealed) {
-      Optional<SegmentSurvey> survey = survey(segment, keeper, cancellation, isThere);
+      Optional<SegmentSurvey> survey = survey(segment, keeper, cancellation, isInLog);
       if (survey.isEmpty()) {
         group = new CompactionGroup(config); // Earlier segments were trimmed too.
       } else if (!group.tryAdd(survey.get())) {
@@ -66,14 +66,14 @@ public final class SegmentCleaner {
       LogSegment segment,
       RecordKeeper keeper,
       Cancellation cancellation,
-      Predicate<LogSegment> isThere) {
-    if (!isThere.test(segment)) {
+      Predicate<LogSegment> isInLog) {
+    if (!isInLog.test(segment)) {
       return Optional.empty();
     }
     try {
       return Optional.of(SegmentSurvey.of(segment, keeper, cancellation));
     } catch (WhenceException e) {
-      if (e.reason() != ErrorReason.STORAGE_ERROR || isThere.test(segment)) {
+      if (e.reason() != ErrorReason.STORAGE_ERROR || isInLog.test(segment)) {
         throw e;
       }
       return Optional.empty(); // Its file was closed meanwhile.
@@ -138,7 +138,7 @@ public final class SegmentCleaner {
       cleaned.commit();
     } catch (IOException e) {
       cleaned.discard(e);
-      unfinished = cleaned.isThere();
+      unfinished = cleaned.exists();
       throw e;
     }
     install.run();

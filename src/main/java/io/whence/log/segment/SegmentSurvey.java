@@ -9,19 +9,17 @@ import io.whence.record.RecordCursor;
 import java.util.BitSet;
 
 /**
- * Which records of a segment a compaction is to drop. Nothing changes them once {@link #of} has
- * returned.
+ * The records of a segment that compaction will remove. Not modified after {@link #of} returns.
  *
- * @param segment the segment
- * @param dropped the records to drop, numbered from 0 through all data records of the segment
- * @param keptBytes about how many bytes will be left of it
+ * @param dropped the records to remove, by zero-based index among the segment's data records
+ * @param keptBytes the estimated size after compaction
  */
 public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) {
 
   /**
-   * Asks about each data record of a segment.
+   * Offers each data record of a segment to the keeper.
    *
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if not all of it can be read
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if any part is unreadable
    */
   static SegmentSurvey of(LogSegment segment, RecordKeeper keeper, Cancellation cancellation) {
     SealedBatches batches = new SealedBatches(segment.view(), cancellation);
@@ -31,13 +29,13 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
     long keptBytes = 0;
     while (batches.next()) {
       RecordBatch batch = batches.batch();
-      if (staysAsItIs(batch)) {
+      if (isTransactionMetadata(batch)) {
         keptBytes += batch.sizeInBytes();
         continue;
       }
       try {
         records.reset(batch, cancellation);
-        keptBytes += ask(batch, records, keeper, first, dropped);
+        keptBytes += markDropped(batch, records, keeper, first, dropped);
       } catch (InvalidBatchException e) {
         throw batches.damaged("records matching the header", String.valueOf(e.getMessage()));
       } finally {
@@ -48,13 +46,13 @@ public record SegmentSurvey(LogSegment segment, BitSet dropped, long keptBytes) 
     return new SegmentSurvey(segment, dropped, keptBytes);
   }
 
-  /** Returns whether a batch is about transactions, and not about data. */
-  static boolean staysAsItIs(RecordBatch batch) {
+  /** Returns whether a batch carries only transaction state, which compaction never changes. */
+  static boolean isTransactionMetadata(RecordBatch batch) {
     return batch.isControl() || (batch.isTransactional() && batch.recordCount() == 0);
   }
 
-  /** Asks about the records of a batch. Returns how many bytes will be left of it. */
-  private static long ask(
+  /** Marks the records of a batch to drop and returns its estimated size after compaction. */
+  private static long markDropped(
       RecordBatch batch, RecordCursor records, RecordKeeper keeper, int first, BitSet dropped) {
     long keptBytes = 0;
     for (int i = first; records.next(); i++) {

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A segment that a compaction made and that a crash kept from the place of those that it was made
- * from. Any of these may still be there, with any of their indexes. Thread safety: single-writer.
+ * A compacted {@code .swap} segment whose installation was interrupted by a crash. Any of the
+ * segments that it replaces may still exist, with any of their indexes. Not thread-safe.
  */
 final class UnfinishedSwap {
   private final Path directory;
@@ -31,16 +31,16 @@ final class UnfinishedSwap {
   }
 
   /**
-   * Puts it in their place; can be interrupted and done again.
+   * Completes the swap. Safe to repeat after another crash.
    *
-   * @param logs the segments by base offset; changed to what there is then
-   * @return what the operator should know
+   * @param logs the segment files by base offset; updated to match the directory
+   * @return a warning for the operator, if any
    */
   Optional<String> finish(NavigableMap<Long, Path> logs) throws IOException {
     SegmentScanner.Result scanned = scan();
-    boolean sound = scanned.tail().isEmpty() && scanned.damages().isEmpty();
-    if (!sound && logs.containsKey(baseOffset)) {
-      // The first to go is still there, and so are all: what was made of them is not needed.
+    boolean intact = scanned.tail().isEmpty() && scanned.damages().isEmpty();
+    if (!intact && logs.containsKey(baseOffset)) {
+      // The originals are deleted oldest first, so they all still exist and the swap is not needed.
       Files.delete(swap);
       AtomicFile.forceDirectory(directory);
       return Optional.of("deleted a corrupt swap file and kept the original segments: " + swap);

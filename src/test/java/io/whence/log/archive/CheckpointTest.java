@@ -44,7 +44,7 @@ class CheckpointTest {
   }
 
   @Test
-  void noFile_nothing() throws IOException {
+  void missingFile_readsAsEmpty() throws IOException {
     assertThat(offsets.read()).isEmpty();
     assertThat(epochs.read()).isEmpty();
     assertThat(metadata.read()).isEmpty();
@@ -59,7 +59,7 @@ class CheckpointTest {
   }
 
   @Test
-  void offsets_textOfKafka() throws IOException {
+  void offsets_areWrittenInKafkaFormat() throws IOException {
     Map<TopicPartition, Long> written = new LinkedHashMap<>();
     written.put(new TopicPartition("orders", 0), 42L);
     written.put(new TopicPartition("a-b.c_d", 7), Long.MAX_VALUE);
@@ -72,7 +72,7 @@ class CheckpointTest {
   }
 
   @Test
-  void writtenAgain_replaced() throws IOException {
+  void secondWrite_replacesContents() throws IOException {
     offsets.write(Map.of(new TopicPartition("orders", 0), 42L));
     offsets.write(Map.of());
     assertThat(path).hasContent("0\n0\n");
@@ -87,7 +87,7 @@ class CheckpointTest {
   }
 
   @Test
-  void epochs_textOfKafka() throws IOException {
+  void epochs_areWrittenInKafkaFormat() throws IOException {
     List<EpochEntry> written = List.of(new EpochEntry(0, 0), new EpochEntry(3, 17));
     epochs.write(written);
     assertThat(path).hasContent("0\n2\n0 0\n3 17\n");
@@ -95,7 +95,7 @@ class CheckpointTest {
   }
 
   @Test
-  void malformedLines_placeTold() {
+  void malformedLines_errorGivesLineNumber() {
     assertCorrupt("1\n0\n", "line 1", "version 0", "'1'");
     assertCorrupt("0\n", "line 2", "the number of lines that follow, 0", "the end of the file");
     assertCorrupt("0\nx\n", "line 2", "the number of lines that follow, 0", "'x'");
@@ -119,7 +119,7 @@ class CheckpointTest {
   }
 
   @Test
-  void metadata_textOfKafka() throws IOException {
+  void partitionMetadata_isWrittenInKafkaFormat() throws IOException {
     TopicId id = new TopicId(new UUID(0xF0DCEE44_078943CEL, 0x9911FC7B_DCA59043L));
     metadata.write(id);
     assertThat(Files.readString(path)).isEqualTo("version: 0\ntopic_id: 8NzuRAeJQ86ZEfx73KWQQw");
@@ -127,7 +127,7 @@ class CheckpointTest {
   }
 
   @Test
-  void malformedMetadata_placeTold() throws IOException {
+  void malformedPartitionMetadata_errorGivesLineNumber() throws IOException {
     assertCorruptMetadata("", "line 1");
     assertCorruptMetadata("version: 1\ntopic_id: 8NzuRAeJQ86ZEfx73KWQQw", "line 1");
     assertCorruptMetadata("version: 0\n", "line 2");
@@ -152,26 +152,26 @@ class CheckpointTest {
   }
 
   @Test
-  void snapshot_openTransactionsOnly() throws IOException {
+  void producerSnapshot_returnsOnlyOpenTransactions() throws IOException {
     Files.write(path, snapshotBytes());
     assertThat(snapshot.readOpenTransactions()).contains(Map.of(8L, 100L));
   }
 
   @Test
-  void damagedSnapshot_countsAsNone() throws IOException {
-    byte[] sound = snapshotBytes();
-    for (int at = 0; at < sound.length; at++) {
-      byte[] damaged = sound.clone();
-      damaged[at] ^= 4;
-      Files.write(path, damaged);
+  void corruptProducerSnapshot_isTreatedAsAbsent() throws IOException {
+    byte[] valid = snapshotBytes();
+    for (int at = 0; at < valid.length; at++) {
+      byte[] corrupt = valid.clone();
+      corrupt[at] ^= 4;
+      Files.write(path, corrupt);
       assertThat(snapshot.readOpenTransactions()).as("flipped at %d", at).isEmpty();
-      Files.write(path, Arrays.copyOf(sound, at));
-      assertThat(snapshot.readOpenTransactions()).as("cut at %d", at).isEmpty();
+      Files.write(path, Arrays.copyOf(valid, at));
+      assertThat(snapshot.readOpenTransactions()).as("truncated at %d", at).isEmpty();
     }
   }
 
   @Test
-  void snapshotWithWrongCount_countsAsNone() throws IOException {
+  void producerSnapshotWithWrongCount_isTreatedAsAbsent() throws IOException {
     byte[] bytes = snapshotBytes();
     for (int count : new int[] {-1, 0, 1, 3, Integer.MAX_VALUE, Integer.MIN_VALUE}) {
       ByteBuffer.wrap(bytes).putInt(6, count);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a real broker wrote is read, and written again byte for byte. */
+/** Checkpoint files written by a real broker round-trip byte for byte. */
 class FixtureCheckpointsTest {
   @TempDir private Path directory;
 
@@ -29,7 +29,7 @@ class FixtureCheckpointsTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void filesOfBroker_writtenAgainTheSame(String fixture) throws Exception {
+  void brokerCheckpoints_roundTripUnchanged(String fixture) throws Exception {
     FixtureArchive.unpack(fixture, directory);
 
     int leaderEpochFiles = 0;
@@ -61,7 +61,7 @@ class FixtureCheckpointsTest {
   }
 
   @Test
-  void offsetsOfBroker_read() throws Exception {
+  void brokerOffsetCheckpoints_areParsed() throws Exception {
     FixtureArchive.unpack("delete-records", directory);
 
     assertThat(new OffsetCheckpoint(directory.resolve(OffsetCheckpoint.LOG_START_OFFSET)).read())
@@ -81,7 +81,7 @@ class FixtureCheckpointsTest {
   }
 
   @Test
-  void producersOfBroker_openTransactionsRead() throws Exception {
+  void brokerProducerSnapshots_listOpenTransactions() throws Exception {
     FixtureArchive.unpack("transactions", directory);
 
     assertThat(openTransactions("tx-0", 391)).isEqualTo(Map.of(4L, 271L));

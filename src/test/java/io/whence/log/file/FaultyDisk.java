@@ -7,14 +7,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A disk that fails when told to, and counts what is read. Thread safety: thread-safe. */
+/** A disk that injects failures and counts the bytes read. Thread-safe. */
 public final class FaultyDisk implements Disk {
-  /** What the operating system says when there is no room. */
+  /** The operating system's message for a full disk. */
   public static final String FULL = "No space left on device";
 
   private static final String NONE = "";
 
-  /** Lets all reads fail. */
+  /** Makes all reads fail. */
   public volatile boolean failsReads;
 
   /** Runs before each force. */
@@ -25,29 +25,29 @@ public final class FaultyDisk implements Disk {
   private final Deque<String> forceFaults = new ArrayDeque<>();
   private final Deque<String> truncateFaults = new ArrayDeque<>();
 
-  /** Lets the next write put half of its bytes down and then fail. */
+  /** Makes the next write fail after writing half of its bytes. */
   public synchronized void failWrite(String message) {
     writeFaults.add(message);
   }
 
-  /** Lets the next force fail. */
+  /** Makes the next fsync fail. */
   public synchronized void failForce(String message) {
     forceFaults.add(message);
   }
 
-  /** Lets the next force succeed. */
+  /** Makes the next fsync succeed. */
   public synchronized void passForce() {
     forceFaults.add(NONE);
   }
 
-  /** Forgets all faults. */
+  /** Clears all queued faults. */
   public synchronized void heal() {
     writeFaults.clear();
     forceFaults.clear();
     truncateFaults.clear();
   }
 
-  /** Lets the next cut fail. */
+  /** Makes the next truncation fail. */
   public synchronized void failTruncate(String message) {
     truncateFaults.add(message);
   }

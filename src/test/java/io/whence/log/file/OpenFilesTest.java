@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files beyond the limit are closed, and nobody who uses one notices. */
+/** Files over the limit are closed without affecting their users. */
 class OpenFilesTest {
   private static final int LIMIT = 4;
   private static final int FILES = 20;
@@ -36,7 +36,7 @@ class OpenFilesTest {
   }
 
   @Test
-  void moreFilesThanTheLimit_areReadInTurn() throws IOException {
+  void moreFilesThanLimit_allAreReadableWithinLimit() throws IOException {
     long before = openDescriptors();
 
     for (int round = 0; round < 3; round++) {
@@ -50,20 +50,20 @@ class OpenFilesTest {
   }
 
   @Test
-  void fileWithBytesThatAreNotOnDisk_staysOpenUntilForced() throws IOException {
+  void fileWithUnflushedWrites_staysOpenUntilFsync() throws IOException {
     SegmentFile written = files.get(0);
     written.write(ByteBuffer.wrap(new byte[] {42}), 0);
 
     assertThat(written.closeIfIdle()).isFalse();
     assertThat(written.closeIfIdle()).isFalse();
     written.force();
-    assertThat(written.closeIfIdle()).isFalse(); // Used by the force.
+    assertThat(written.closeIfIdle()).isFalse(); // The fsync counted as a use.
     assertThat(written.closeIfIdle()).isTrue();
     assertThat(read(written)).isEqualTo((byte) 42);
   }
 
   @Test
-  void filesClosedUnderReaders_areReadAllTheSame() throws Exception {
+  void filesEvictedDuringConcurrentReads_stayReadable() throws Exception {
     ExecutorService readers = Executors.newFixedThreadPool(4);
     try {
       List<Future<?>> done = new ArrayList<>();

@@ -32,7 +32,7 @@ class SegmentFileTest {
   }
 
   @Test
-  void read_afterAReaderWasInterrupted_goesOn() throws Exception {
+  void read_afterAnotherReaderWasInterrupted_succeeds() throws Exception {
     Thread reader =
         new Thread(
             () -> {
@@ -50,7 +50,7 @@ class SegmentFileTest {
   }
 
   @Test
-  void force_afterAFailure_failsUntilTheFileIsCut() throws IOException {
+  void force_afterFailure_failsUntilFileIsTruncated() throws IOException {
     file.write(ByteBuffer.wrap(new byte[] {9, 9}), 4);
     disk.failForce("Input/output error");
 
@@ -65,7 +65,7 @@ class SegmentFileTest {
   }
 
   @Test
-  void read_beyondTheEnd_isDamage() {
+  void read_pastEndOfFile_failsAsCorrupt() {
     assertThatThrownBy(() -> read(5))
         .isInstanceOfSatisfying(
             WhenceException.class,
@@ -76,7 +76,7 @@ class SegmentFileTest {
   }
 
   @Test
-  void file_retired_isNeverOpenedAgain() throws IOException {
+  void retiredFile_isNeverReopened() throws IOException {
     file.close();
     assertThat(read(1)).containsExactly(1);
     file.retire();

@@ -18,7 +18,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
-/** A log of our own beside a map of what must be in it. Thread safety: single-writer. */
+/** A leader log and a model of its expected contents. Not thread-safe. */
 final class CompactedLog implements AutoCloseable {
   final OwnedLog owned;
 
@@ -76,10 +76,10 @@ final class CompactedLog implements AutoCloseable {
     }
   }
 
-  /** Compacts, and expects what is kept from now on. Returns how many records were dropped. */
+  /** Compacts the log and the model. Returns the number of removed records. */
   long compact(LongPredicate keeps) {
     long activeBase = owned.baseOffsets().get(owned.baseOffsets().size() - 1);
-    List<Long> asked = new ArrayList<>();
+    List<Long> offered = new ArrayList<>();
     long removed;
     try {
       removed =
@@ -87,7 +87,7 @@ final class CompactedLog implements AutoCloseable {
               .log()
               .compact(
                   (batch, record) -> {
-                    asked.add(record.offset());
+                    offered.add(record.offset());
                     assertThat(
                             text(
                                 record.timestampMs(),
@@ -100,7 +100,7 @@ final class CompactedLog implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    assertThat(asked).containsExactlyElementsOf(contents.headMap(activeBase).keySet());
+    assertThat(offered).containsExactlyElementsOf(contents.headMap(activeBase).keySet());
     long before = contents.size();
     contents.keySet().removeIf(offset -> offset < activeBase && !keeps.test(offset));
     stamps.keySet().retainAll(contents.keySet());
@@ -108,7 +108,7 @@ final class CompactedLog implements AutoCloseable {
     return removed;
   }
 
-  /** Fails if the log doesn't hold and answer what it must. */
+  /** Asserts that the log's contents and lookup results match the model. */
   void assertExact() {
     assertThat(owned.snapshot().damages()).isEmpty();
     assertThat(owned.snapshot().highWatermark()).isEqualTo(nextOffset);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Appends, compactions and reads at the same time. */
+/** Runs appends, compactions and reads concurrently. */
 class CompactionConcurrencyTest {
   private static final int BATCHES = 400;
   private static final int RECORDS = 5;
@@ -50,7 +50,7 @@ class CompactionConcurrencyTest {
   }
 
   @Test
-  void appendsCompactionsAndReads_neverMissWhatIsKept() throws Exception {
+  void concurrentAppendsAndCompactions_readsNeverMissRetainedRecords() throws Exception {
     PartitionLog log = open();
     List<Future<Void>> running = new ArrayList<>();
     for (Callable<Void> work : List.<Callable<Void>>of(compacting(log), compacting(log))) {
@@ -130,7 +130,7 @@ class CompactionConcurrencyTest {
     return LongStream.range(0, endOffset).filter(offset -> offset % KEPT == 0).boxed().toList();
   }
 
-  /** Reads the offsets that a number divides, and compares every value with what was written. */
+  /** Verifies every value and returns the offsets that are multiples of {@code divisor}. */
   private static List<Long> offsets(LogSnapshot log, int divisor) {
     List<Long> offsets = new ArrayList<>();
     log.readAll(

@@ -11,7 +11,7 @@ import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compacts random logs again and again, beside a map. */
+/** Compacts random logs repeatedly and compares them with a model. */
 class CompactionOracleTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final int LOGS = 8;
@@ -19,7 +19,7 @@ class CompactionOracleTest {
   @TempDir private Path directory;
 
   @Test
-  void randomLogs_compactedAndReopened_holdAndAnswerWhatIsKept() {
+  void randomLogs_compactedAndReopened_matchModel() {
     System.out.println("CompactionOracleTest seed=" + SEED);
     long removed = 0;
     for (int i = 0; i < LOGS; i++) {
@@ -70,7 +70,7 @@ class CompactionOracleTest {
     return offset -> new Random(seed + offset * 7919).nextDouble() < share;
   }
 
-  /** Keeps, of each key, the latest record, and none with a null value. */
+  /** Keeps the latest record of each key, unless it is a tombstone. */
   private static LongPredicate latestOfKey(CompactedLog log) {
     Map<String, Long> latest = new HashMap<>();
     log.contents.forEach((offset, text) -> latest.put(keyOf(text), offset));
@@ -85,7 +85,7 @@ class CompactionOracleTest {
     return text.substring(text.indexOf(' '), Math.max(text.indexOf(']'), text.indexOf(' ')));
   }
 
-  /** Compacting without dropping comes to an end: then nothing is rewritten. */
+  /** Asserts that repeated compaction that removes nothing eventually stops rewriting. */
   private static void assertSettles(CompactedLog log) {
     List<Long> before;
     int deletions;

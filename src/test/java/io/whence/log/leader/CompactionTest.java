@@ -31,7 +31,7 @@ class CompactionTest {
   }
 
   @Test
-  void emptyLogAndOnlyAnActiveSegment_areLeftAlone() {
+  void logWithoutSealedSegments_isUnchanged() {
     try (CompactedLog log = open()) {
       assertThat(log.compact(offset -> false)).isZero();
       log.appendRandom(1);
@@ -41,7 +41,7 @@ class CompactionTest {
   }
 
   @Test
-  void nothingKept_leavesOneSmallSegmentThatKeepsStartAndEnd() throws IOException {
+  void allRecordsRemoved_leavesOneEmptyBatchSpanningTheOffsets() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       long active = last(log.owned.baseOffsets());
@@ -61,7 +61,7 @@ class CompactionTest {
   }
 
   @Test
-  void batchesThatAreKeptWhole_areTheSameBytes() throws IOException {
+  void fullyRetainedBatches_areCopiedUnchanged() throws IOException {
     try (CompactedLog log = open("index.interval.bytes", 0)) {
       log.appendRandom(30);
       log.compact(offset -> true);
@@ -80,7 +80,7 @@ class CompactionTest {
   }
 
   @Test
-  void nothingToDropNorMerge_rewritesNothing() throws IOException {
+  void nothingToRemoveOrMerge_rewritesNothing() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       log.compact(offset -> offset % 3 == 0);
@@ -97,7 +97,7 @@ class CompactionTest {
   }
 
   @Test
-  void smallResults_areMergedUpToTheSizeOfASegment() {
+  void smallSegments_areMergedUpToSegmentBytes() {
     try (CompactedLog log = open()) {
       log.appendRandom(200);
       int before = log.owned.baseOffsets().size();
@@ -118,7 +118,7 @@ class CompactionTest {
   }
 
   @Test
-  void indexesAreWritten_andTheNextStartReadsNoLog() throws IOException {
+  void compaction_writesIndexesSoRecoverySkipsSealedSegments() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       log.compact(offset -> offset % 2 == 0);
@@ -130,7 +130,7 @@ class CompactionTest {
       log.owned.close();
       log.owned.disk.resetReadBytes();
       log.owned.load();
-      // The header of the last block of each segment, and the active segment at the most.
+      // At most the last block's header in each segment, plus the active segment.
       assertThat(log.owned.disk.readBytes())
           .isLessThan(61L * log.owned.baseOffsets().size() + 1024);
       log.assertExact();
@@ -138,7 +138,7 @@ class CompactionTest {
   }
 
   @Test
-  void olderSnapshot_readsOnUntilItsFilesGo() throws IOException {
+  void olderSnapshot_staysReadableUntilItsFilesAreDeleted() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       LogSnapshot old = log.owned.snapshot();
@@ -148,7 +148,7 @@ class CompactionTest {
       assertThat(CompactedLog.read(old)).isEqualTo(before);
       LogSnapshot between = log.owned.snapshot();
       Map<Long, String> kept = new TreeMap<>(log.contents);
-      // The same names again, while what was replaced first waits for its readers.
+      // Reuses the file names while the first replaced segments still await deletion.
       log.compact(offset -> offset % 10 == 0);
 
       assertThat(CompactedLog.read(old)).isEqualTo(before);
@@ -165,7 +165,7 @@ class CompactionTest {
   }
 
   @Test
-  void trimmedMeanwhile_leavesWhatIsThere() throws IOException {
+  void trimDuringCompaction_keepsRemainingSegmentsIntact() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       long third = log.owned.baseOffsets().get(2);
@@ -190,7 +190,7 @@ class CompactionTest {
   }
 
   @Test
-  void diskFailsWhileWriting_leavesTheLogAsItWas() throws IOException {
+  void diskFailsWhileWriting_leavesLogUnchanged() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       for (Runnable fault :
@@ -212,15 +212,15 @@ class CompactionTest {
   }
 
   @Test
-  void commitFails_leavesTheLogAsItWas() throws IOException {
+  void swapCommitFails_leavesLogUnchanged() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
-      Path inTheWay = Files.createDirectory(log.owned.file(0, ".log.swap"));
+      Path obstacle = Files.createDirectory(log.owned.file(0, ".log.swap"));
 
       assertThatThrownBy(() -> log.owned.log().compact((batch, record) -> false))
           .isInstanceOf(IOException.class);
 
-      Files.delete(inTheWay);
+      Files.delete(obstacle);
       assertThat(leftovers()).isEmpty();
       log.assertExact();
       log.compact(offset -> offset % 4 == 0);
@@ -230,13 +230,13 @@ class CompactionTest {
   }
 
   @Test
-  void failsBehindTheCommit_isFinishedByTheNextStart() throws IOException {
+  void failureAfterSwapCommit_isCompletedByRecovery() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
-      Path inTheWay = log.owned.file(0, ".timeindex");
-      Files.delete(inTheWay);
-      Files.createDirectory(inTheWay);
-      Files.createFile(inTheWay.resolve("file"));
+      Path obstacle = log.owned.file(0, ".timeindex");
+      Files.delete(obstacle);
+      Files.createDirectory(obstacle);
+      Files.createFile(obstacle.resolve("file"));
 
       log.compact(offset -> offset % 4 == 0);
 
@@ -245,8 +245,8 @@ class CompactionTest {
       assertThatThrownBy(() -> log.owned.log().compact((batch, record) -> false))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("restart the server");
-      Files.delete(inTheWay.resolve("file"));
-      Files.delete(inTheWay);
+      Files.delete(obstacle.resolve("file"));
+      Files.delete(obstacle);
       log.owned.load();
       log.assertExact();
       assertThat(leftovers()).isEmpty();
@@ -256,7 +256,7 @@ class CompactionTest {
   }
 
   @Test
-  void keeperFails_leavesTheLogAsItWas() throws IOException {
+  void keeperThrows_leavesLogUnchanged() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(20);
       assertThatThrownBy(
@@ -265,16 +265,16 @@ class CompactionTest {
                       .log()
                       .compact(
                           (batch, record) -> {
-                            throw new IllegalStateException("of the keeper");
+                            throw new IllegalStateException("keeper failed");
                           }))
-          .hasMessage("of the keeper");
+          .hasMessage("keeper failed");
       assertThat(leftovers()).isEmpty();
       log.assertExact();
     }
   }
 
   @Test
-  void closedMeanwhile_endsAndLeavesNothingBehind() throws IOException {
+  void closeDuringCompaction_cancelsItAndLeavesNoTemporaryFiles() throws IOException {
     CompactedLog log = open();
     log.appendRandom(60);
 
@@ -300,7 +300,7 @@ class CompactionTest {
   }
 
   @Test
-  void damage_keepsWhatIsBehindIt() throws IOException {
+  void corruptSegment_laterSegmentsAreNotCompacted() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(100);
       List<Long> bases = log.owned.baseOffsets();
@@ -321,7 +321,7 @@ class CompactionTest {
   }
 
   @Test
-  void damageThatWasNotKnown_isFoundAndHarmsNothing() throws IOException {
+  void newlyFoundCorruption_failsCompactionAndLeavesLogUnchanged() throws IOException {
     try (CompactedLog log = open()) {
       log.appendRandom(60);
       List<Long> bases = log.owned.baseOffsets();

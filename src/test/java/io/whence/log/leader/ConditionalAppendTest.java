@@ -49,7 +49,7 @@ class ConditionalAppendTest {
   }
 
   @Test
-  void append_behindOneThatIsNotOnDisk_countsIt() {
+  void append_afterUnflushedAppend_expectsOffsetAfterIt() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.holdFlushes();
       CompletableFuture<OffsetRange> first = append(owned, 0, 1);
@@ -63,7 +63,7 @@ class ConditionalAppendTest {
   }
 
   @Test
-  void append_behindOneThatTheDiskRefused_isAConflict() {
+  void append_afterFailedFlush_conflictsIfItCountsTheFailedBatch() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(1);
       owned.disk.failForce("Input/output error");
@@ -78,7 +78,7 @@ class ConditionalAppendTest {
   }
 
   @Test
-  void append_behindOneThatCouldNotBeCutYet_isAConflict() {
+  void append_afterFailedFlushAndTruncation_conflictsIfItCountsTheFailedBatch() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(1);
       owned.disk.failForce("Input/output error");
@@ -92,7 +92,7 @@ class ConditionalAppendTest {
   }
 
   @Test
-  void append_firstOfANewSegment_isWritten() {
+  void append_acrossSegmentRolls_isWritten() {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 40; i++) {
         owned.expect(append(owned, i, i).join(), i);

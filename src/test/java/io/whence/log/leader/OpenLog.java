@@ -21,30 +21,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A log of our own for tests, with a clock and a disk that a test moves. Thread safety:
- * single-writer.
- */
+/** A leader log with a manual clock and pausable flushes. Not thread-safe. */
 public final class OpenLog implements LogEvents, AutoCloseable {
-  /** The partition of all such logs. */
   public static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
-  /** Of a batch. Two batches don't fit into a segment of 1,024 bytes, the smallest there is. */
+  /** Value bytes per batch. Two batches exceed the minimum segment size of 1,024 bytes. */
   private static final int VALUE_BYTES = 600;
 
   private static final int CHECKPOINT_BYTES = 4096;
 
   private final ManualClock clock;
   private final PartitionLog log;
-  private final List<String> heard = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
   private final Deque<Runnable> flushes = new ArrayDeque<>();
   private boolean diskPaused;
 
-  /**
-   * Opens a log.
-   *
-   * @param settings names and values in turn
-   */
+  /** Opens a log with alternating setting names and values. */
   public OpenLog(Path directory, ManualClock clock, Object... settings) {
     this.clock = clock;
     Map<String, String> config = new HashMap<>();
@@ -60,12 +52,11 @@ public final class OpenLog implements LogEvents, AutoCloseable {
     }
   }
 
-  /** Returns the log. */
   public PartitionLog log() {
     return log;
   }
 
-  /** Appends one batch and returns when it is on disk, or at once while the disk is paused. */
+  /** Appends one batch and flushes it, unless the disk is paused. */
   public CompletableFuture<OffsetRange> append(long... timestampsMs) {
     List<SourceRecord> records =
         Arrays.stream(timestampsMs)
@@ -77,7 +68,7 @@ public final class OpenLog implements LogEvents, AutoCloseable {
     return log.append(new AppendBatch(records, CompressionCodec.NONE)).toCompletableFuture();
   }
 
-  /** Lets time pass, and retention look. */
+  /** Advances the clock and applies retention. */
   public void retainAfter(long ms) {
     clock.advance(ms);
     try {
@@ -87,12 +78,12 @@ public final class OpenLog implements LogEvents, AutoCloseable {
     }
   }
 
-  /** Keeps from now on what is to be put on disk waiting. */
+  /** Queues flushes instead of running them. */
   public void pauseDisk() {
     diskPaused = true;
   }
 
-  /** Puts on disk what waits, and from now on everything. */
+  /** Runs the queued flushes and stops queueing. */
   public void resumeDisk() {
     diskPaused = false;
     while (!flushes.isEmpty()) {
@@ -100,29 +91,28 @@ public final class OpenLog implements LogEvents, AutoCloseable {
     }
   }
 
-  /** Returns what was told of: what happened and its numbers, in order. */
-  public List<String> heard() {
-    return List.copyOf(heard);
+  /** Returns the log events so far, in order, each with its arguments. */
+  public List<String> events() {
+    return List.copyOf(events);
   }
 
-  /** Returns the base offsets of the segments. */
   public List<Long> baseOffsets() {
     return log.snapshot().segments().stream().map(SegmentInfo::baseOffset).toList();
   }
 
   @Override
   public void retentionBlocked(TopicPartition partition, long baseOffset, long timestampMs) {
-    heard.add("retentionBlocked " + baseOffset + " " + timestampMs);
+    events.add("retentionBlocked " + baseOffset + " " + timestampMs);
   }
 
   @Override
   public void trimmed(TopicPartition partition, long logStartOffset, String reason) {
-    heard.add("trimmed " + logStartOffset + " " + reason);
+    events.add("trimmed " + logStartOffset + " " + reason);
   }
 
   @Override
   public void warned(TopicPartition partition, String warning) {
-    heard.add("warned " + warning);
+    events.add("warned " + warning);
   }
 
   @Override

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What other projects' users reported about logs that a server writes, as rules of ours. */
+/** Checks the leader log against bugs that users reported in other projects. */
 class OwnLogReportsTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final long HOUR = 3_600_000;
@@ -48,7 +48,7 @@ class OwnLogReportsTest {
 
   // Report 10.
   @Test
-  void latest_recordsNotOnDisk_areNotCounted() {
+  void latest_excludesUnflushedRecords() {
     try (OpenLog log = open()) {
       for (int i = 0; i < 10; i++) {
         log.append(NOW);
@@ -69,7 +69,7 @@ class OwnLogReportsTest {
 
   // Report 11.
   @Test
-  void everythingExpired_earliestAndLatest_areTheSame() {
+  void allRecordsExpired_earliestEqualsLatest() {
     try (OpenLog log = open("retention.ms", HOUR)) {
       for (int i = 0; i < 10; i++) {
         log.append(NOW);
@@ -88,7 +88,7 @@ class OwnLogReportsTest {
 
   // Report 64.
   @Test
-  void nothingFound_recordArrivesAfterwards_isNotSkippedByTheEndOfTheAnswer() {
+  void noMatch_returnedEndOffsetDoesNotSkipLaterRecord() {
     try (OpenLog log = open()) {
       for (int i = 0; i < 10; i++) {
         log.append(NOW);
@@ -120,13 +120,13 @@ class OwnLogReportsTest {
       assertThat(log.baseOffsets()).containsExactly(0L, 1L);
       assertThat(resolve(log, new AtOrAfter(NOW + 1)).offset()).isEqualTo(1);
       assertThat(Files.readAllBytes(timeIndex)).isEqualTo(whole);
-      assertThat(log.heard()).singleElement().asString().contains(".timeindex");
+      assertThat(log.events()).singleElement().asString().contains(".timeindex");
     }
   }
 
   // Report 127.
   @Test
-  void open_oneIndexDamaged_readsThatSegmentAlone() throws IOException {
+  void open_oneIndexCorrupt_scansOnlyThatSegment() throws IOException {
     try (OpenLog log = open()) {
       for (int i = 0; i < 20; i++) {
         log.append(NOW + i);
@@ -136,10 +136,10 @@ class OwnLogReportsTest {
     flip(SegmentNames.path(directory, 7, SegmentNames.LOG), 200);
 
     try (OpenLog log = open()) {
-      // Nobody noticed: the segment was not read.
+      // The corrupt segment was not read, so its corruption is undetected.
       assertThat(log.log().snapshot().damages()).isEmpty();
       assertThat(resolve(log, new AtOrAfter(NOW)).offset()).isZero();
-      // Who does read it is told, and never gets a wrong record (report 121).
+      // Reading it fails rather than returning a wrong record (report 121).
       assertThatThrownBy(() -> TestLogs.offsets(log.log().snapshot()))
           .isInstanceOfSatisfying(
               WhenceException.class,
@@ -149,13 +149,14 @@ class OwnLogReportsTest {
 
   // Report 128.
   @Test
-  void open_afterACrash_readsOnlyBehindTheCheckpoint(@TempDir Path elsewhere) throws IOException {
-    Path copy = elsewhere.resolve(directory.getFileName()); // Indexes know their partition by that.
+  void open_afterCrash_scansOnlyAfterTheCheckpoint(@TempDir Path elsewhere) throws IOException {
+    Path copy =
+        elsewhere.resolve(directory.getFileName()); // Indexes identify their partition by it.
     try (OpenLog log = open("segment.bytes", 1 << 20)) {
       for (int i = 0; i < 100; i++) {
         log.append(NOW + i);
       }
-      Directories.copy(directory, copy); // Nothing is closed: as a crash leaves it.
+      Directories.copy(directory, copy); // Copying an open log simulates a crash.
     }
     flip(SegmentNames.path(copy, 0, SegmentNames.LOG), 200);
 
@@ -167,7 +168,7 @@ class OwnLogReportsTest {
   }
 
   @Test
-  void damage_foundWhenOpened_isFoundEveryTime() throws IOException {
+  void corruptionFoundOnOpen_isReportedOnEveryReopen() throws IOException {
     try (OpenLog log = open("segment.bytes", 1 << 20)) {
       for (int i = 0; i < 3; i++) {
         log.append(NOW + i);
@@ -188,7 +189,7 @@ class OwnLogReportsTest {
 
   // Report 133.
   @Test
-  void logAppendTime_producersClockInTheFuture_countsNowhere() {
+  void logAppendTime_futureProducerTimestamp_isIgnored() {
     long in2099 = 4_070_908_800_000L;
     try (OpenLog log = open("message.timestamp.type", "LogAppendTime")) {
       log.append(in2099, in2099 + 1);
@@ -205,7 +206,7 @@ class OwnLogReportsTest {
 
   // Report 134.
   @Test
-  void append_nanosecondsForMilliseconds_isRefusedByRecord() {
+  void append_timestampInNanoseconds_isRejectedWithRecordIndex() {
     try (OpenLog log = open()) {
       CompletableFuture<OffsetRange> append = log.append(NOW, 1_700_000_000_000_000_000L);
 
@@ -228,7 +229,7 @@ class OwnLogReportsTest {
   }
 
   @Test
-  void append_batchThatJustFits_beginsASegment() {
+  void append_batchExceedsRemainingSpace_rollsSegment() {
     try (OpenLog log = open()) {
       assertThat(log.append(NOW, NOW, NOW)).isCompletedWithValue(new OffsetRange(0, 3));
       assertThat(log.append(NOW)).isCompletedWithValue(new OffsetRange(3, 4));
@@ -241,7 +242,7 @@ class OwnLogReportsTest {
   }
 
   @Test
-  void roll_byTime_goesByTheTimestampsAndNotByTheClock() {
+  void roll_byTime_usesRecordTimestampsNotTheClock() {
     try (OpenLog log = open("segment.bytes", 1 << 20, "segment.ms", HOUR)) {
       log.append(NOW);
       clock.advance(10 * HOUR);

@@ -41,8 +41,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A log of our own under test, with a clock, a disk and flushes in the hands of the test, and the
- * records that it must hold. Thread safety: single-writer.
+ * A leader log under test, with its expected records. The test controls the clock, disk faults and
+ * flushes. Not thread-safe.
  */
 public final class OwnedLog implements AutoCloseable {
   public static final TopicPartition PARTITION = new TopicPartition("t", 0);
@@ -76,7 +76,7 @@ public final class OwnedLog implements AutoCloseable {
     this.config = config;
   }
 
-  /** Opens a log with settings as names and values in turn. */
+  /** Opens a log with alternating setting names and values. */
   public static OwnedLog open(Path directory, Object... settings) {
     Map<String, String> config = new HashMap<>();
     config.put("message.timestamp.after.max.ms", String.valueOf(Long.MAX_VALUE));
@@ -88,7 +88,7 @@ public final class OwnedLog implements AutoCloseable {
     return owned;
   }
 
-  /** Returns memory in which there is room for all timelines. */
+  /** Returns a memory configuration with an unlimited timeline budget. */
   public static LogMemory memoryOf(BlockIndexCache cache) {
     return new LogMemory(cache, TimelineBudget.UNLIMITED);
   }
@@ -105,7 +105,7 @@ public final class OwnedLog implements AutoCloseable {
     nowMs.set(ms);
   }
 
-  /** Opens the log as after a crash: without a close before. */
+  /** Opens the log without closing it first, as after a crash. */
   public OwnedLog load() {
     LogEvents listener = new Listener();
     InstantSource clock = () -> Instant.ofEpochMilli(nowMs.get());
@@ -144,7 +144,7 @@ public final class OwnedLog implements AutoCloseable {
     }
   }
 
-  /** Keeps flushes back until {@link #releaseFlushes}. */
+  /** Queues flushes until {@link #releaseFlushes}. */
   public void holdFlushes() {
     holding = true;
   }
@@ -156,7 +156,7 @@ public final class OwnedLog implements AutoCloseable {
     }
   }
 
-  /** Begins to append a batch of records with these timestamps; negative for none. */
+  /** Starts an append of records with these timestamps; negative for none. */
   public CompletableFuture<OffsetRange> start(long... timestampsMs) {
     List<SourceRecord> batch =
         Arrays.stream(timestampsMs)
@@ -165,7 +165,7 @@ public final class OwnedLog implements AutoCloseable {
     return log.append(new AppendBatch(batch, codec)).toCompletableFuture();
   }
 
-  /** Appends a batch, which must succeed, and expects its records from now on. */
+  /** Appends a batch, which must succeed, and adds its records to the expected ones. */
   public OffsetRange append(long... timestampsMs) {
     OffsetRange range = start(timestampsMs).join();
     expect(range, timestampsMs);
@@ -186,10 +186,10 @@ public final class OwnedLog implements AutoCloseable {
   }
 
   /**
-   * Mends the disk, closes and opens again. A crash on a disk that refused a write and its cut
-   * alike may bring back what was refused, which no log can help.
+   * Clears the disk faults and reopens cleanly. If both a write and its truncation fail, a crash
+   * can resurrect the rejected batch, which no log can prevent.
    */
-  void reopenMended() {
+  void healAndReopen() {
     disk.heal();
     reopen();
   }
@@ -233,7 +233,7 @@ public final class OwnedLog implements AutoCloseable {
     return SegmentNames.path(directory, baseOffset, suffix);
   }
 
-  /** Fails if the log doesn't answer and read as the records say that are expected. */
+  /** Asserts that lookups and reads match the expected records. */
   public void assertExact() {
     assertExact(snapshot(), records);
   }

@@ -21,7 +21,7 @@ class PartitionLogDiskTest {
   @TempDir private Path directory;
 
   @Test
-  void write_failsHalfWay_isStorageFullAndItsPlaceIsUsedAgain() throws IOException {
+  void partialWrite_failsWithStorageFullAndItsOffsetsAreReused() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(1, 2);
       long size = owned.snapshot().sizeBytes();
@@ -41,7 +41,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void write_failsAndCrash_leavesNothingOfIt() {
+  void failedWriteThenCrash_recoveryDropsTheBatch() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(1, 2);
       owned.disk.failWrite("Input/output error");
@@ -55,7 +55,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void write_failsAndClose_leavesAWholeLogForKafka() throws IOException {
+  void failedWriteThenClose_truncatesThePartialBatch() throws IOException {
     OwnedLog owned = OwnedLog.open(directory);
     owned.append(1, 2);
     long size = owned.snapshot().sizeBytes();
@@ -67,7 +67,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void force_failsOnce_failsAllThatWaitAndNothingElse() throws IOException {
+  void fsyncFailsOnce_failsOnlyPendingAppends() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(1, 2);
       owned.holdFlushes();
@@ -80,7 +80,7 @@ class PartitionLogDiskTest {
         assertThat(OwnedLog.failureOf(append).reason()).isEqualTo(ErrorReason.STORAGE_ERROR);
       }
       owned.assertExact();
-      // Cut off at once: a crash from here on does not bring back what was said to have failed.
+      // Truncated immediately, so that a crash cannot resurrect appends reported as failed.
       assertThat(Files.size(owned.file(0, ".log"))).isEqualTo(owned.snapshot().sizeBytes());
       assertThat(owned.append(20).startOffset()).isEqualTo(2);
       owned.assertExact();
@@ -89,7 +89,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void force_failsAndCutFailsToo_isRepairedBeforeTheNextAppend() {
+  void fsyncAndTruncationFail_truncatesBeforeNextAppend() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(1, 2);
       owned.disk.failForce("Input/output error");
@@ -106,7 +106,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void force_failsAndCutFailsAndClose_isRepairedOrNotClean() throws IOException {
+  void fsyncAndTruncationFail_closeTruncatesTheBatch() throws IOException {
     OwnedLog owned = OwnedLog.open(directory);
     owned.append(1, 2);
     long size = owned.snapshot().sizeBytes();
@@ -121,7 +121,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void snapshot_ofBatchesThatShareABlockWithFailedOnes_keepsAnswering() {
+  void snapshotSharingBlockWithFailedBatch_staysExact() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(100, 300);
       LogSnapshot before = owned.snapshot();
@@ -136,7 +136,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void roll_forceFails_failsWaitingAndRollsLater() {
+  void roll_fsyncFails_failsPendingAppendsAndRollsLater() {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       while (owned.snapshot().sizeBytes() < 800) {
         owned.append(owned.records.size());
@@ -158,7 +158,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void roll_newSegmentFails_leavesNothingThatOverlaps() {
+  void roll_newSegmentFails_leavesNoOverlappingSegment() {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       while (owned.snapshot().sizeBytes() < 800) {
         owned.append(owned.records.size());
@@ -166,7 +166,7 @@ class PartitionLogDiskTest {
       failSecondForce(owned);
       WhenceException failure = owned.failingAppend(new long[20]);
       assertThat(failure.reason()).isEqualTo(ErrorReason.STORAGE_FULL);
-      owned.append(700); // Fits into the old segment, beyond where the new one would have begun.
+      owned.append(700); // Fits in the old segment, past the failed segment's base offset.
       owned.assertExact();
       owned.load().assertExact();
       owned.append(new long[20]);
@@ -181,7 +181,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void roll_whileFlushIsUnderWay_answersWhatTheRollPutOnDisk() {
+  void roll_duringPendingFlush_acknowledgesAppendsItMadeDurable() {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       while (owned.snapshot().sizeBytes() < 800) {
         owned.append(owned.records.size());
@@ -204,7 +204,7 @@ class PartitionLogDiskTest {
   }
 
   @Test
-  void disk_failsAtRandom_losesNothingAcknowledgedAndKeepsNothingFailed() {
+  void randomDiskFailures_keepExactlyTheAcknowledgedAppends() {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     Random random = new Random(seed);
@@ -216,14 +216,14 @@ class PartitionLogDiskTest {
         case 0 -> owned.disk.failWrite(FaultyDisk.FULL);
         case 1 -> owned.disk.failForce("Input/output error");
         case 2 -> owned.disk.failTruncate("Input/output error");
-        case 3 -> owned.reopenMended();
+        case 3 -> owned.healAndReopen();
         default -> appendSome(owned, random);
       }
       if (round % 10 == 0) {
         owned.assertExact();
       }
     }
-    owned.reopenMended();
+    owned.healAndReopen();
     owned.assertExact();
     owned.close();
   }

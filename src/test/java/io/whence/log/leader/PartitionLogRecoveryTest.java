@@ -32,7 +32,7 @@ class PartitionLogRecoveryTest {
   @TempDir private Path directory;
 
   @Test
-  void tail_cutAtEveryByteOfTheLastBatch_isCutToTheBatchBefore() throws IOException {
+  void tail_tornAtEveryByteOfLastBatch_isTruncatedToPreviousBatch() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(10, 30, 20);
       long whole = owned.snapshot().sizeBytes();
@@ -56,14 +56,14 @@ class PartitionLogRecoveryTest {
 
   @ParameterizedTest
   @CsvSource({"zeros, 1", "zeros, 5000", "garbage, 1", "garbage, 61", "garbage, 5000"})
-  void tail_rubbishAppended_isCutOff(String kind, int count) throws IOException {
+  void tail_garbageAppended_isTruncated(String kind, int count) throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(10, 30, 20);
-      byte[] rubbish = new byte[count];
+      byte[] garbage = new byte[count];
       if (kind.equals("garbage")) {
-        new Random(7).nextBytes(rubbish);
+        new Random(7).nextBytes(garbage);
       }
-      Files.write(owned.file(0, ".log"), rubbish, StandardOpenOption.APPEND);
+      Files.write(owned.file(0, ".log"), garbage, StandardOpenOption.APPEND);
       owned.load().assertExact();
 
       assertThat(owned.warnings).singleElement().asString().contains("truncating", ".log");
@@ -74,7 +74,7 @@ class PartitionLogRecoveryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {".index", ".timeindex", ".blockindex"})
-  void index_damagedInAnyWay_isRebuiltWithAWarning(String suffix) throws IOException {
+  void corruptIndex_isRebuiltWithWarning(String suffix) throws IOException {
     try (OwnedLog owned =
         OwnedLog.open(directory, "segment.bytes", 1024, "index.interval.bytes", 100)) {
       Random random = new Random(3);
@@ -132,7 +132,7 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void indexes_ofNoLog_areDeleted() throws IOException {
+  void orphanedIndexes_areDeleted() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(1);
       owned.close();
@@ -147,7 +147,7 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void epochs_damaged_areRebuilt() throws IOException {
+  void corruptLeaderEpochCheckpoint_isRebuilt() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(1);
       Files.writeString(directory.resolve("leader-epoch-checkpoint"), "nonsense\n");
@@ -159,7 +159,7 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void damage_inClosedSegment_isReportedAndKeptAndHidesOnlyWhatCouldLieThere() throws IOException {
+  void corruptionInSealedSegment_isPreservedAndFailsOnlyAffectedLookups() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 40; i++) {
         owned.append(1000 + i, 1000 + i);
@@ -173,19 +173,19 @@ class PartitionLogRecoveryTest {
 
       assertDamage(owned, log, position);
       Damage damage = owned.snapshot().damages().get(0);
-      assertHiddenOnlyWhereNeeded(owned, damage);
+      assertOnlyAffectedLookupsFail(owned, damage);
       assertThat(Files.readAllBytes(log)).isEqualTo(damaged);
 
       owned.append(5000);
       owned.reopen();
       assertDamage(owned, log, position);
-      assertHiddenOnlyWhereNeeded(owned, damage);
+      assertOnlyAffectedLookupsFail(owned, damage);
       assertThat(Files.readAllBytes(log)).isEqualTo(damaged);
     }
   }
 
   @Test
-  void damage_inActiveSegmentBelowRecoveryPoint_isKeptAndAppendsGoOnBehind() throws IOException {
+  void corruptionBelowRecoveryPoint_isPreservedAndAppendsContinue() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       for (int i = 0; i < 20; i++) {
         owned.append(1000 + i, 1000 + i);
@@ -198,16 +198,16 @@ class PartitionLogRecoveryTest {
       assertDamage(owned, log, position);
       Damage damage = owned.snapshot().damages().get(0);
       assertThat(owned.append(3000).startOffset()).isEqualTo(40);
-      assertHiddenOnlyWhereNeeded(owned, damage);
-      // The index must not forget it when it goes to disk.
+      assertOnlyAffectedLookupsFail(owned, damage);
+      // The corruption must survive an index checkpoint.
       owned.reopen();
       assertDamage(owned, log, position);
-      assertHiddenOnlyWhereNeeded(owned, damage);
+      assertOnlyAffectedLookupsFail(owned, damage);
     }
   }
 
   @Test
-  void damage_fromTheMiddleToTheEndBelowRecoveryPoint_goesOnInANewSegment() throws IOException {
+  void corruptTailBelowRecoveryPoint_appendsContinueInNewSegment() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       for (int i = 0; i < 20; i++) {
         owned.append(1000 + i, 1000 + i);
@@ -232,12 +232,12 @@ class PartitionLogRecoveryTest {
       owned.reopen();
       assertThat(Files.readAllBytes(log)).isEqualTo(bytes);
       assertThat(owned.snapshot().damages()).hasSize(1);
-      assertHiddenOnlyWhereNeeded(owned, owned.snapshot().damages().get(0));
+      assertOnlyAffectedLookupsFail(owned, owned.snapshot().damages().get(0));
     }
   }
 
   @Test
-  void damage_segmentShortenedAtABatchBoundary_isReported() throws IOException {
+  void segmentTruncatedAtBatchBoundary_isReportedAsCorrupt() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 20; i++) {
         owned.append(1000 + i);
@@ -266,7 +266,7 @@ class PartitionLogRecoveryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void emptyLastSegment_thatOverlaps_isDeletedAndAppendsGoOn(boolean crashed) throws IOException {
+  void overlappingEmptyLastSegment_isDeletedAndAppendsContinue(boolean crashed) throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 2048)) {
       for (int i = 0; i < 6; i++) {
         owned.append(1000 + i, 900 + i);
@@ -290,7 +290,7 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void load_afterCrashOf64MiB_readsOnlyBehindTheCheckpoint() throws IOException {
+  void load_afterCrashWith64MiB_scansOnlyAfterTheCheckpoint() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory, "max.message.bytes", 2 << 20)) {
       byte[] payload = new byte[1 << 20];
       for (int i = 0; i < 64; i++) {
@@ -307,7 +307,7 @@ class PartitionLogRecoveryTest {
   }
 
   @Test
-  void load_oneOf20IndexesDamaged_readsOnlyItsSegment() throws IOException {
+  void load_oneOf20IndexesCorrupt_scansOnlyItsSegment() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 10_000)) {
       while (owned.baseOffsets().size() < 20) {
         owned.append(LongStream.range(0, 30).toArray());
@@ -356,8 +356,8 @@ class PartitionLogRecoveryTest {
     assertThat(owned.warnings).anyMatch(warning -> warning.contains(log + " at byte " + position));
   }
 
-  /** The records ascend in time, so an answer before the damage can't lie in it. */
-  private static void assertHiddenOnlyWhereNeeded(OwnedLog owned, Damage damage) {
+  /** Timestamps ascend, so a match before the corrupt range is unaffected by it. */
+  private static void assertOnlyAffectedLookupsFail(OwnedLog owned, Damage damage) {
     LogResolver resolver = new LogResolver();
     for (OracleRecord record : owned.records) {
       Position position = new Position.AtOrAfter(record.timestampMs());

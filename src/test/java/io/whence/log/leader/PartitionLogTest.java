@@ -27,7 +27,7 @@ class PartitionLogTest {
 
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
-  void append_eachCodec_isReadBackAlsoAfterReopenAndCrash(CompressionCodec codec) {
+  void append_eachCodec_isReadableAfterReopenAndCrash(CompressionCodec codec) {
     try (OwnedLog owned = OwnedLog.open(directory, "index.interval.bytes", 100)) {
       owned.codec = codec;
       owned.append(500);
@@ -44,7 +44,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void log_empty_answersAndReopens() {
+  void emptyLog_servesLookupsAndReopens() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.assertExact();
       owned.reopen().assertExact();
@@ -54,7 +54,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_whileFlushIsBlocked_isNotVisibleAndLatestStays() {
+  void append_whileFlushIsBlocked_isNotVisible() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(LongStream.range(0, 10).toArray());
       owned.holdFlushes();
@@ -89,7 +89,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_fromManyThreads_givesDenseOffsetsAndKeepsAll() throws Exception {
+  void append_fromManyThreads_assignsContiguousOffsetsAndLosesNothing() throws Exception {
     int threads = 4;
     int appends = 100;
     List<CompletableFuture<OffsetRange>> done = new ArrayList<>();
@@ -125,7 +125,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void snapshot_beforeAppendsRollsAndTrims_keepsAnswering() throws Exception {
+  void snapshot_staysExactAfterAppendsRollsAndTrims() throws Exception {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 20; i++) {
         owned.append(1000 - i, i);
@@ -144,13 +144,13 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_toSegmentOfTenBatches_rollsAtTheEleventh() {
+  void append_batchWouldExceedSegmentBytes_rolls() {
     int batch;
     try (OwnedLog owned = OwnedLog.open(directory.resolve("a"))) {
       owned.append(1);
       batch = (int) owned.snapshot().sizeBytes();
     }
-    // Kafka's case 43: ten batches do not fit in ten times the size less one.
+    // Kafka's case 43: n batches do not fit in n * (batch size - 1) bytes.
     try (OwnedLog owned = OwnedLog.open(directory.resolve("b"), "segment.bytes", 20 * (batch - 1));
         OwnedLog exact = OwnedLog.open(directory.resolve("c"), "segment.bytes", 20 * batch)) {
       for (int i = 0; i < 20; i++) {
@@ -167,7 +167,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_largerThanSegment_isRefusedAndNothingIsWritten() {
+  void append_largerThanSegment_isRejectedAndWritesNothing() {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       WhenceException failure = owned.failingAppend(new long[100]);
 
@@ -180,7 +180,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_overMaxMessageBytes_isRefused() {
+  void append_overMaxMessageBytes_isRejected() {
     try (OwnedLog owned = OwnedLog.open(directory, "max.message.bytes", 200)) {
       owned.append(1);
       WhenceException failure = owned.failingAppend(1, 2, 3, 4, 5, 6, 7);
@@ -198,7 +198,7 @@ class PartitionLogTest {
       owned.append(10_000);
       owned.setClock(900_000_000);
       owned.append(11_000);
-      owned.append(100); // A negative distance does not roll.
+      owned.append(100); // An earlier timestamp does not roll.
       assertThat(owned.baseOffsets()).containsExactly(0L);
       owned.append(11_001);
       assertThat(owned.baseOffsets()).containsExactly(0L, 3L);
@@ -217,7 +217,7 @@ class PartitionLogTest {
 
   @Test
   void append_offsetIndexFull_rolls() {
-    // Room for 4 offset entries and for 3 time entries, one of which is for the closing one.
+    // Fits 4 offset entries or 3 time entries, one of which is reserved for the final entry.
     try (OwnedLog growing =
             OwnedLog.open(
                 directory.resolve("a"), "index.interval.bytes", 0, "segment.index.bytes", 36);
@@ -236,7 +236,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void indexes_ofClosedSegments_areThoseOfKafka() throws Exception {
+  void indexesOfClosedSegments_matchKafkaFormat() throws Exception {
     try (OwnedLog owned = OwnedLog.open(directory, "index.interval.bytes", 0)) {
       owned.append(1, 0);
       owned.append(2);
@@ -264,7 +264,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_withoutTimestamp_getsThatOfTheClock() {
+  void append_withoutTimestamp_usesCurrentTime() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.setClock(777);
       OffsetRange range = owned.start(-1).join();
@@ -274,7 +274,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_timestampOutsideLimits_isRefusedWithTheRecordIndex() {
+  void append_timestampOutsideLimits_isRejectedWithRecordIndex() {
     try (OwnedLog owned =
         OwnedLog.open(
             directory,
@@ -298,7 +298,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_flusherIsShutDown_isStillAnswered() {
+  void append_afterFlusherShutdown_stillCompletes() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.rejecting = true;
       assertThat(owned.start(1, 2)).isCompletedWithValue(new OffsetRange(0, 2));
@@ -306,7 +306,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void append_afterClose_isRefusedAndLogStaysWhole() {
+  void append_afterClose_isRejectedAndLogStaysIntact() {
     OwnedLog owned = OwnedLog.open(directory);
     owned.append(1);
     owned.close();
@@ -318,7 +318,7 @@ class PartitionLogTest {
   }
 
   @Test
-  void close_whileAppendsWait_answersThemFirst() throws Exception {
+  void close_withPendingAppends_completesThemFirst() throws Exception {
     OwnedLog owned = OwnedLog.open(directory);
     owned.holdFlushes();
     CompletableFuture<OffsetRange> waiting = owned.start(1, 2);

@@ -24,7 +24,7 @@ class PartitionLogTrimTest {
   @TempDir private Path directory;
 
   @Test
-  void trim_insideBatch_hidesWhatIsBelow() {
+  void trim_insideBatch_hidesEarlierRecords() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(900, 100, 500);
       owned.append(200, 700);
@@ -39,7 +39,7 @@ class PartitionLogTrimTest {
   }
 
   @Test
-  void trim_storesBeforeAnythingChanges_soThatAKillInBetweenKeepsIt() throws IOException {
+  void trim_crashAfterCheckpoint_recoveryCompletesIt() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 30; i++) {
         owned.append(i);
@@ -59,7 +59,7 @@ class PartitionLogTrimTest {
         killed.records.addAll(owned.records);
         killed.load().assertExact();
         assertThat(killed.snapshot().logStartOffset()).isEqualTo(20);
-        // Retention must not put the start back to a segment that the trim had yet to delete.
+        // Retention must not lower the log start to a segment that the trim had yet to delete.
         killed.retain();
         assertThat(killed.snapshot().logStartOffset()).isGreaterThanOrEqualTo(20);
         assertThat(killed.baseOffsets()).isEqualTo(owned.baseOffsets());
@@ -89,7 +89,7 @@ class PartitionLogTrimTest {
   }
 
   @Test
-  void trim_aboveHighWatermark_isRefused() {
+  void trim_aboveHighWatermark_isRejected() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(1, 2);
       owned.holdFlushes();
@@ -112,7 +112,7 @@ class PartitionLogTrimTest {
   }
 
   @Test
-  void trim_wholeSegments_deletesTheirFilesLaterAndOldSnapshotsGoOn() throws IOException {
+  void trim_wholeSegments_defersDeletionSoOldSnapshotsStayReadable() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 30; i++) {
         owned.append(100 - i);
@@ -130,7 +130,7 @@ class PartitionLogTrimTest {
         assertThat(files.map(file -> file.getFileName().toString()).toList())
             .noneMatch(name -> name.endsWith(".deleted") || name.startsWith("0".repeat(20)));
       }
-      // A reader that was too slow is told, and makes no file.
+      // A late reader gets an error and does not recreate the file.
       assertThatThrownBy(() -> OwnedLog.assertExact(before, records))
           .isInstanceOfSatisfying(
               WhenceException.class,
@@ -140,7 +140,7 @@ class PartitionLogTrimTest {
   }
 
   @Test
-  void load_deletedSegmentsLeft_areRemoved() throws IOException {
+  void load_leftoverDeletedSegments_areRemoved() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 30; i++) {
         owned.append(i);
@@ -153,7 +153,7 @@ class PartitionLogTrimTest {
   }
 
   @Test
-  void load_logEndsBelowItsStart_goesOnAtTheStart() {
+  void load_logEndBelowLogStart_resumesAtLogStart() {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(1, 2, 3);
       owned.storedStart = 10;
@@ -176,7 +176,7 @@ class PartitionLogTrimTest {
       owned.append(NOW_MS - 2 * HOUR_MS, NOW_MS - HOUR_MS / 2);
       owned.append(NOW_MS);
       assertThat(owned.baseOffsets()).containsExactly(0L, 2L);
-      // The time of a file says nothing.
+      // The file's modification time is ignored.
       Files.setLastModifiedTime(
           owned.file(0, ".log"), java.nio.file.attribute.FileTime.fromMillis(0));
       owned.retain();
@@ -237,7 +237,7 @@ class PartitionLogTrimTest {
   }
 
   @Test
-  void retention_bySize_deletesOldestWhileTheRestIsEnough() {
+  void retention_bySize_deletesOldestButKeepsRetentionBytes() {
     List<Long> starts = new ArrayList<>();
     try (OwnedLog owned =
         OwnedLog.open(

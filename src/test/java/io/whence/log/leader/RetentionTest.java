@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which segments go, and when. Each append here begins a segment, unless a test says otherwise. */
+/** Tests which segments retention deletes. By default, each append rolls a new segment. */
 class RetentionTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final long HOUR = 3_600_000;
@@ -42,7 +42,7 @@ class RetentionTest {
 
   // Report 136.
   @Test
-  void retain_newestRecordDecides_keepsUntilItIsTooOld() {
+  void retain_keepsSegmentUntilItsNewestRecordExpires() {
     log.append(NOW - 2 * HOUR, NOW - HOUR / 2);
     log.append(NOW);
 
@@ -52,7 +52,7 @@ class RetentionTest {
     log.retainAfter(1);
     assertThat(log.baseOffsets()).containsExactly(2L);
     assertThat(log.log().snapshot().logStartOffset()).isEqualTo(2);
-    assertThat(log.heard()).containsExactly("trimmed 2 retention");
+    assertThat(log.events()).containsExactly("trimmed 2 retention");
   }
 
   @Test
@@ -69,7 +69,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_youngRecordWaitsForTheDisk_keepsTheSegmentThatItIsIn() {
+  void retain_recentUnflushedRecord_keepsItsSegment() {
     reopen("retention.ms", HOUR, "segment.bytes", 1 << 20);
     log.append(NOW);
     log.pauseDisk();
@@ -84,18 +84,18 @@ class RetentionTest {
   }
 
   @Test
-  void retain_emptyLastSegment_staysWhateverTheClockSays() {
+  void retain_emptyLastSegment_neverExpires() {
     log.append(NOW);
     log.retainAfter(HOUR + 1);
 
     log.retainAfter(1000 * HOUR);
 
     assertThat(log.baseOffsets()).containsExactly(1L);
-    assertThat(log.heard()).containsExactly("trimmed 1 retention");
+    assertThat(log.events()).containsExactly("trimmed 1 retention");
   }
 
   @Test
-  void retain_goneRecords_comeNotBackWhenTheLogIsOpenedAgain() {
+  void retain_deletedRecords_stayDeletedAfterReopen() {
     log.append(NOW);
     log.append(NOW + 5);
     log.retainAfter(HOUR + 1);
@@ -109,7 +109,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_youngSegmentFirst_keepsTheOldOnesBehindIt() {
+  void retain_recentFirstSegment_keepsLaterExpiredSegments() {
     log.append(NOW + HOUR);
     log.append(NOW);
     log.append(NOW + HOUR);
@@ -130,7 +130,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_oldFiles_keepsYoungRecords() throws IOException {
+  void retain_oldFileModificationTime_keepsRecentRecords() throws IOException {
     log.append(NOW);
     log.append(NOW);
     for (long base : log.baseOffsets()) {
@@ -152,11 +152,11 @@ class RetentionTest {
     log.retainAfter(2 * HOUR);
 
     assertThat(log.baseOffsets()).containsExactly(0L, 2L);
-    assertThat(log.heard()).containsExactly("retentionBlocked 0 " + (NOW + 1_000_000 * HOUR));
+    assertThat(log.events()).containsExactly("retentionBlocked 0 " + (NOW + 1_000_000 * HOUR));
   }
 
   @Test
-  void retain_futureRecordIgnored_goesByTheOthers() {
+  void retain_futureRecordIgnored_usesOtherTimestamps() {
     reopen(
         "retention.ms",
         HOUR,
@@ -172,7 +172,7 @@ class RetentionTest {
 
     log.retainAfter(1);
     assertThat(log.baseOffsets()).containsExactly(2L);
-    assertThat(log.heard()).containsExactly("trimmed 2 retention");
+    assertThat(log.events()).containsExactly("trimmed 2 retention");
   }
 
   @Test
@@ -207,7 +207,7 @@ class RetentionTest {
   }
 
   @Test
-  void retain_readersOfAnOlderSnapshot_finish() {
+  void retain_olderSnapshot_staysReadable() {
     log.append(NOW);
     log.append(NOW);
     LogSnapshot before = log.log().snapshot();

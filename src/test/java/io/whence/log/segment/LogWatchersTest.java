@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class LogWatchersTest {
   private final Path directory = Directories.temporary("whence-watchers");
-  private final List<String> told = new ArrayList<>();
+  private final List<String> notified = new ArrayList<>();
   private OwnedLog owned = OwnedLog.open(directory.resolve("t-0"), "segment.bytes", 1024);
 
   @AfterEach
@@ -25,74 +25,74 @@ class LogWatchersTest {
   }
 
   @Test
-  void recordsBelowTheTarget_nobodyIsTold() {
+  void recordsBeforeTarget_doNotNotify() {
     watch("a", 100);
 
     owned.append(50, 99);
 
-    assertThat(told).isEmpty();
+    assertThat(notified).isEmpty();
   }
 
   @Test
-  void recordsAtTheTarget_toldEachTimeUntilClosed() {
+  void recordsAtOrAfterTarget_notifyUntilWatchIsClosed() {
     LogWatch watch = watch("a", 100);
     watch("b", 201);
 
     owned.append(100);
     owned.append(200);
-    assertThat(told).containsExactly("a", "a");
+    assertThat(notified).containsExactly("a", "a");
     watch.close();
     watch.close();
     owned.append(201);
 
-    assertThat(told).containsExactly("a", "a", "b");
+    assertThat(notified).containsExactly("a", "a", "b");
     assertThat(owned.log().watchCount()).isEqualTo(1);
   }
 
   @Test
-  void recordsThatAreNotOnDisk_toldOnlyWhenTheyAre() {
+  void unflushedRecords_notifyOnlyAfterFlush() {
     watch("a", 100);
     owned.holdFlushes();
 
     var append = owned.start(100);
-    assertThat(told).isEmpty();
+    assertThat(notified).isEmpty();
     owned.releaseFlushes();
 
     assertThat(append).isCompleted();
-    assertThat(told).containsExactly("a");
+    assertThat(notified).containsExactly("a");
   }
 
   @Test
-  void largestOfAllTargets_isToldLikeAnother() {
+  void maxLongTarget_isNotified() {
     watch("a", Long.MAX_VALUE);
 
     owned.append(Long.MAX_VALUE);
 
-    assertThat(told).containsExactly("a");
+    assertThat(notified).containsExactly("a");
   }
 
   @Test
-  void trim_nobodyIsTold() throws IOException {
+  void trim_doesNotNotify() throws IOException {
     owned.append(100, 200);
     watch("a", 100);
 
     owned.log().trim(1, (partition, offset) -> {});
 
-    assertThat(told).isEmpty();
+    assertThat(notified).isEmpty();
   }
 
   @Test
-  void abandonedLog_allAreTold() throws IOException {
+  void abandonedLog_notifiesAllListeners() throws IOException {
     watch("a", 100);
     watch("b", Long.MAX_VALUE);
 
     owned.log().abandon();
 
-    assertThat(told).containsExactly("a", "b");
+    assertThat(notified).containsExactly("a", "b");
   }
 
   @Test
-  void randomAppendsOverManySegments_eachTargetIsToldOnceItIsThere() {
+  void randomAppendsOverManySegments_notifyExactlyTheReachedTargets() {
     long seed = System.nanoTime();
     Random random = new Random(seed);
     long largestMs = Long.MIN_VALUE;
@@ -104,11 +104,11 @@ class LogWatchersTest {
       owned.append(ms, random.nextInt(5));
       largestMs = Math.max(largestMs, ms);
       for (int target = 0; target < 50 && target * 10L <= largestMs; target++) {
-        assertThat(told).as("seed %d", seed).contains(String.valueOf(target));
+        assertThat(notified).as("seed %d", seed).contains(String.valueOf(target));
       }
     }
     long largest = largestMs;
-    assertThat(told)
+    assertThat(notified)
         .as("seed %d", seed)
         .allSatisfy(target -> assertThat(Long.parseLong(target) * 10).isLessThanOrEqualTo(largest));
     assertThat(owned.snapshot().segments().size()).isGreaterThan(10);
@@ -118,6 +118,6 @@ class LogWatchersTest {
   }
 
   private LogWatch watch(String name, long targetMs) {
-    return owned.log().watch(targetMs, () -> told.add(name));
+    return owned.log().watch(targetMs, () -> notified.add(name));
   }
 }
