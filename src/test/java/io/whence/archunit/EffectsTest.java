@@ -57,7 +57,7 @@ class EffectsTest {
           .because("an event loop must never wait for a disk");
 
   @ArchTest
-  static final ArchRule clocks_areMadeOnlyInAppAndCli =
+  static final ArchRule systemClocks_areUsedOnlyInAppAndCli =
       noClasses()
           .that()
           .resideOutsideOfPackages(APP, CLI)
@@ -77,10 +77,10 @@ class EffectsTest {
           .callMethod(Clock.class, "systemUTC")
           .orShould()
           .callMethod(Clock.class, "systemDefaultZone")
-          .because("a test must be able to say what time it is");
+          .because("tests must be able to substitute the clock");
 
   @ArchTest
-  static final ArchRule threads_areMadeOnlyInAppAndCli =
+  static final ArchRule threads_areCreatedOnlyInAppAndCli =
       noClasses()
           .that()
           .resideOutsideOfPackages(APP, CLI)
@@ -111,5 +111,5 @@ class EffectsTest {
           .accessField(System.class, "out")
           .orShould()
           .accessField(System.class, "err")
-          .because("a server logs");
+          .because("the server writes to its log instead");
 }

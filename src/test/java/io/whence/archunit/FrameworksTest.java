@@ -108,7 +108,7 @@ class FrameworksTest {
           .resideInAPackage("picocli..");
 
   @ArchTest
-  static final ArchRule kafkasClient_isKnownOnlyToRecordAndWhatFollowsClusters =
+  static final ArchRule kafkaClients_isUsedOnlyByRecordAndTheKafkaPackages =
       noClasses()
           .that()
           .resideOutsideOfPackages(RECORD, KAFKA_CLIENTS, SOURCE_KAFKA, COMMIT_KAFKA)
@@ -130,7 +130,7 @@ class FrameworksTest {
               "org.apache.kafka.storage..");
 
   @ArchTest
-  static final ArchRule kafkasInternals_areKnownOnlyToTheProtocolPackages =
+  static final ArchRule kafkaInternals_stayInTheClientAndProtocolPackages =
       noClasses()
           .that()
           .resideInAnyPackage(KAFKA_CLIENTS, SOURCE_KAFKA, COMMIT_KAFKA)
@@ -190,5 +190,5 @@ class FrameworksTest {
           .beAnnotatedWith("org.eclipse.microprofile.config.inject.ConfigProperty")
           .orShould()
           .beAnnotatedWith("io.quarkus.grpc.GrpcClient")
-          .because("what a class needs is in its constructor");
+          .because("dependencies belong in the constructor");
 }

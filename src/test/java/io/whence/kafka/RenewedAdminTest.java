@@ -18,13 +18,14 @@ import org.junit.jupiter.api.Test;
 
 class RenewedAdminTest {
   private static final Duration SILENCE = Duration.ofSeconds(2);
-  private static final Duration QUESTION = Duration.ofSeconds(6);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(6);
 
   private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 5_000_000_000L);
   private final List<Client> clients = new ArrayList<>();
   private boolean canConnect = true;
   private Runnable atMaking = () -> {};
-  private final RenewedAdmin admin = new RenewedAdmin(this::client, SILENCE, QUESTION, nanos::get);
+  private final RenewedAdmin admin =
+      new RenewedAdmin(this::client, SILENCE, REQUEST_TIMEOUT, nanos::get);
 
   @Test
   void responses_keepTheClient() {
@@ -35,7 +36,7 @@ class RenewedAdminTest {
       call();
     }
     assertThat(clients).hasSize(1);
-    assertThat(clients.get(0).asked).isEqualTo(11);
+    assertThat(clients.get(0).calls).isEqualTo(11);
   }
 
   @Test
@@ -46,7 +47,7 @@ class RenewedAdminTest {
     assertThat(clients).hasSize(1);
     advance(Duration.ofNanos(1));
     call();
-    assertThat(clients).extracting(client -> client.asked).containsExactly(2, 1);
+    assertThat(clients).extracting(client -> client.calls).containsExactly(2, 1);
   }
 
   @Test
@@ -79,7 +80,7 @@ class RenewedAdminTest {
     advance(SILENCE);
     call();
     clients.get(1).heard++;
-    advance(QUESTION);
+    advance(REQUEST_TIMEOUT);
     call();
     assertThat(clients.get(0).closed).isZero();
     advance(Duration.ofNanos(1));
@@ -95,7 +96,7 @@ class RenewedAdminTest {
     call();
     canConnect = true;
     call();
-    assertThat(clients).extracting(client -> client.asked).containsExactly(2, 1);
+    assertThat(clients).extracting(client -> client.calls).containsExactly(2, 1);
   }
 
   @Test
@@ -116,12 +117,12 @@ class RenewedAdminTest {
     advance(SILENCE);
     call();
     clients.get(0).atClose = () -> CompletableFuture.runAsync(this::call).join();
-    advance(QUESTION.plusNanos(1));
+    advance(REQUEST_TIMEOUT.plusNanos(1));
     clients.get(1).heard++;
 
     CompletableFuture.runAsync(this::call).get(10, TimeUnit.SECONDS);
 
-    assertThat(clients).extracting(client -> client.asked).containsExactly(1, 3);
+    assertThat(clients).extracting(client -> client.calls).containsExactly(1, 3);
   }
 
   @Test
@@ -132,7 +133,7 @@ class RenewedAdminTest {
 
     CompletableFuture.runAsync(this::call).get(10, TimeUnit.SECONDS);
 
-    assertThat(clients).extracting(client -> client.asked).containsExactly(2, 1);
+    assertThat(clients).extracting(client -> client.calls).containsExactly(2, 1);
   }
 
   @Test
@@ -165,17 +166,17 @@ class RenewedAdminTest {
         Proxy.newProxyInstance(
             Admin.class.getClassLoader(),
             new Class<?>[] {Admin.class},
-            (proxy, method, arguments) -> client.answer(method.getName()));
+            (proxy, method, arguments) -> client.invoke(method.getName()));
   }
 
   /** A fake admin client's calls and response count. */
   private static final class Client {
-    private int asked;
+    private int calls;
     private int closed;
     private double heard;
     private Runnable atClose = () -> {};
 
-    private Object answer(String method) {
+    private Object invoke(String method) {
       switch (method) {
         case "metrics" -> {
           MetricName name =
@@ -187,7 +188,7 @@ class RenewedAdminTest {
           closed++;
           atClose.run();
         }
-        default -> asked++;
+        default -> calls++;
       }
       return null;
     }

@@ -29,6 +29,7 @@ final class ManualClock implements Time {
   private final List<Runnable> barriers = new CopyOnWriteArrayList<>();
   private volatile long nowMs = 1_700_000_000_000L;
   private long wakeUps;
+  private volatile boolean running;
 
   private record Sleeper(BooleanSupplier condition, LongSupplier deadlineMs) {}
 
@@ -116,8 +117,25 @@ final class ManualClock implements Time {
     barriers.add(barrier);
   }
 
+  /**
+   * Returns whether brokers may act. They do not while the test changes them, so several changes
+   * take effect together. A blocking client is the test itself.
+   */
+  synchronized boolean isRunning() {
+    return running || !threads.contains(Thread.currentThread());
+  }
+
   /** Runs until the condition holds or the time has passed, and returns the condition. */
   boolean run(Duration limit, BooleanSupplier condition) {
+    running = true;
+    try {
+      return step(limit, condition);
+    } finally {
+      running = false;
+    }
+  }
+
+  private boolean step(Duration limit, BooleanSupplier condition) {
     long endMs = nowMs + limit.toMillis();
     for (settle(); !condition.getAsBoolean(); settle()) {
       if (nowMs >= endMs) {

@@ -140,8 +140,8 @@ final class ScriptedSockets implements Selectable {
 
   /** Lets the brokers act, and returns whether the client has something to handle. */
   private boolean exchange() {
-    if (hasEvents()) {
-      return true;
+    if (hasEvents() || !clock.isRunning()) {
+      return hasEvents();
     }
     connections.forEach(this::exchange);
     connections.keySet().removeAll(disconnected.keySet());

@@ -67,7 +67,7 @@ class ReplicaFetcherIT {
   @Test
   void transactions_deliverMarkersAndHoldTheStableOffsetWhileOpen() {
     TopicId id = topics.create("tx", 1, Map.of());
-    try (var producer = topics.producer(Map.of("transactional.id", "lane-it"));
+    try (var producer = topics.producer(Map.of("transactional.id", "fetcher-it"));
         TestFetcher fetcher = TestFetcher.start(broker.bootstrapServers())) {
       RecordingFeed feed = fetcher.follow("tx", 0, id);
       producer.initTransactions();

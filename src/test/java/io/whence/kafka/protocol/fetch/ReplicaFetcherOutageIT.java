@@ -192,7 +192,7 @@ class ReplicaFetcherOutageIT {
   @Test
   void serverOfAnotherProtocol_isNotReadIntoMemory() throws Exception {
     try (ServerSocket web = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      Thread server = new Thread(() -> answerEachWithText(web), "web");
+      Thread server = new Thread(() -> respondWithHttp(web), "web");
       server.setDaemon(true);
       server.start();
       TestFetcher fetcher = TestFetcher.start("127.0.0.1:" + web.getLocalPort());
@@ -206,7 +206,7 @@ class ReplicaFetcherOutageIT {
     }
   }
 
-  private static void answerEachWithText(ServerSocket web) {
+  private static void respondWithHttp(ServerSocket web) {
     while (!web.isClosed()) {
       try {
         Socket socket = web.accept();

@@ -85,9 +85,8 @@ final class TestTopics implements AutoCloseable {
   }
 
   long end(String topic, int partition) {
-    TopicPartition asked = new TopicPartition(topic, partition);
-    return get(admin.listOffsets(Map.of(asked, OffsetSpec.latest())).partitionResult(asked))
-        .offset();
+    TopicPartition name = new TopicPartition(topic, partition);
+    return get(admin.listOffsets(Map.of(name, OffsetSpec.latest())).partitionResult(name)).offset();
   }
 
   KafkaProducer<byte[], byte[]> producer(Map<String, Object> more) {
