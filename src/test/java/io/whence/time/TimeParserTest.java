@@ -92,7 +92,7 @@ class TimeParserTest {
         "10:00 yesterday",
         "today 02:00 UTC"
       })
-  void pastedSpelling_isTheSameInstant(String text) {
+  void pastedFormats_parseToTheSameInstant(String text) {
     assertThat(instant(text, "Asia/Shanghai")).isEqualTo(T);
   }
 
@@ -164,7 +164,7 @@ class TimeParserTest {
   }
 
   @Test
-  void calendarDigits_areEpochTimeOnRequest() {
+  void calendarLikeDigits_areEpochTimeIfAllowedOrUnitIsGiven() {
     assertThat(new TimeParser(Optional.empty(), Optional.empty(), true, NOW).parse("202403090200"))
         .isEqualTo(new ParsedTime.EpochMillis(202403090200L));
     assertThat(
@@ -180,7 +180,7 @@ class TimeParserTest {
   }
 
   @Test
-  void randomInstants_surviveEveryFormat() {
+  void randomInstants_roundTripInEveryFormat() {
     Random random = Seeds.random(this);
     List<String> zones =
         List.of("UTC", "Europe/Berlin", "America/St_Johns", "Asia/Kolkata", "Australia/Sydney");

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads Kafka's primitive types from front to back. What isn't there ends in a {@link
- * MalformedRecordException}. Thread safety: single-writer.
+ * Reads Kafka's primitive types sequentially. Throws {@link MalformedRecordException} on truncated
+ * input. Not thread-safe.
  */
 public final class BytesReader {
   private final ByteBuffer bytes;
@@ -38,7 +38,7 @@ public final class BytesReader {
     return need(Long.BYTES, "an int64").getLong();
   }
 
-  /** Reads text after an int16 length. */
+  /** Reads a string with an int16 length prefix. */
   String readString() {
     String text = readNullableString();
     if (text == null) {
@@ -47,13 +47,13 @@ public final class BytesReader {
     return text;
   }
 
-  /** Reads text after an int16 length; null for a negative one. */
+  /** Reads a string with an int16 length prefix; a negative length means null. */
   @Nullable String readNullableString() {
     short length = readShort();
     return length < 0 ? null : text(length);
   }
 
-  /** Reads text after an unsigned varint, which is its length and 1. */
+  /** Reads a string prefixed with its length plus one, as an unsigned varint. */
   public String readCompactString() {
     int length = readUnsignedVarint() - 1;
     if (length < 0) {

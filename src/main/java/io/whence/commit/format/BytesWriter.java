@@ -53,7 +53,7 @@ public final class BytesWriter {
     return this;
   }
 
-  /** Writes text after an int16 length. */
+  /** Writes a string with an int16 length prefix. */
   BytesWriter writeString(byte[] utf8) {
     if (utf8.length > Short.MAX_VALUE) {
       throw new IllegalArgumentException(
@@ -62,7 +62,7 @@ public final class BytesWriter {
     return writeShort(utf8.length).writeBytes(utf8);
   }
 
-  /** Writes text after an unsigned varint, which is its length and 1. */
+  /** Writes a string prefixed with its length plus one, as an unsigned varint. */
   public BytesWriter writeCompactString(String text) {
     if (text.isEmpty()) {
       return writeByte(1);

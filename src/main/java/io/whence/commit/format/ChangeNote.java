@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What this server notes beside an offset, in a header of its record that Kafka keeps and doesn't
- * look at: who changed what, and where the change before it is, so that the changes of an offset
- * form a chain. Thread safety: immutable.
+ * Audit data that Whence stores in a header of an offset record, which Kafka preserves but ignores.
+ * It identifies the writer and links to the previous change, so that an offset's changes form a
+ * chain. Immutable.
  *
  * <pre>
  *   int8 version 1, int8 cause, int8 1 for a renewal, int64 offset before, int64 previous position,
@@ -16,13 +16,13 @@ import java.util.Optional;
  * </pre>
  *
  * @param cause how the offset was changed
- * @param renewal whether only the time of the commit is new; then the previous position is that of
- *     the change that still holds
- * @param before what was committed before; negative for nothing
- * @param previousPosition where the change before it is; negative for none
- * @param fence the largest epoch of a writer so far; negative for none
- * @param writer who
- * @param requestId the request; empty for none
+ * @param renewal whether only the commit time changed; {@code previousPosition} then points to the
+ *     change that is still in effect
+ * @param before the previously committed offset; negative for none
+ * @param previousPosition the log offset of the previous change; negative for none
+ * @param fence the highest writer epoch so far; negative for none
+ * @param writer the identity that committed
+ * @param requestId empty for none
  */
 public record ChangeNote(
     ChangeCause cause,
@@ -32,7 +32,6 @@ public record ChangeNote(
     long fence,
     String writer,
     String requestId) {
-  /** The key of the header. */
   static final String HEADER = "whence";
 
   private static final int VERSION = 1;
@@ -54,7 +53,7 @@ public record ChangeNote(
     return new SourceRecord.Header(HEADER, value);
   }
 
-  /** Finds the note of a record; there is none where Kafka wrote it. */
+  /** Returns a record's note; empty for records written by Kafka. */
   public static Optional<ChangeNote> find(List<SourceRecord.Header> headers) {
     for (SourceRecord.Header header : headers) {
       byte[] value = header.value();

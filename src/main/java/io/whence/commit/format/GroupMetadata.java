@@ -4,11 +4,11 @@ import io.whence.commit.GroupKind;
 import io.whence.commit.GroupState;
 
 /**
- * The value of the record of a classic group, as far as it tells about expiry. Versions 0 to 4:
+ * Parses the fields of a classic group's metadata value that affect expiry. Versions 0 to 4:
  *
  * <pre>
  *   int16 version, STRING protocol type, int32 generation, nullable STRING protocol,
- *   nullable STRING leader, from version 2 on: int64 since when it is in its state,
+ *   nullable STRING leader, from version 2 on: int64 state timestamp,
  *   int32 member count, members
  * </pre>
  *
@@ -32,7 +32,7 @@ final class GroupMetadata {
     text(in, version);
     long sinceMs = version >= 2 ? in.readLong() : -1;
     int members = version >= COMPACT_SINCE ? in.readUnsignedVarint() - 1 : in.readInt();
-    // Kafka keeps metadata also of groups that only an administrator committed for.
+    // Kafka also stores metadata for groups that only have admin commits.
     GroupKind kind = protocolType.isEmpty() && members == 0 ? GroupKind.SIMPLE : GroupKind.CLASSIC;
     return new GroupState(kind, members, sinceMs);
   }

@@ -1,6 +1,6 @@
 package io.whence.commit.format;
 
-/** Says that a key or value of the offsets topic is not what its format demands. */
+/** A key or value in the offsets topic is malformed. */
 final class MalformedRecordException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -12,10 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the latest changes of the offsets of one group from the records of an offsets topic in
- * Kafka's format, front to back. A removed offset ends what was before it. What the first record of
- * a partition changed is not known: the log cleaner may have removed older ones. Thread safety:
- * single-writer.
+ * Collects one group's latest offset changes from the records of a Kafka offsets topic, in log
+ * order. A tombstone clears a partition's history. The offset before a partition's first record is
+ * unknown, because the log cleaner may have removed older records. Not thread-safe.
  */
 public final class OffsetChanges {
   private final String group;
@@ -32,14 +31,12 @@ public final class OffsetChanges {
   }
 
   /**
-   * Takes the next record; those of other groups, and those that are not of offsets, change
-   * nothing.
+   * Adds the next record, ignoring other groups and other record types.
    *
-   * @param partition the partition of the offsets topic, for messages
-   * @param position where the record is in it
-   * @param key its key; null for none
-   * @param value its value; null for a removed offset
-   * @throws io.whence.model.WhenceException {@code UNSUPPORTED_FORMAT} if it can't be understood
+   * @param partition the partition of the offsets topic, for error messages
+   * @param position the record's offset in that partition
+   * @param value null for a tombstone
+   * @throws io.whence.model.WhenceException {@code UNSUPPORTED_FORMAT} if the record is malformed
    */
   public void add(
       TopicPartition partition, long position, byte @Nullable [] key, byte @Nullable [] value) {

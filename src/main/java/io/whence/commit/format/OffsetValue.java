@@ -5,7 +5,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of the record of an offset. Thread safety: immutable.
+ * The value of an offset commit record. Immutable.
  *
  * <pre>
  *   int16 version, then
@@ -16,12 +16,11 @@ import org.jspecify.annotations.Nullable;
  *         tagged fields: 0 is the topic id, 16 bytes, left out when there is none
  * </pre>
  *
- * @param nextOffset the offset of the next record to read
+ * @param nextOffset the offset of the next record to consume
  * @param epoch the leader epoch; negative for none
- * @param metadata the metadata
- * @param commitTimeMs when it was committed, in epoch milliseconds
- * @param expiryMs when it says that it expires, in epoch milliseconds; negative for never
- * @param id the id of the topic; null for none
+ * @param commitTimeMs epoch milliseconds
+ * @param expiryMs the explicit expiry time, in epoch milliseconds; negative for none
+ * @param id the topic ID; null for none
  */
 public record OffsetValue(
     long nextOffset,
@@ -70,7 +69,7 @@ public record OffsetValue(
     return id;
   }
 
-  /** Returns the bytes of version 4. There is no place for an expiry. */
+  /** Encodes the value as version 4, which has no expiry field. */
   public byte[] toBytes() {
     BytesWriter out =
         new BytesWriter(FIXED_BYTES + metadata.length())

@@ -14,15 +14,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes groups of the records of the offsets topic, in order of their offsets: the last one of a
- * key holds, and one without a value removes. Thread safety: single-writer.
+ * Builds groups from the records of the offsets topic, in log order. The last record of a key wins,
+ * and a tombstone deletes the key. Not thread-safe.
  */
 final class OffsetsFold {
   private final Map<String, Draft> groups = new HashMap<>();
   private final Map<String, String> topics = new HashMap<>();
   private final Map<TopicId, TopicId> topicIds = new HashMap<>();
 
-  /** A group in the making. */
+  /** A group's state during replay. */
   private static final class Draft {
     private final TreeMap<String, TreeMap<Integer, CommittedOffset>> offsets = new TreeMap<>();
     private final Map<String, String> members = new HashMap<>();
@@ -30,10 +30,10 @@ final class OffsetsFold {
   }
 
   /**
-   * Adds a record.
+   * Applies a record.
    *
-   * @param position the offset of the record
-   * @throws MalformedRecordException if the value of an offset is not one
+   * @param position the record's offset
+   * @throws MalformedRecordException if an offset value is malformed
    */
   void add(
       long position, OffsetsKey key, byte @Nullable [] value, List<SourceRecord.Header> headers) {
@@ -65,7 +65,7 @@ final class OffsetsFold {
     try {
       return GroupMetadata.parse(value);
     } catch (MalformedRecordException e) {
-      return GroupState.UNREADABLE; // The offsets are good all the same.
+      return GroupState.UNREADABLE; // The group's offsets are still valid.
     }
   }
 
@@ -122,14 +122,14 @@ final class OffsetsFold {
 
   /** Returns the groups that have offsets, by name. */
   Map<String, Group> groups() {
-    Map<String, Group> made = new HashMap<>();
+    Map<String, Group> result = new HashMap<>();
     groups.forEach(
         (name, draft) -> {
           if (!draft.offsets.isEmpty()) {
-            made.put(name, Group.of(name, stateOf(draft), draft.offsets));
+            result.put(name, Group.of(name, stateOf(draft), draft.offsets));
           }
         });
-    return made;
+    return result;
   }
 
   private static GroupState stateOf(Draft draft) {

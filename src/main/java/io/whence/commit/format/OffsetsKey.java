@@ -3,7 +3,7 @@ package io.whence.commit.format;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The key of a record of the offsets topic. Thread safety: immutable.
+ * The key of a record in the offsets topic. Immutable.
  *
  * <pre>
  *   int16 type, then
@@ -13,13 +13,13 @@ import java.nio.charset.StandardCharsets;
  *   5       STRING group, STRING member                   a member of a consumer group
  *   17      STRING group                                  metadata of a Streams group (KIP-1071)
  *   19      STRING group, STRING member                   a member of a Streams group
- *   22344   STRING group, STRING request id               a request that was answered; ours alone
+ *   22344   STRING group, STRING request id               a stored response (Whence only)
  * </pre>
  *
- * Kafka passes over types that it doesn't know.
+ * Kafka skips unknown types.
  */
 public sealed interface OffsetsKey {
-  /** An offset of a group. */
+  /** A committed offset. */
   record Offset(String group, String topic, int partition) implements OffsetsKey {}
 
   /** Metadata of a classic group. */
@@ -34,10 +34,10 @@ public sealed interface OffsetsKey {
   /** A member of a consumer or Streams group. */
   record ConsumerMember(String group, String member) implements OffsetsKey {}
 
-  /** A request that was answered. */
+  /** The stored response to a request with an ID. */
   record Request(String group, String requestId) implements OffsetsKey {}
 
-  /** Something that says nothing about offsets. */
+  /** A record type that does not affect offsets. */
   record Other(short type) implements OffsetsKey {}
 
   static OffsetsKey parse(byte[] key) {
@@ -56,7 +56,7 @@ public sealed interface OffsetsKey {
     };
   }
 
-  /** Returns the bytes of the key of an offset; the names in UTF-8. */
+  /** Encodes an offset key from UTF-8 group and topic names. */
   static byte[] offset(byte[] group, byte[] topic, int partition) {
     return new BytesWriter(group.length + topic.length + 10)
         .writeShort(Types.OFFSET)
@@ -75,7 +75,7 @@ public sealed interface OffsetsKey {
         .toBytes();
   }
 
-  /** The types. */
+  /** The record type IDs. */
   final class Types {
     static final short OLD_OFFSET = 0;
     static final short OFFSET = 1;

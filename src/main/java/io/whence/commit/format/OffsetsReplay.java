@@ -9,8 +9,8 @@ import io.whence.record.RecordCursor;
 import java.util.Map;
 
 /**
- * Reads a partition of the offsets topic from front to back. Records of aborted and undecided
- * transactions don't count, as for Kafka's coordinator. Thread safety: single-writer.
+ * Replays a partition of the offsets topic. Like Kafka's group coordinator, it ignores records of
+ * aborted and open transactions. Not thread-safe.
  */
 public final class OffsetsReplay {
   private final LogSnapshot log;
@@ -18,10 +18,9 @@ public final class OffsetsReplay {
   private final RequestListener requests;
   private final OffsetsFold fold = new OffsetsFold();
 
-  /** Is told of answered requests. */
+  /** Receives the stored responses found in the log. */
   @FunctionalInterface
   public interface RequestListener {
-    /** A request was answered. */
     void onRequest(OffsetsKey.Request request, long answeredMs, long position);
   }
 
@@ -34,8 +33,8 @@ public final class OffsetsReplay {
   /**
    * Returns the groups of a partition, by name.
    *
-   * @param name of the partition, for messages
-   * @throws io.whence.model.WhenceException if a part of the log can't be read or understood
+   * @param name the partition's name, for error messages
+   * @throws io.whence.model.WhenceException if any part of the log is unreadable or malformed
    */
   public static Map<String, Group> read(
       LogSnapshot log, String name, RequestListener requests, Cancellation cancellation) {
@@ -45,9 +44,11 @@ public final class OffsetsReplay {
   }
 
   private boolean visit(RecordBatch batch, RecordCursor record) {
-    TransactionOutcome fate = log.fate(batch);
+    TransactionOutcome outcome = log.fate(batch);
     byte[] key = record.key();
-    if (key == null || fate == TransactionOutcome.ABORTED || fate == TransactionOutcome.OPEN) {
+    if (key == null
+        || outcome == TransactionOutcome.ABORTED
+        || outcome == TransactionOutcome.OPEN) {
       return true;
     }
     try {

@@ -2,31 +2,30 @@ package io.whence.commit.format;
 
 import java.util.Map;
 
-/** The topic that offsets are committed to, as in Kafka. */
+/** The name, layout and settings of Kafka's offsets topic. */
 public final class OffsetsTopic {
-  /** Its name. */
   public static final String NAME = "__consumer_offsets";
 
-  /** How many partitions it has where this server makes it; Kafka's default. */
+  /** The partition count when Whence creates the topic; Kafka's default. */
   public static final int PARTITION_COUNT = 50;
 
-  /** Largest size of a batch: what is written of one request at once. */
+  /** The maximum batch size. Each request is written as one batch. */
   public static final int LARGEST_BATCH_BYTES = 32 << 20;
 
   private OffsetsTopic() {}
 
-  /** Returns the partition that keeps a group, by Kafka's rule. */
+  /** Returns the partition that stores a group, using Kafka's hash. */
   public static int partitionFor(String group, int partitionCount) {
     int hash = group.hashCode();
-    // Not Math.abs: Kafka has 0 for the smallest int, which has no positive counterpart.
+    // Kafka maps Integer.MIN_VALUE to 0, whereas Math.abs would leave it negative.
     return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % partitionCount;
   }
 
   /**
-   * Returns the settings of the topic. Nothing expires by the age of a segment.
+   * Returns the topic settings, with retention disabled.
    *
-   * @param segmentBytes largest size of a segment: what a start may have to read of each partition
-   *     beyond what is live
+   * @param segmentBytes the maximum segment size, which determines how much obsolete data startup
+   *     may read per partition
    */
   public static Map<String, String> settings(int segmentBytes) {
     return Map.of(

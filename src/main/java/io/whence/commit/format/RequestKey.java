@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * A request of a group, by half of the SHA-256 of both names: short, and no two are the same.
- * Thread safety: immutable.
+ * Identifies a request by the first 128 bits of the SHA-256 of its group and request ID, which is
+ * compact and collision-resistant. Immutable.
  */
 public record RequestKey(long high, long low) {
   public static RequestKey of(String group, String requestId) {
@@ -14,7 +14,7 @@ public record RequestKey(long high, long low) {
     return hash(names.writeCompactString(group).writeCompactString(requestId).toBytes());
   }
 
-  /** Returns half of the SHA-256 of bytes. */
+  /** Returns the first 128 bits of the SHA-256 hash. */
   static RequestKey hash(byte[] bytes) {
     ByteBuffer hash = ByteBuffer.wrap(sha256().digest(bytes));
     return new RequestKey(hash.getLong(), hash.getLong());

@@ -14,11 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads single records of the offsets topic. */
+/** Reads individual records of the offsets topic. */
 public final class StoredCommits {
   private StoredCommits() {}
 
-  /** Returns the answer of the request whose record is at an offset. */
+  /** Returns the stored response at a log offset. */
   public static StoredResponse answerAt(LogSnapshot log, long position) {
     byte[] value = recordAt(log, position, Cancellation.NONE).map(StoredRecord::value).orElse(null);
     if (value == null) {
@@ -32,8 +32,8 @@ public final class StoredCommits {
   }
 
   /**
-   * Returns the changes of an offset, newest first, from the log that it was committed to. Changes
-   * that compaction removed end the list.
+   * Returns an offset's changes, newest first, from the log that it was committed to. The list ends
+   * at the first change that compaction removed.
    */
   public static List<OffsetChange> history(
       LogSnapshot log, CommittedOffset offset, int limit, Cancellation cancellation) {
@@ -88,7 +88,7 @@ public final class StoredCommits {
         .findFirst();
   }
 
-  /** Reads bytes; what is not as it should be is told with its place. */
+  /** Runs a parser, and reports a malformed record with its offset. */
   public static <T> T parse(long position, java.util.function.Supplier<T> reading) {
     try {
       return reading.get();

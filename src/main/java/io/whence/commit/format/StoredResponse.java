@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a request with an id was answered, as the value of its record. Thread safety: immutable.
+ * The stored response to a request with an ID, encoded as a record value. Immutable.
  *
  * <pre>
  *   int16 version 0, int64 fingerprint, int32 count, per result: int8 outcome, int64 before,
@@ -17,8 +17,8 @@ import java.util.List;
  *   per fact: compact string name, compact string value
  * </pre>
  *
- * @param fingerprint tells this request from another one that took the same id
- * @param results one for each entry, in order
+ * @param fingerprint detects a different request that reuses the ID
+ * @param results one per entry, in order
  */
 public record StoredResponse(long fingerprint, List<CommitResult> results) {
   private static final int VERSION = 0;
@@ -55,7 +55,7 @@ public record StoredResponse(long fingerprint, List<CommitResult> results) {
     return new StoredResponse(fingerprint, results);
   }
 
-  /** Returns a number that tells requests apart; the same for the same request, in any process. */
+  /** Returns a hash of the request's contents that is stable across processes. */
   public static long fingerprintOf(CommitRequest request) {
     BytesWriter out =
         new BytesWriter(ENTRY_BYTES * request.entries().size()).writeByte(request.atomic() ? 1 : 0);

@@ -39,9 +39,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets of groups that a broker's data directory holds, in its offsets topic. A partition of
- * it is read when it is first needed, and kept; one that is damaged fails the questions that it
- * could answer, and no others. Thread safety: thread-safe.
+ * The group offsets in an archive's offsets topic. Each partition is read on first use and cached.
+ * A corrupt partition fails only the requests that could depend on it. Thread-safe.
  */
 public final class ArchivedGroupOffsets implements GroupOffsets {
   private final LogSource source;
@@ -51,16 +50,16 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
   private volatile @Nullable OffsetsCoverage coverage;
 
   /**
-   * What a partition holds.
+   * The contents of one offsets partition.
    *
-   * @param groups by name; empty if it can't be told
-   * @param damage why it can't be told; null if it can
+   * @param groups by name; empty if the partition is unreadable
+   * @param damage why the partition is unreadable; null if it was read
    */
   private record Contents(Map<String, Group> groups, @Nullable WhenceException damage) {
     private static final Contents NOTHING = new Contents(Map.of(), null);
   }
 
-  /** Makes the offsets of an archive; reads nothing yet. */
+  /** Reads nothing until the first request. */
   public ArchivedGroupOffsets(LogSource source) {
     this.source = source;
   }
@@ -84,7 +83,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
           null);
     } catch (WhenceException e) {
       if (e.reason().isRetriable()) {
-        throw e; // Such as a file that could not be read this time.
+        throw e; // Do not cache transient failures, such as an I/O error.
       }
       return new Contents(Map.of(), e);
     }
@@ -156,7 +155,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
         partition);
   }
 
-  /** Returns the log of a partition, unless another broker had it. */
+  /** Returns a partition's log; empty if the archive does not contain it. */
   private Optional<LogSnapshot> log(int partition) {
     try {
       return Optional.of(source.snapshot(new TopicPartition(OffsetsTopic.NAME, partition)));
@@ -177,8 +176,8 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
   }
 
   /**
-   * Returns which partition has a group. Only Kafka knows how many partitions there were, so it is
-   * looked for in all that the archive has.
+   * Returns the partition that stores a group. Searches all archived partitions, because the
+   * original partition count may be unknown.
    */
   private OptionalInt partitionOf(String group) {
     WhenceException damage = null;
@@ -190,7 +189,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
       damage = damage == null ? contents.damage() : damage;
     }
     if (damage != null) {
-      throw damage; // It may have been there.
+      throw damage; // The group may be in the unreadable partition.
     }
     OptionalInt absent = loadCoverage().absentPartitionFor(group);
     if (absent.isPresent()) {
@@ -215,7 +214,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
 
   @Override
   public OptionalLong expiresAtMs(Group group, CommittedOffset offset) {
-    // How long the broker kept the others is a setting of it that its directory doesn't have.
+    // Other offsets expire by the broker's retention setting, which is not in its log directory.
     return offset.explicitExpiryMs();
   }
 
@@ -231,7 +230,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
         .orElse(List.of());
   }
 
-  /** The commits of one offset that a log still holds. Thread safety: single-writer. */
+  /** Collects the commits for one group and partition that remain in a log. Not thread-safe. */
   private static final class Commits {
     private final LogSnapshot log;
     private final OffsetsKey wanted;
@@ -252,8 +251,8 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
 
     private boolean visit(RecordBatch batch, RecordCursor record) {
       byte[] key = record.key();
-      TransactionOutcome fate = log.fate(batch);
-      boolean counts = fate != TransactionOutcome.ABORTED && fate != TransactionOutcome.OPEN;
+      TransactionOutcome outcome = log.fate(batch);
+      boolean counts = outcome != TransactionOutcome.ABORTED && outcome != TransactionOutcome.OPEN;
       if (counts && key != null && isWanted(record, key)) {
         byte[] value = record.value();
         if (value == null) {

@@ -16,9 +16,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes the records of the offsets topic. */
+/** Builds the records of the offsets topic. */
 final class CommitRecords {
-  /** What a record takes besides its texts, rounded up. */
+  /** An upper bound on a record's size, excluding its strings. */
   private static final long FIXED_BYTES = 150;
 
   private static final long MAX_UTF8_BYTES = 3;
@@ -26,8 +26,8 @@ final class CommitRecords {
   private CommitRecords() {}
 
   /**
-   * Refuses a request of which too much would have to be written at once, before that takes memory:
-   * each record repeats the names.
+   * Rejects a request whose batch could be too large, before allocating it. Every record repeats
+   * the group, writer and request ID.
    *
    * @throws WhenceException {@code RECORD_TOO_LARGE}
    */
@@ -58,7 +58,7 @@ final class CommitRecords {
     }
   }
 
-  /** Returns the records of the offsets of a request, in the order of the verdicts. */
+  /** Returns one offset record for each write, in order. */
   static List<SourceRecord> of(CommitRequest request, Verdicts verdicts, long nowMs) {
     List<SourceRecord> records = new ArrayList<>(verdicts.writes().size() + 1);
     Keys keys = new Keys(request.group());
@@ -80,7 +80,7 @@ final class CommitRecords {
     return records;
   }
 
-  static SourceRecord answer(
+  static SourceRecord responseRecord(
       CommitRequest request, Verdicts verdicts, long fingerprint, long nowMs) {
     byte[] group = request.group().getBytes(StandardCharsets.UTF_8);
     return new SourceRecord(
@@ -99,7 +99,7 @@ final class CommitRecords {
     return records;
   }
 
-  /** The keys of one group; a run of partitions of the same topic encodes its name once. */
+  /** Builds the keys of one group, encoding a topic name once per run of its partitions. */
   private static final class Keys {
     private final byte[] group;
     private String topic = "";

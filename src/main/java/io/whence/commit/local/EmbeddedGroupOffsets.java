@@ -35,36 +35,35 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets of groups in a source that this server owns, in its offsets topic, which is made with
- * the first commit. Everything is in memory; the log is read at the start, and for history. Thread
- * safety: thread-safe.
+ * The group offsets of the embedded source, stored in its offsets topic, which the first commit
+ * creates. All offsets are held in memory; the log is read at startup and for history. Thread-safe.
  */
 public final class EmbeddedGroupOffsets implements GroupOffsets {
-  private static final int EXPIRED_AT_ONCE = 1_000;
+  private static final int EXPIRY_BATCH_SIZE = 1_000;
 
   private final Object lock = new Object();
   private final WritableLogSource source;
   private final GroupOptions options;
   private final ExpiryRule expiry;
-  private final RequestTable.Room room;
+  private final RequestTable.Capacity capacity;
 
   /** By partition, the size of the sealed segments after the last compaction. */
   private final Map<Integer, Long> compactedBytes = new ConcurrentHashMap<>();
 
-  /** Empty until the topic is made. */
+  /** Empty until the topic is created. */
   private volatile List<OffsetsPartition> partitions = List.of();
 
   private EmbeddedGroupOffsets(WritableLogSource source, GroupOptions options) {
     this.source = source;
     this.options = options;
     this.expiry = new ExpiryRule(options.retention());
-    this.room = new RequestTable.Room(options.maxRequests());
+    this.capacity = new RequestTable.Capacity(options.maxRequests());
   }
 
   /**
-   * Reads what the groups have committed.
+   * Loads the committed offsets.
    *
-   * @param reader runs the reading; one task for each partition of the offsets topic
+   * @param reader runs one loading task per partition of the offsets topic
    */
   public static EmbeddedGroupOffsets open(
       WritableLogSource source, GroupOptions options, Executor reader) {
@@ -86,7 +85,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   }
 
   private OffsetsPartition read(InternalTopic topic, int number) {
-    RequestTable requests = new RequestTable(options.requestWindow().toMillis(), room);
+    RequestTable requests = new RequestTable(options.requestWindow().toMillis(), capacity);
     return OffsetsPartition.open(topic, number, requests, options.clock().millis());
   }
 
@@ -120,7 +119,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
       return List.of();
     }
     OffsetsPartition of = of(group, all);
-    // The log after the group: what the group tells of is in it.
+    // Read the group before the log snapshot, so that the snapshot contains the group's records.
     Optional<CommittedOffset> offset = of.group(group).flatMap(g -> g.offset(partition));
     int kept = Math.min(limit, options.historyLimit());
     return offset.isEmpty()
@@ -137,17 +136,17 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
     }
     long nowMs = options.clock().millis();
     if (request.dryRun() && partitions.isEmpty()) {
-      return OffsetsPartition.dryRun(request, facts, nowMs); // It must not make the topic.
+      return OffsetsPartition.dryRun(request, facts, nowMs); // A dry run must not create the topic.
     }
-    List<OffsetsPartition> all = made();
-    if (!request.requestId().isEmpty() && room.isFull()) {
-      all.forEach(partition -> partition.forgetOldRequests(nowMs));
+    List<OffsetsPartition> all = ensureCreated();
+    if (!request.requestId().isEmpty() && capacity.isFull()) {
+      all.forEach(partition -> partition.evictExpiredRequests(nowMs));
     }
     return of(request.group(), all).commit(request, facts, nowMs);
   }
 
-  /** Returns the partitions, and makes the topic if there is none. */
-  private List<OffsetsPartition> made() {
+  /** Returns the partitions, creating the topic if needed. */
+  private List<OffsetsPartition> ensureCreated() {
     if (partitions.isEmpty()) {
       synchronized (lock) {
         if (partitions.isEmpty()) {
@@ -165,12 +164,12 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
 
   @Override
   public CompletionStage<List<DeletedOffset>> deleteOffsets(
-      String group, List<TopicPartition> which, Cancellation cancellation) {
+      String group, List<TopicPartition> toDelete, Cancellation cancellation) {
     List<OffsetsPartition> all = partitions;
     return all.isEmpty()
         ? CompletableFuture.completedFuture(
-            which.stream().map(partition -> new DeletedOffset(partition, -1)).toList())
-        : of(group, all).delete(group, which, options.clock().millis());
+            toDelete.stream().map(partition -> new DeletedOffset(partition, -1)).toList())
+        : of(group, all).delete(group, toDelete, options.clock().millis());
   }
 
   @Override
@@ -183,15 +182,15 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
   }
 
   /**
-   * Removes what has expired. A commit that comes meanwhile wins.
+   * Removes expired offsets. A concurrent commit takes precedence.
    *
-   * @return how many offsets are removed, once that is on disk; fails if a removal does
+   * @return the number of removed offsets, once the removal is durable; fails if any removal fails
    */
   public CompletionStage<Integer> expire() {
     long nowMs = options.clock().millis();
     CompletionStage<Integer> removed = CompletableFuture.completedFuture(0);
     for (OffsetsPartition partition : readable()) {
-      partition.forgetOldRequests(nowMs);
+      partition.evictExpiredRequests(nowMs);
       Deque<String> names = new ArrayDeque<>();
       for (Group group : partition.groups()) {
         if (!expiry.expired(group, nowMs).isEmpty()) {
@@ -201,19 +200,19 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
       while (!names.isEmpty()) {
         removed =
             removed.thenCombine(
-                partition.expire(expiry, names, EXPIRED_AT_ONCE, nowMs), Integer::sum);
+                partition.expire(expiry, names, EXPIRY_BATCH_SIZE, nowMs), Integer::sum);
       }
     }
     return removed;
   }
 
   /**
-   * Rewrites partitions of which more than half may be out of date, one after the other. Reads and
-   * writes files, and may take long.
+   * Compacts, one at a time, the partitions in which more than half of the data may be obsolete.
+   * Blocks on file I/O and may take a long time.
    *
-   * @return how many records were removed
-   * @throws IOException if a partition could not be rewritten; it is as it was. The others are all
-   *     the same; the first failure is thrown, with the others suppressed.
+   * @return the number of removed records
+   * @throws IOException if a partition could not be compacted. It is left unchanged and the others
+   *     are still compacted; later failures are suppressed by the first.
    */
   public long compact() throws IOException {
     long removed = 0;
@@ -222,7 +221,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
       try {
         removed += compact(partition);
       } catch (IOException | WhenceException e) {
-        failure = added(failure, partition.number(), e);
+        failure = addFailure(failure, partition.number(), e);
       }
     }
     if (failure != null) {
@@ -240,13 +239,14 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
     return removed;
   }
 
-  private static IOException added(@Nullable IOException first, int partition, Exception failure) {
-    IOException told =
+  private static IOException addFailure(
+      @Nullable IOException first, int partition, Exception failure) {
+    IOException wrapped =
         new IOException(StoredCommits.nameOf(partition) + ": " + failure.getMessage(), failure);
     if (first == null) {
-      return told;
+      return wrapped;
     }
-    first.addSuppressed(told);
+    first.addSuppressed(wrapped);
     return first;
   }
 
@@ -271,7 +271,7 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
     return partitions.stream().flatMap(partition -> partition.warning().stream()).toList();
   }
 
-  /** Returns how much there is, for metrics; of partitions that can be read. */
+  /** Returns counts for metrics, excluding unreadable partitions. */
   public GroupFigures figures() {
     long nowMs = options.clock().millis();
     long[] counts = new long[2];
@@ -283,6 +283,6 @@ public final class EmbeddedGroupOffsets implements GroupOffsets {
         counts[1] += expiry.expired(group, nowMs + GroupFigures.SOON_MS).size();
       }
     }
-    return new GroupFigures(groups, counts[0], counts[1], room.taken());
+    return new GroupFigures(groups, counts[0], counts[1], capacity.used());
   }
 }

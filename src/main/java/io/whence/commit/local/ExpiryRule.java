@@ -11,14 +11,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * When offsets expire, by Kafka's rules: a while after the last commit, or, for a classic group,
- * after its last member left, so that its offsets go together; never while it has members. Thread
- * safety: immutable.
- *
- * @param retention how long that while is
+ * Kafka's offset expiry rules. An offset expires {@code retention} after its last commit. In a
+ * classic group, all offsets expire together, {@code retention} after the last member left.
+ * Retention does not apply while a group has members. Immutable.
  */
 record ExpiryRule(Duration retention) {
-  /** Returns when an offset expires unless it is committed again; nothing if it can't be told. */
+  /** Returns when an offset expires unless it is committed again; empty if never or unknown. */
   OptionalLong expiresAtMs(Group group, CommittedOffset offset) {
     if (offset.explicitExpiryMs().isPresent()) {
       return offset.explicitExpiryMs();

@@ -1,14 +1,14 @@
 package io.whence.commit.local;
 
 /**
- * How much is committed. Thread safety: immutable.
+ * Group offset counts for metrics. Immutable.
  *
- * @param groups how many groups have offsets
- * @param offsets how many offsets are committed
- * @param expiringSoon how many of these expire within a day unless they are committed again
- * @param requests how many answered requests are remembered
+ * @param groups groups that have offsets
+ * @param offsets committed offsets
+ * @param expiringSoon offsets that expire within a day unless they are committed again
+ * @param requests request IDs retained for deduplication
  */
 public record GroupFigures(long groups, long offsets, long expiringSoon, long requests) {
-  /** How soon is soon. */
+  /** The horizon of {@code expiringSoon}: one day. */
   static final long SOON_MS = 86_400_000;
 }

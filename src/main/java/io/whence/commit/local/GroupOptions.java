@@ -4,15 +4,14 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * How group offsets are kept. Thread safety: immutable.
+ * Settings for storing group offsets. Immutable.
  *
- * @param clock the time
- * @param retention how long an offset is kept after its last commit, or after its group is empty
- * @param historyLimit how many changes of each offset are kept, at least
- * @param requestWindow how long a request is remembered
- * @param maxRequests how many requests are remembered at the most
- * @param metadataMaxChars how many UTF-16 characters the metadata of a commit may have
- * @param segmentBytes largest size of a segment of the offsets topic
+ * @param retention how long an offset is kept after its last commit, or after its group empties
+ * @param historyLimit the minimum number of changes kept per offset
+ * @param requestWindow how long a request ID is retained for deduplication
+ * @param maxRequests the maximum number of retained request IDs
+ * @param metadataMaxChars the maximum length of commit metadata, in UTF-16 characters
+ * @param segmentBytes the maximum segment size of the offsets topic
  */
 public record GroupOptions(
     InstantSource clock,

@@ -14,38 +14,38 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which records of a partition of the offsets topic are kept: of an offset the last record
- * and those of its last changes; of a removed one the tombstone, for a while; answers to requests
- * as long as they are remembered; everything else that isn't ours. Thread safety: single-writer.
+ * Selects the records that survive compaction of an offsets partition: each offset's latest record
+ * and recent changes, recent tombstones, stored responses within the deduplication window, and all
+ * records of other types. Not thread-safe.
  */
 final class OffsetsCompaction implements RecordKeeper {
-  /** How long a tombstone is kept, for those who read the log: Kafka's delete.retention.ms. */
+  /** How long a tombstone is kept for readers of the log, like Kafka's delete.retention.ms. */
   static final long TOMBSTONE_MS = 86_400_000;
 
   private static final int MIN_HISTORY = 1;
 
-  /** Clocks step back: an answer stays on disk longer than it is looked for. */
+  /** Keeps responses for twice the deduplication window, in case the clock steps back. */
   private static final int SLACK = 2;
 
   private final int historyLimit;
   private final long requestsSinceMs;
   private final long tombstonesSinceMs;
 
-  /** The end of what was looked through: what is behind it may be the last of its key. */
+  /** The end of the scanned range. Later records are kept: each may be the latest of its key. */
   private final long endOffset;
 
-  private final Map<OffsetsKey.Offset, Trail> trails = new HashMap<>();
+  private final Map<OffsetsKey.Offset, KeyHistory> histories = new HashMap<>();
 
   /** The records of one key. */
-  private final class Trail {
-    /** Where the last changes are, in a ring. */
+  private final class KeyHistory {
+    /** A ring buffer of the positions of the latest changes. */
     private final long[] changes;
 
     private int changeCount;
     private long last;
     private boolean removed;
 
-    Trail(int limit) {
+    KeyHistory(int limit) {
       changes = new long[limit];
     }
 
@@ -85,11 +85,11 @@ final class OffsetsCompaction implements RecordKeeper {
   }
 
   /**
-   * Looks through a log.
+   * Scans a log to find the records to keep.
    *
-   * @param historyLimit how many changes of an offset are kept
-   * @param requestWindowMs how long answers to requests are kept
-   * @param nowMs the clock, in epoch milliseconds
+   * @param historyLimit the number of changes to keep per offset
+   * @param requestWindowMs the deduplication window
+   * @param nowMs the current time, in epoch milliseconds
    */
   static OffsetsCompaction of(LogSnapshot log, int historyLimit, long requestWindowMs, long nowMs) {
     OffsetsCompaction compaction =
@@ -99,16 +99,16 @@ final class OffsetsCompaction implements RecordKeeper {
             nowMs - TOMBSTONE_MS,
             log.highWatermark());
     log.readAll(
-        log.logStartOffset(), (batch, record) -> compaction.note(record), Cancellation.NONE);
+        log.logStartOffset(), (batch, record) -> compaction.track(record), Cancellation.NONE);
     return compaction;
   }
 
-  private boolean note(RecordCursor record) {
+  private boolean track(RecordCursor record) {
     OffsetsKey.Offset key = offsetKey(record);
     if (key != null) {
       boolean renewal = ChangeNote.find(record.headers()).filter(ChangeNote::renewal).isPresent();
-      trails
-          .computeIfAbsent(key, k -> new Trail(historyLimit))
+      histories
+          .computeIfAbsent(key, k -> new KeyHistory(historyLimit))
           .add(record.offset(), record.value() == null, renewal);
     }
     return true;
@@ -134,8 +134,8 @@ final class OffsetsCompaction implements RecordKeeper {
     }
     OffsetsKey key = parse(record).orElse(null);
     if (key instanceof OffsetsKey.Offset offset) {
-      Trail trail = trails.get(offset);
-      return trail == null || trail.keeps(record.offset(), record.timestampMs());
+      KeyHistory history = histories.get(offset);
+      return history == null || history.keeps(record.offset(), record.timestampMs());
     }
     return !(key instanceof OffsetsKey.Request) || record.timestampMs() >= requestsSinceMs;
   }

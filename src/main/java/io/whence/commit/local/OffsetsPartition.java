@@ -36,19 +36,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of one partition of the offsets topic. Changes are judged and written in one order,
- * under one lock, against everything that was written before; they are published, and told of, in
- * the same order once they are on disk (I9). Readers take no lock. Thread safety: thread-safe.
+ * The groups of one partition of the offsets topic. Changes are validated and written in order
+ * under one lock, against all earlier writes. They are published and acknowledged in the same order
+ * once they are durable (I9). Readers take no lock. Thread-safe.
  */
 final class OffsetsPartition {
   private final Object lock = new Object();
   private final InternalTopic topic;
   private final int number;
 
-  /** What is on disk. */
+  /** The durable state. */
   private final Map<String, Group> groups;
 
-  /** Why the groups are not known; null when they are. */
+  /** Why the partition could not be loaded; null if it was. */
   private final @Nullable WhenceException damage;
 
   @GuardedBy("lock")
@@ -73,8 +73,8 @@ final class OffsetsPartition {
   }
 
   /**
-   * Reads a partition. One whose log can't be read or understood is opened all the same, and
-   * answers everything with that failure: its neighbours are good.
+   * Loads a partition. If its log is unreadable or malformed, the partition still opens and fails
+   * every request with that error, so that other partitions are unaffected.
    */
   static OffsetsPartition open(InternalTopic topic, int number, RequestTable requests, long nowMs) {
     LogSnapshot log = topic.snapshot(number);
@@ -133,13 +133,13 @@ final class OffsetsPartition {
     return number;
   }
 
-  /** Judges a request where nothing was ever committed. */
+  /** Validates a request against an empty group. */
   static CommitReply dryRun(CommitRequest request, List<EntryFacts> facts, long nowMs) {
     Verdicts verdicts = Verdicts.of(request, facts, Group.empty(request.group()), nowMs, 0);
     return new CommitReply(verdicts.results(), false, CompletableFuture.completedFuture(null));
   }
 
-  /** Judges a request and writes what it comes to. */
+  /** Validates a request and writes the accepted entries. */
   CommitReply commit(CommitRequest request, List<EntryFacts> facts, long nowMs) {
     requireReadable();
     if (request.requestId().isEmpty() || request.dryRun()) {
@@ -153,7 +153,7 @@ final class OffsetsPartition {
     synchronized (lock) {
       Optional<RequestTable.Entry> known = requests.find(key, nowMs);
       if (known.isEmpty()) {
-        requests.requireRoom(nowMs);
+        requests.requireCapacity(nowMs);
         return decide(request, facts, nowMs, key);
       }
       Optional<CommitReply> reply = known.get().pending();
@@ -166,13 +166,13 @@ final class OffsetsPartition {
     return stored(request, fingerprint, position);
   }
 
-  /** Reads the answer to a request, on disk since then. */
+  /** Reads the durable response to a retried request. */
   private CommitReply stored(CommitRequest request, long fingerprint, long position) {
-    StoredResponse answered = StoredCommits.answerAt(log(), position);
-    if (answered.fingerprint() != fingerprint) {
+    StoredResponse response = StoredCommits.answerAt(log(), position);
+    if (response.fingerprint() != fingerprint) {
       throw CommitFailures.reused(request.group(), request.requestId());
     }
-    return new CommitReply(answered.results(), true, CompletableFuture.completedFuture(null));
+    return new CommitReply(response.results(), true, CompletableFuture.completedFuture(null));
   }
 
   @GuardedBy("lock")
@@ -181,15 +181,15 @@ final class OffsetsPartition {
     Group before = latest(request.group());
     Verdicts verdicts = Verdicts.of(request, facts, before, nowMs, pending.nextOffset());
     if (request.dryRun() || (verdicts.writes().isEmpty() && key == null)) {
-      // The results tell of what is written, which must be on disk before anybody knows.
+      // The results reflect pending writes, which must be durable before the client sees them.
       return new CommitReply(verdicts.results(), false, pending.tail());
     }
-    pending.requireRoom();
+    pending.requireCapacity();
     CommitRecords.requireSize(request, verdicts);
     long fingerprint = key == null ? 0 : StoredResponse.fingerprintOf(request);
     List<SourceRecord> records = CommitRecords.of(request, verdicts, nowMs);
     if (key != null) {
-      records.add(CommitRecords.answer(request, verdicts, fingerprint, nowMs));
+      records.add(CommitRecords.responseRecord(request, verdicts, fingerprint, nowMs));
     }
     List<Group> after = verdicts.writes().isEmpty() ? List.of() : List.of(verdicts.after());
     PendingCommits.Batch batch = pending.add(records.size(), after, key);
@@ -218,7 +218,7 @@ final class OffsetsPartition {
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     } finally {
-      // Also after an Error, such as too little memory: what isn't written must not stay pending.
+      // Also after an Error such as OutOfMemoryError: an unwritten batch must not stay pending.
       settle(batch, written);
     }
   }
@@ -230,12 +230,12 @@ final class OffsetsPartition {
               if (failure == null) {
                 publish(range.endOffset());
               } else {
-                giveUp(batch, failure);
+                failPending(batch, failure);
               }
             });
   }
 
-  /** Publishes everything up to an offset; also what comes before, since that is on disk, too. */
+  /** Publishes all batches up to an offset, since earlier ones are durable too. */
   private void publish(long endOffset) {
     List<PendingCommits.Batch> durable;
     synchronized (lock) {
@@ -259,11 +259,11 @@ final class OffsetsPartition {
     }
   }
 
-  private void giveUp(PendingCommits.Batch failed, Throwable failure) {
-    List<PendingCommits.Batch> refused;
+  private void failPending(PendingCommits.Batch failed, Throwable failure) {
+    List<PendingCommits.Batch> discarded;
     synchronized (lock) {
-      refused = pending.takeFailed(failed, topic.snapshot(number).highWatermark());
-      for (PendingCommits.Batch batch : refused) {
+      discarded = pending.takeFailed(failed, topic.snapshot(number).highWatermark());
+      for (PendingCommits.Batch batch : discarded) {
         RequestKey request = batch.request();
         if (request != null) {
           requests.remove(request);
@@ -271,10 +271,10 @@ final class OffsetsPartition {
       }
     }
     RuntimeException reason = CommitFailures.reasonOf(failure);
-    refused.forEach(batch -> batch.durable().completeExceptionally(reason));
+    discarded.forEach(batch -> batch.durable().completeExceptionally(reason));
   }
 
-  /** Removes offsets of a group; all at once. */
+  /** Deletes offsets of a group atomically. */
   CompletionStage<List<DeletedOffset>> delete(
       String group, List<TopicPartition> partitions, long nowMs) {
     requireReadable();
@@ -292,13 +292,13 @@ final class OffsetsPartition {
     }
   }
 
-  /** Removes all offsets of a group; returns how many there were. */
+  /** Deletes all offsets of a group and returns their count. */
   CompletionStage<Integer> deleteGroup(String group, long nowMs) {
     requireReadable();
     synchronized (lock) {
       Group before = latest(group);
       if (before.isEmpty()) {
-        // Its offsets may be about to go, which must be on disk before anybody knows.
+        // A pending deletion may have emptied it, and must be durable before it is reported.
         return pending
             .tail()
             .thenApply(
@@ -312,12 +312,12 @@ final class OffsetsPartition {
   }
 
   /**
-   * Removes what expired, as things are when the lock is taken: a commit under way wins.
+   * Removes the offsets that are still expired under the lock, so a pending commit takes
+   * precedence.
    *
-   * @param rule when that is
-   * @param names the groups to look at; those that are done with are taken out
-   * @param limit how many offsets to remove at the most
-   * @return how many are removed, once that is on disk
+   * @param names the groups to check; finished ones are removed from the queue
+   * @param limit the maximum number of offsets to remove
+   * @return the number of removed offsets, once the removal is durable
    */
   CompletionStage<Integer> expire(ExpiryRule rule, Deque<String> names, int limit, long nowMs) {
     synchronized (lock) {
@@ -326,10 +326,10 @@ final class OffsetsPartition {
       while (!names.isEmpty() && count < limit) {
         Group group = latest(names.element());
         List<TopicPartition> expired = rule.expired(group, nowMs);
-        List<TopicPartition> some = expired.subList(0, Math.min(expired.size(), limit - count));
-        removals.add(new Removal(group, some));
-        count += some.size();
-        if (some.size() == expired.size()) {
+        List<TopicPartition> selected = expired.subList(0, Math.min(expired.size(), limit - count));
+        removals.add(new Removal(group, selected));
+        count += selected.size();
+        if (selected.size() == expired.size()) {
           names.remove();
         }
       }
@@ -338,7 +338,7 @@ final class OffsetsPartition {
     }
   }
 
-  /** Offsets to remove of a group as it is. */
+  /** The offsets to remove from a group's current state. */
   private record Removal(Group before, List<TopicPartition> partitions) {}
 
   @GuardedBy("lock")
@@ -354,13 +354,13 @@ final class OffsetsPartition {
     if (records.isEmpty()) {
       return pending.tail();
     }
-    pending.requireRoom();
+    pending.requireCapacity();
     PendingCommits.Batch batch = pending.add(records.size(), after, null);
     write(batch, records);
     return batch.durable();
   }
 
-  /** Rewrites the log without what need not be kept; returns how many records were removed. */
+  /** Compacts the log and returns the number of removed records. */
   long compact(GroupOptions options) throws IOException {
     OffsetsCompaction keeper =
         OffsetsCompaction.of(
@@ -371,9 +371,9 @@ final class OffsetsPartition {
     return topic.compact(number, keeper);
   }
 
-  void forgetOldRequests(long nowMs) {
+  void evictExpiredRequests(long nowMs) {
     synchronized (lock) {
-      requests.forgetOld(nowMs);
+      requests.evictExpired(nowMs);
     }
   }
 }

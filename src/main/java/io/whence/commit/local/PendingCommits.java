@@ -16,29 +16,28 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is written to one partition of the offsets topic and not yet known to be on disk, in order.
- * Guards look at this first: a commit follows the one before it, durable or not, and shares its
- * fate. Thread safety: single-writer; the lock of the partition guards it.
+ * The batches written to one offsets partition that are not yet known to be durable, in order.
+ * Commit guards check this state first: a commit builds on the previous one, durable or not, and
+ * fails if that one does. Guarded by the partition's lock.
  */
 final class PendingCommits {
-  /** A disk that stands still must not fill the memory. */
+  /** Bounds memory use when the disk stalls. */
   private static final int MAX_RECORDS = 500_000;
 
   private final Deque<Batch> batches = new ArrayDeque<>();
 
-  /** The latest state of each group that a batch changes. */
+  /** The latest state of each group that has a pending batch. */
   private final Map<String, Group> latest = new HashMap<>();
 
   private long nextOffset;
 
   /**
-   * One batch.
+   * A pending batch.
    *
-   * @param baseOffset the offset of its first record
-   * @param endOffset the end of its records, exclusive
-   * @param after the groups that it changes, as they are then
-   * @param request the request that it answers; null for none
-   * @param durable completes when it is on disk and published
+   * @param endOffset exclusive
+   * @param after the resulting state of the groups that it changes
+   * @param request the request whose response it stores; null for none
+   * @param durable completes when the batch is durable and published
    */
   record Batch(
       long baseOffset,
@@ -47,23 +46,23 @@ final class PendingCommits {
       @Nullable RequestKey request,
       CompletableFuture<Void> durable) {}
 
-  /** Begins behind everything that is on disk. */
+  /** Starts at the end of the durable log. */
   PendingCommits(long nextOffset) {
     this.nextOffset = nextOffset;
   }
 
-  /** Returns where the next record goes, if the disk refuses nothing. */
+  /** Returns the offset of the next record, assuming that all pending writes succeed. */
   long nextOffset() {
     return nextOffset;
   }
 
-  /** Returns a group if a batch changes it. */
+  /** Returns a group's pending state, if it has one. */
   Optional<Group> find(String group) {
     return Optional.ofNullable(latest.get(group));
   }
 
-  /** Fails with {@code OVERLOADED} if too much waits for the disk. */
-  void requireRoom() {
+  /** Fails with {@code OVERLOADED} if too many records are waiting for fsync. */
+  void requireCapacity() {
     Batch first = batches.peekFirst();
     if (first != null && nextOffset - first.baseOffset() > MAX_RECORDS) {
       throw WhenceException.of(
@@ -81,13 +80,13 @@ final class PendingCommits {
     return batch;
   }
 
-  /** Returns what completes when everything that is written so far is on disk. */
+  /** Returns a future that completes when all batches written so far are durable. */
   CompletableFuture<Void> tail() {
     Batch last = batches.peekLast();
     return last == null ? CompletableFuture.completedFuture(null) : last.durable();
   }
 
-  /** Takes out what is on disk now, in order. */
+  /** Removes and returns the batches that are now durable, in order. */
   @SuppressWarnings(
       "ReferenceEquality") // Another batch may have changed the group to equal values.
   List<Batch> takeDurable(long endOffset) {
@@ -105,10 +104,10 @@ final class PendingCommits {
   }
 
   /**
-   * Takes out what the disk refused, and all that was written after it. Nothing if that was done
-   * before, with one that came earlier: what has its offset now is another one.
+   * Removes and returns a failed batch and all later ones. Returns nothing if an earlier failure
+   * already removed the batch, because its offsets may have been reused.
    *
-   * @param durableEnd the end of what is on disk
+   * @param durableEnd the end of the durable log
    */
   List<Batch> takeFailed(Batch failed, long durableEnd) {
     List<Batch> taken = new ArrayList<>();

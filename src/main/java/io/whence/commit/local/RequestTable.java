@@ -11,58 +11,58 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that were answered not long ago, oldest first. Invariant: none is forgotten before
- * its time; if there is no room, new ones are refused. Thread safety: single-writer; the lock of
- * the partition guards it.
+ * The recent request IDs of one offsets partition, oldest first, for deduplication. No entry is
+ * evicted before its window ends; new requests are rejected when the limit is reached. Guarded by
+ * the partition's lock.
  */
 final class RequestTable {
   private final long windowMs;
-  private final Room room;
+  private final Capacity capacity;
   private final Map<RequestKey, Entry> byAge = new LinkedHashMap<>();
 
-  /** How many requests all tables together may hold. Thread safety: thread-safe. */
-  static final class Room {
+  /** The limit on entries across all tables. Thread-safe. */
+  static final class Capacity {
     private final int limit;
-    private final AtomicInteger taken = new AtomicInteger();
+    private final AtomicInteger used = new AtomicInteger();
 
-    Room(int limit) {
+    Capacity(int limit) {
       this.limit = limit;
     }
 
-    int taken() {
-      return taken.get();
+    int used() {
+      return used.get();
     }
 
     boolean isFull() {
-      return taken.get() >= limit;
+      return used.get() >= limit;
     }
   }
 
-  /** One request. */
   static final class Entry {
-    private long answeredMs;
+    private long respondedMs;
     private final long fingerprint;
     private long position;
     private @Nullable CommitReply pending;
 
-    private Entry(long answeredMs, long fingerprint, long position, @Nullable CommitReply pending) {
-      this.answeredMs = answeredMs;
+    private Entry(
+        long respondedMs, long fingerprint, long position, @Nullable CommitReply pending) {
+      this.respondedMs = respondedMs;
       this.fingerprint = fingerprint;
       this.position = position;
       this.pending = pending;
     }
 
-    /** Returns the answer as long as it is not on disk. */
+    /** Returns the response while it is not yet durable. */
     Optional<CommitReply> pending() {
       return Optional.ofNullable(pending);
     }
 
-    /** Returns the offset of the record that has the answer. */
+    /** Returns the offset of the record that stores the response. */
     long position() {
       return position;
     }
 
-    /** Fails if the id was used for another request; only while the answer is not on disk. */
+    /** Fails if the ID was used for a different request. Valid only while the entry is pending. */
     void requireFingerprint(long wanted, String group, String requestId) {
       if (fingerprint != wanted) {
         throw CommitFailures.reused(group, requestId);
@@ -70,43 +70,43 @@ final class RequestTable {
     }
   }
 
-  RequestTable(long windowMs, Room room) {
+  RequestTable(long windowMs, Capacity capacity) {
     this.windowMs = windowMs;
-    this.room = room;
+    this.capacity = capacity;
   }
 
   Optional<Entry> find(RequestKey key, long nowMs) {
-    forgetOld(nowMs);
+    evictExpired(nowMs);
     return Optional.ofNullable(byAge.get(key));
   }
 
-  /** Fails with {@code OVERLOADED} if there is no room for one more. */
-  void requireRoom(long nowMs) {
-    forgetOld(nowMs);
-    if (room.isFull()) {
-      throw CommitFailures.tooManyRequests(room.limit);
+  /** Fails with {@code OVERLOADED} if the limit is reached. */
+  void requireCapacity(long nowMs) {
+    evictExpired(nowMs);
+    if (capacity.isFull()) {
+      throw CommitFailures.tooManyRequests(capacity.limit);
     }
   }
 
-  /** Adds a request whose answer is not on disk yet. */
+  /** Adds a request whose response is not yet durable. */
   void addPending(RequestKey key, long nowMs, long fingerprint, long position, CommitReply reply) {
     put(key, new Entry(nowMs, fingerprint, position, reply));
   }
 
   /** Adds a request that was found in the log. */
-  void addStored(RequestKey key, long answeredMs, long position, long nowMs) {
-    if (nowMs - answeredMs < windowMs) {
-      put(key, new Entry(answeredMs, 0, position, null));
+  void addStored(RequestKey key, long respondedMs, long position, long nowMs) {
+    if (nowMs - respondedMs < windowMs) {
+      put(key, new Entry(respondedMs, 0, position, null));
     }
   }
 
   private void put(RequestKey key, Entry entry) {
     if (byAge.put(key, entry) == null) {
-      room.taken.incrementAndGet();
+      capacity.used.incrementAndGet();
     }
   }
 
-  /** Says that the answer is on disk. */
+  /** Records that the response is durable. */
   void store(RequestKey key) {
     Entry entry = byAge.get(key);
     if (entry != null) {
@@ -114,24 +114,24 @@ final class RequestTable {
     }
   }
 
-  /** Says that the request came to nothing. */
+  /** Removes a request whose write failed. */
   void remove(RequestKey key) {
     if (byAge.remove(key) != null) {
-      room.taken.decrementAndGet();
+      capacity.used.decrementAndGet();
     }
   }
 
-  void forgetOld(long nowMs) {
+  void evictExpired(long nowMs) {
     Iterator<Entry> oldest = byAge.values().iterator();
     while (oldest.hasNext()) {
       Entry entry = oldest.next();
-      // One from before the clock stepped back must not keep those behind it for longer.
-      entry.answeredMs = Math.min(entry.answeredMs, nowMs);
-      if (entry.pending != null || nowMs - entry.answeredMs < windowMs) {
+      // After the clock steps back, a future-dated entry must not delay the expiry of later ones.
+      entry.respondedMs = Math.min(entry.respondedMs, nowMs);
+      if (entry.pending != null || nowMs - entry.respondedMs < windowMs) {
         return;
       }
       oldest.remove();
-      room.taken.decrementAndGet();
+      capacity.used.decrementAndGet();
     }
   }
 }

@@ -9,15 +9,12 @@ import io.whence.model.WhenceException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The guards of a commit: what must be so before it is made. The first one that is not so refuses
- * it. Thread safety: immutable.
- */
+/** The preconditions of a commit. The first one that fails rejects it. Stateless. */
 final class CommitGuards {
   private CommitGuards() {}
 
-  /** Returns why a commit is refused; null if it may be made. */
-  static @Nullable WhenceException refusal(
+  /** Returns the error that rejects a commit; null if it is allowed. */
+  static @Nullable WhenceException check(
       CommitEntry entry, EntryFacts facts, Optional<CommittedOffset> stored) {
     WhenceException known = facts.refusal();
     if (known != null) {
@@ -28,16 +25,16 @@ final class CommitGuards {
       return EntryChecks.stale(
           entry.partition(), facts.id(), "has a different ID than the stored offset");
     }
-    // An offset of a topic that is gone says nothing about the one that has its name now.
+    // An offset of a deleted topic does not constrain commits to the recreated one.
     Optional<CommittedOffset> current = stale ? Optional.empty() : stored;
-    WhenceException refusal = fenced(entry, current);
-    if (refusal == null) {
-      refusal = conflict(entry, current);
+    WhenceException rejection = fenced(entry, current);
+    if (rejection == null) {
+      rejection = conflict(entry, current);
     }
-    if (refusal == null) {
-      refusal = outOfRange(entry, facts.bounds());
+    if (rejection == null) {
+      rejection = outOfRange(entry, facts.bounds());
     }
-    return refusal == null ? regression(entry, current) : refusal;
+    return rejection == null ? regression(entry, current) : rejection;
   }
 
   private static @Nullable WhenceException fenced(
@@ -65,7 +62,7 @@ final class CommitGuards {
         fence);
   }
 
-  /** A reset pins what it replaces, so it can't overtake anybody unseen. */
+  /** A reset expects the exact commit that it replaces, so it cannot overwrite an unseen one. */
   private static boolean isReset(CommitEntry entry) {
     return entry.expected() instanceof Expected.Change;
   }

@@ -10,18 +10,15 @@ import io.whence.model.WhenceException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The rules of a commit, for sources whose offsets are kept elsewhere: they are the same whoever
- * keeps them. Thread safety: immutable.
- */
+/** Applies the same commit rules to sources that store their offsets elsewhere. Stateless. */
 public final class CommitRules {
   private CommitRules() {}
 
   /**
-   * Checks what of an entry depends neither on what is committed nor on the log.
+   * Runs the checks that depend on neither the committed offsets nor the log.
    *
-   * @param id the id that the topic has; null when it has none
-   * @param metadataMaxChars how many UTF-16 characters the metadata may have
+   * @param id the topic's current ID; null if it has none
+   * @param metadataMaxChars the maximum metadata length, in UTF-16 characters
    * @throws WhenceException {@code STALE_TOPIC} or {@code METADATA_TOO_LARGE}
    */
   public static void check(CommitEntry entry, @Nullable TopicId id, int metadataMaxChars) {
@@ -30,19 +27,19 @@ public final class CommitRules {
   }
 
   /**
-   * Judges a request; writes nothing.
+   * Validates a request without writing anything.
    *
-   * @param facts of each entry
-   * @param before the group as it is
-   * @param nowMs the clock, in epoch milliseconds
-   * @return what becomes of each entry, in order; those with {@code COMMITTED} are to be written
+   * @param facts one per entry
+   * @param before the group's current state
+   * @param nowMs the current time, in epoch milliseconds
+   * @return one result per entry, in order; the caller writes those that are {@code COMMITTED}
    */
   public static List<CommitResult> judge(
       CommitRequest request, List<EntryFacts> facts, Group before, long nowMs) {
     return List.copyOf(Verdicts.of(request, facts, before, nowMs, 0).results());
   }
 
-  /** Returns a number that tells requests apart; the same for the same request, in any process. */
+  /** Returns a hash of the request's contents that is stable across processes. */
   public static long fingerprint(CommitRequest request) {
     return StoredResponse.fingerprintOf(request);
   }

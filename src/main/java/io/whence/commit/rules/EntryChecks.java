@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up what the commits of one request need to know of their topics: everything that doesn't
- * depend on what is committed. Each topic is looked up once. Thread safety: single-writer.
+ * Runs the checks of one commit request that do not depend on the committed offsets. Looks up each
+ * topic once. Not thread-safe.
  */
 public final class EntryChecks {
   private final LogSource source;
@@ -55,7 +55,7 @@ public final class EntryChecks {
     return known;
   }
 
-  /** Fails with {@code STALE_TOPIC} if the entry is for a topic of another id. */
+  /** Fails with {@code STALE_TOPIC} if the entry has a different topic ID. */
   static void requireTopicId(CommitEntry entry, @Nullable TopicId id) {
     TopicId wanted = entry.topicId();
     if (wanted != null && !wanted.equals(id)) {
@@ -77,7 +77,7 @@ public final class EntryChecks {
             ErrorReason.STALE_TOPIC, message, "topic", partition.topic(), "topic_id", id);
   }
 
-  /** Fails with {@code METADATA_TOO_LARGE} if the entry has more metadata than that. */
+  /** Fails with {@code METADATA_TOO_LARGE} if the entry's metadata exceeds the limit. */
   static void requireMetadataLength(CommitEntry entry, int metadataMaxChars) {
     int length = entry.metadata().length();
     if (length > metadataMaxChars) {

@@ -7,13 +7,12 @@ import io.whence.model.WhenceException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the partition of an entry before it is known what is committed. Thread safety:
- * immutable.
+ * The state of a commit entry's partition, independent of the committed offsets. Immutable.
  *
- * @param partition the partition, with the name of the topic as the source keeps it
- * @param id the id of the topic; null when it has none
- * @param bounds the bounds of the log
- * @param refusal why the entry is refused whatever is committed; null for nothing
+ * @param partition the partition, with the source's own topic name string
+ * @param id the topic ID; null if it has none
+ * @param bounds the log bounds
+ * @param refusal the error that rejects the entry regardless of the committed offset; null for none
  */
 public record EntryFacts(
     TopicPartition partition,
@@ -22,7 +21,7 @@ public record EntryFacts(
     @Nullable WhenceException refusal) {
   private static final LogBounds NO_BOUNDS = new LogBounds(0, 0);
 
-  /** Returns the facts of an entry that is refused whatever is committed. */
+  /** Returns the facts for an entry that is rejected regardless of the committed offset. */
   public static EntryFacts refused(TopicPartition partition, WhenceException refusal) {
     return new EntryFacts(partition, null, NO_BOUNDS, refusal);
   }

@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request comes to, given what is committed: a result for each entry, and what is to be
- * written. Thread safety: single-writer.
+ * The outcome of validating a request against a group's offsets: one result per entry, and the
+ * records to write. Not thread-safe.
  */
 public final class Verdicts {
   private final CommitRequest request;
@@ -26,13 +26,7 @@ public final class Verdicts {
   private final List<CommitResult> results;
   private final List<Write> writes = new ArrayList<>();
 
-  /**
-   * A record to write.
-   *
-   * @param partition of which partition
-   * @param committed what is committed then
-   * @param note beside it
-   */
+  /** An offset record to write, with the note for its header. */
   public record Write(TopicPartition partition, CommittedOffset committed, ChangeNote note) {}
 
   private Verdicts(CommitRequest request, Group before, long nowMs) {
@@ -43,21 +37,21 @@ public final class Verdicts {
   }
 
   /**
-   * Judges a request.
+   * Validates a request.
    *
-   * @param facts of each entry
-   * @param before the group as it is
-   * @param nowMs the clock, in epoch milliseconds
-   * @param basePosition where the first record goes that is written
+   * @param facts one per entry
+   * @param before the group's current state
+   * @param nowMs the current time, in epoch milliseconds
+   * @param basePosition the log offset that the first written record will get
    */
   public static Verdicts of(
       CommitRequest request, List<EntryFacts> facts, Group before, long nowMs, long basePosition) {
     Verdicts verdicts = new Verdicts(request, before, nowMs);
-    boolean refused = false;
+    boolean anyRejected = false;
     for (int i = 0; i < facts.size(); i++) {
-      refused |= !verdicts.judge(request.entries().get(i), facts.get(i), basePosition);
+      anyRejected |= !verdicts.evaluate(request.entries().get(i), facts.get(i), basePosition);
     }
-    if (refused && request.atomic()) {
+    if (anyRejected && request.atomic()) {
       verdicts.applyNothing();
     }
     return verdicts;
@@ -76,12 +70,12 @@ public final class Verdicts {
     return before.with(writes, Write::partition, Write::committed);
   }
 
-  private boolean judge(CommitEntry entry, EntryFacts facts, long basePosition) {
+  private boolean evaluate(CommitEntry entry, EntryFacts facts, long basePosition) {
     Optional<CommittedOffset> stored = before.offset(facts.partition());
     long storedOffset = stored.isPresent() ? stored.get().nextOffset() : -1;
-    WhenceException refusal = CommitGuards.refusal(entry, facts, stored);
-    if (refusal != null) {
-      results.add(new CommitResult(CommitOutcome.FAILED, storedOffset, storedOffset, refusal));
+    WhenceException rejection = CommitGuards.check(entry, facts, stored);
+    if (rejection != null) {
+      results.add(new CommitResult(CommitOutcome.FAILED, storedOffset, storedOffset, rejection));
       return false;
     }
     long position = basePosition + writes.size();

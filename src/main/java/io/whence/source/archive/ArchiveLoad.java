@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Loads all partitions of an archive, each as a task of its own. Thread safety: thread-safe. */
+/** Loads all partitions of an archive, one task per partition. Thread-safe. */
 final class ArchiveLoad {
   private final String source;
   private final List<LogDirectory> directories;

@@ -9,16 +9,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an archive is made of and how it is read. Thread safety: immutable.
+ * The directories of an archive and how to read them. Immutable.
  *
- * @param logDirectories the log directories ({@code log.dirs}) of one broker, at least one
- * @param salvage keeps what lies behind damage instead of ending a log there, as a broker would
- *     after a crash
- * @param topics which topics are served: the pattern matches the whole name
- * @param cacheDirectory where indexes are kept for the next start, outside of all log directories;
- *     null for nowhere
- * @param memory what all logs of the process share
- * @param events is told of damage that readers find
+ * @param logDirectories one broker's {@code log.dirs}; at least one
+ * @param salvage whether to keep the data after corruption, instead of ending the log there as
+ *     broker recovery would
+ * @param topics the topics to serve; must match the whole name
+ * @param cacheDirectory where indexes are cached across restarts, outside all log directories; null
+ *     to disable the cache
+ * @param memory the caches and budgets shared by all logs of the process
+ * @param events notified of corruption that readers find
  */
 public record ArchiveOptions(
     List<Path> logDirectories,
@@ -29,7 +29,7 @@ public record ArchiveOptions(
     LogEvents events) {
   private static final Pattern ALL_TOPICS = Pattern.compile(".*");
 
-  /** Rejects archives of nothing, and caches that would be written into the archive. */
+  /** Rejects an empty directory list and a cache directory inside the archive. */
   public ArchiveOptions {
     logDirectories = List.copyOf(logDirectories);
     if (logDirectories.isEmpty()) {
@@ -64,12 +64,11 @@ public record ArchiveOptions(
     return new ArchiveOptions(logDirectories, wanted, topics, cacheDirectory, memory, events);
   }
 
-  /** Returns these options for the topics whose whole name matches. */
+  /** Returns a copy that serves only topics whose whole name matches. */
   public ArchiveOptions withTopics(Pattern pattern) {
     return new ArchiveOptions(logDirectories, salvage, pattern, cacheDirectory, memory, events);
   }
 
-  /** Returns these options with somebody who is told of damage that readers find. */
   public ArchiveOptions withEvents(LogEvents listener) {
     return new ArchiveOptions(logDirectories, salvage, topics, cacheDirectory, memory, listener);
   }

@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log directories of a Kafka broker, as they were found. Invariant: nothing in them is ever
- * changed (I7). A partition that can't be read fails alone. Thread safety: thread-safe.
+ * A read-only source over a Kafka broker's log directories, which it never modifies (I7). An
+ * unreadable partition does not affect the others. Thread-safe.
  */
 public final class ArchiveSource implements LogSource, PreloadSource {
   private final String name;
@@ -44,10 +44,10 @@ public final class ArchiveSource implements LogSource, PreloadSource {
   }
 
   /**
-   * Opens an archive: lists its directories and reads their checkpoint files, no log yet.
+   * Lists the archive's directories and reads their checkpoint files, but no logs yet.
    *
-   * @throws IllegalArgumentException if a directory can't be listed or is no log directory, with
-   *     the path and what is expected
+   * @throws IllegalArgumentException if a path cannot be listed or is not a log directory; the
+   *     message gives the path and what was expected
    */
   public static ArchiveSource open(String name, ArchiveOptions options, InstantSource clock) {
     List<LogDirectory> directories = new ArrayList<>();
@@ -62,10 +62,9 @@ public final class ArchiveSource implements LogSource, PreloadSource {
   }
 
   /**
-   * Loads all partitions, in parallel on an executor. Once.
+   * Loads all partitions in parallel. May be called only once.
    *
-   * @param executor runs tasks that read files
-   * @param progress is told how far it is
+   * @param executor runs the tasks that read files
    * @return completes when the source is ready; fails only if the executor does
    */
   public CompletionStage<Void> load(Executor executor, ArchiveProgress progress) {

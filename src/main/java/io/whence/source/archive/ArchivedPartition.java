@@ -17,13 +17,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of loading one partition: its log, or why there is none. Thread safety: immutable.
+ * The result of loading one partition: a log or a failure. Immutable.
  *
- * @param partition which one
- * @param topicId the id of its topic; null when the directory does not say
- * @param log its log; null if it failed
- * @param failure what every lookup in it fails with; null if it was loaded
- * @param warnings what the operator should know
+ * @param topicId null if the directory has no topic ID
+ * @param log null if loading failed
+ * @param failure the error for every lookup in the partition; null if loading succeeded
+ * @param warnings messages for the operator
  */
 record ArchivedPartition(
     TopicPartition partition,
@@ -32,7 +31,7 @@ record ArchivedPartition(
     @Nullable WhenceException failure,
     List<String> warnings) {
 
-  /** Loads a partition. Everything that is wrong with it becomes its failure. */
+  /** Loads a partition, returning any error as its failure instead of throwing. */
   static ArchivedPartition load(TopicPartition partition, Path directory, ArchiveRules rules) {
     List<String> warnings = new ArrayList<>();
     TopicId topicId = topicIdIn(directory, warnings);
@@ -45,7 +44,7 @@ record ArchivedPartition(
     } catch (IOException e) {
       return failed(partition, topicId, unreadable(directory, e), warnings);
     } catch (RuntimeException e) {
-      // Whatever a broken file sets off here, the other partitions are served.
+      // An unexpected error from a corrupt file must not affect the other partitions.
       String message = "could not load the log in " + directory + ": " + e;
       WhenceException failure =
           WhenceException.causedBy(e, ErrorReason.INTERNAL, message, "path", directory);

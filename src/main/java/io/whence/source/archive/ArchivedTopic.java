@@ -24,10 +24,10 @@ final class ArchivedTopic implements PartitionLogs {
   private final String source;
   private final TopicInfo info;
 
-  /** Ascending. Directories may be missing, so this is not always 0, 1, 2 and so on. */
+  /** Ascending partition numbers, with gaps where directories are missing. */
   private final int[] numbers;
 
-  /** In the order of the numbers. */
+  /** Parallel to {@code numbers}. */
   private final ArchivedPartition[] partitions;
 
   private ArchivedTopic(
@@ -39,11 +39,11 @@ final class ArchivedTopic implements PartitionLogs {
   }
 
   /**
-   * Makes a topic of its partitions.
+   * Assembles a topic from its partitions.
    *
-   * @param source the name of the archive
-   * @param of its partitions by number; at least one
-   * @param warnings gets what the operator should know
+   * @param source the archive's name
+   * @param of the partitions by number; at least one
+   * @param warnings receives warnings for the operator
    */
   static ArchivedTopic of(
       String source,
@@ -59,7 +59,7 @@ final class ArchivedTopic implements PartitionLogs {
       warnings.addAll(each.warnings());
     }
     if (ids.size() > 1) {
-      // Remains of a deleted topic beside those of a new one: no id is that of all partitions.
+      // Remains of a deleted topic are mixed with its successor, so no single ID applies.
       warnings.add(topic + ": its partitions have different topic IDs: " + ids);
     }
     TopicId id = ids.size() == 1 ? ids.iterator().next() : null;

@@ -24,15 +24,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One log directory of an archive: its partitions, and what its checkpoint files say of them. Each
- * log directory of a broker has its own. Thread safety: immutable.
+ * One log directory of an archive, with its partitions and checkpoints. Each of a broker's log
+ * directories has its own checkpoint files. Immutable.
  */
 final class LogDirectory {
-  /** By topic, then by number. */
   static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
-  /** The log of the cluster itself; no topic, and brokers don't load it as one either. */
+  /** The KRaft metadata log, which brokers do not load as a topic either. */
   private static final String CLUSTER_METADATA = "__cluster_metadata";
 
   /** Where brokers keep indexes of tiered segments. */
@@ -82,15 +81,16 @@ final class LogDirectory {
   /**
    * Lists a log directory and reads its checkpoint files.
    *
-   * @param topics which topics count
-   * @throws IllegalArgumentException if it can't be a log directory; names the path and why
+   * @param topics the topics to serve
+   * @throws IllegalArgumentException if the path is not a log directory; the message gives the path
+   *     and the reason
    */
   static LogDirectory open(Path path, Pattern topics) {
     if (!Files.exists(path)) {
-      throw refused(path, "does not exist", null);
+      throw invalidDirectory(path, "does not exist", null);
     }
     if (!Files.isDirectory(path)) {
-      throw refused(path, "is not a directory", null);
+      throw invalidDirectory(path, "is not a directory", null);
     }
     return new LogDirectory(path, topics);
   }
@@ -108,14 +108,14 @@ final class LogDirectory {
         }
       }
     } catch (IOException | DirectoryIteratorException e) {
-      throw refused(path, "cannot be listed (" + e + ")", e);
+      throw invalidDirectory(path, "cannot be listed (" + e + ")", e);
     }
     if (!known) {
       Optional<Path> nested = DirectoryProbe.findNested(path, KNOWN_FILES);
       if (nested.isPresent()) {
-        throw refused(path, "is a parent of a log directory; use " + nested.get(), null);
+        throw invalidDirectory(path, "is a parent of a log directory; use " + nested.get(), null);
       }
-      throw refused(
+      throw invalidDirectory(
           path,
           segments
               ? "is a partition directory; use its parent"
@@ -124,7 +124,7 @@ final class LogDirectory {
     }
   }
 
-  /** Returns whether only a log directory has such a directory. */
+  /** Returns whether the subdirectory identifies its parent as a log directory. */
   private boolean addDirectory(Path directory, String name, Pattern topics) {
     if (name.equals(REMOTE_INDEX_CACHE)) {
       return true;
@@ -151,17 +151,17 @@ final class LogDirectory {
     return true;
   }
 
-  /** Reads a checkpoint file; a broker, too, goes on without one that is malformed. */
-  private Map<TopicPartition, Long> read(String name, String otherwise) {
+  /** Reads a checkpoint file. Ignores a malformed one, as a broker does. */
+  private Map<TopicPartition, Long> read(String name, String consequence) {
     try {
       return new OffsetCheckpoint(path.resolve(name)).read();
     } catch (CorruptFileException | IOException e) {
-      warnings.add(e.getMessage() + "; ignoring this checkpoint file: " + otherwise);
+      warnings.add(e.getMessage() + "; ignoring this checkpoint file: " + consequence);
       return Map.of();
     }
   }
 
-  private static IllegalArgumentException refused(
+  private static IllegalArgumentException invalidDirectory(
       Path path, String reason, @Nullable Throwable cause) {
     return new IllegalArgumentException(
         "archive directory "
@@ -196,9 +196,9 @@ final class LogDirectory {
   }
 
   /**
-   * Returns how to read the log of a partition.
+   * Returns the rules for loading a partition.
    *
-   * @param cacheDirectory where its indexes are kept; null for nowhere
+   * @param cacheDirectory where its indexes are cached; null to disable the cache
    */
   ArchiveRules rules(
       TopicPartition partition, ArchiveOptions options, @Nullable Path cacheDirectory) {

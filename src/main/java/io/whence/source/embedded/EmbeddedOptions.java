@@ -9,17 +9,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * What an embedded source needs. Thread safety: immutable.
+ * The dependencies of an embedded source. Immutable.
  *
  * @param data the data directory
- * @param clock the time
- * @param flusher runs what waits for the disk; a few threads
- * @param opener runs the opening, making and closing of logs; a few threads, none of the flusher
- * @param scheduler runs retention, checkpoints and the deletion of files
- * @param retentionInterval how often retention runs
- * @param deleteDelay how long the files of removed segments stay, for readers of older snapshots
- * @param events is told what happens in the logs
- * @param memory what all logs of the process share
+ * @param flusher a small pool that runs fsyncs
+ * @param opener a small pool, separate from {@code flusher}, that opens, creates and closes logs
+ * @param scheduler runs retention, checkpoints and file deletion
+ * @param deleteDelay how long removed segment files remain for readers of older snapshots
+ * @param events the listener for log events
+ * @param memory the caches and budgets shared by all logs of the process
  */
 public record EmbeddedOptions(
     Path data,

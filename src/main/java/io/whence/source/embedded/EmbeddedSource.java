@@ -32,7 +32,7 @@ import java.util.concurrent.Executor;
 
 /** Logs that this server owns and writes. Thread safety: thread-safe. */
 public final class EmbeddedSource implements WritableLogSource, PreloadSource, AutoCloseable {
-  /** How much of an active segment is read again after a crash, at the most. */
+  /** The number of bytes between index checkpoints, which bounds the rescan after a crash. */
   private static final int CHECKPOINT_BYTES = 16 << 20;
 
   private final String name;
@@ -65,19 +65,15 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   }
 
   /**
-   * Opens the data directory with all its logs, and makes one if there is none.
+   * Opens the data directory and all its logs, creating the directory if needed.
    *
-   * @throws IOException if it can't be used; the message names path and rule
+   * @throws IOException if it is unusable; the message gives the path and the reason
    */
   public static EmbeddedSource open(String name, EmbeddedOptions options) throws IOException {
     return open(name, options, Disk.REAL);
   }
 
-  /**
-   * Opens the data directory with its .log files on a disk of one's own, such as one that fails.
-   *
-   * @throws IOException if it can't be used; the message names path and rule
-   */
+  /** Like {@link #open(String, EmbeddedOptions)}, with a custom disk for fault injection. */
   public static EmbeddedSource open(String name, EmbeddedOptions options, Disk disk)
       throws IOException {
     DataDirectory data = DataDirectory.open(options.data());
@@ -155,7 +151,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
     return log(partition).watch(targetMs, onRecords);
   }
 
-  /** Returns how many watches of logs of existing topics have not been closed. */
+  /** Returns the number of open watches on existing topics. */
   public int watchCount() {
     return logs().stream().mapToInt(PartitionLog::watchCount).sum();
   }
@@ -219,9 +215,9 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   }
 
   /**
-   * Puts everything on disk and lets another process have the directory.
+   * Flushes all logs and releases the directory lock.
    *
-   * @throws IOException if not everything is known to be on disk; the first failure of several
+   * @throws IOException the first failure, if some data may not be durable
    */
   @Override
   public void close() throws IOException {
@@ -273,13 +269,13 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
     if (TopicName.isInternal(topic)) {
       throw WhenceException.of(
           ErrorReason.INTERNAL_TOPIC,
-          "topic: '" + topic + "' is internal and read-only for clients; " + insteadOf(topic),
+          "topic: '" + topic + "' is internal and read-only for clients; " + remedyFor(topic),
           "topic",
           topic);
     }
   }
 
-  private static String insteadOf(String topic) {
+  private static String remedyFor(String topic) {
     return topic.equals(TopicName.GROUP_OFFSETS)
         ? "use CommitOffset, DeleteOffset or another GroupOffsetsService RPC"
         : "choose another name";

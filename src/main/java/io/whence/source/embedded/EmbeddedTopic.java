@@ -11,11 +11,10 @@ import io.whence.source.TopicInfo;
 import java.util.List;
 
 /**
- * A topic with its open logs. Thread safety: immutable; the logs are thread-safe.
+ * A topic and its open logs. Immutable; the logs are thread-safe.
  *
- * @param entry what the topics file says
- * @param config its settings
- * @param logs its logs, by partition
+ * @param entry its entry in the topics file
+ * @param logs indexed by partition
  */
 record EmbeddedTopic(TopicsFile.Entry entry, LogConfig config, List<PartitionLog> logs)
     implements PartitionLogs {

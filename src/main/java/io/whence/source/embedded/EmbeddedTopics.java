@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The topics of a source. The topics file decides which there are: a topic exists once it is in the
- * file, and is gone once it is marked there. Only what exists can be written to. Thread safety:
- * thread-safe.
+ * The topics of an embedded source. The topics file is authoritative: a topic exists once it is
+ * listed there, and is deleted once it is marked there. Only existing topics accept writes.
+ * Thread-safe.
  */
 final class EmbeddedTopics {
   private final Object lock = new Object();
@@ -33,7 +33,7 @@ final class EmbeddedTopics {
   private final LogEvents events;
   private final ConcurrentSkipListMap<String, EmbeddedTopic> topics = new ConcurrentSkipListMap<>();
 
-  /** Topics that are gone and whose directories are still there. */
+  /** Deleted topics whose directories still exist. */
   @GuardedBy("lock")
   private final List<TopicsFile.Entry> deleting = new ArrayList<>();
 
@@ -47,9 +47,9 @@ final class EmbeddedTopics {
   }
 
   /**
-   * Opens the logs of all topics, and finishes what a crash interrupted.
+   * Opens the logs of all topics and finishes operations that a crash interrupted.
    *
-   * @return what the operator should know
+   * @return warnings for the operator
    */
   List<String> load() throws IOException {
     synchronized (lock) {
@@ -92,29 +92,28 @@ final class EmbeddedTopics {
     synchronized (lock) {
       requireOpen();
       requireNew(name);
-      for (TopicsFile.Entry gone : List.copyOf(deleting)) {
-        if (gone.name().equals(name)) {
-          directories.remove(gone);
-          deleting.remove(gone);
+      for (TopicsFile.Entry deleted : List.copyOf(deleting)) {
+        if (deleted.name().equals(name)) {
+          directories.remove(deleted);
+          deleting.remove(deleted);
         }
       }
-      EmbeddedTopic made =
+      EmbeddedTopic created =
           directories.create(
               new TopicsFile.Entry(name, new TopicId(UUID.randomUUID()), partitionCount, config));
       List<EmbeddedTopic> next = new ArrayList<>(topics.values());
-      next.add(made);
+      next.add(created);
       try {
         data.topics().write(entries(next));
       } catch (IOException e) {
-        undo(made, e);
+        undo(created, e);
         throw e;
       }
-      topics.put(name, made);
-      return made;
+      topics.put(name, created);
+      return created;
     }
   }
 
-  /** Returns the topic of this name, which is made if there is none. */
   EmbeddedTopic findOrCreate(String name, int partitionCount, Map<String, String> config)
       throws IOException {
     synchronized (lock) {
@@ -123,14 +122,14 @@ final class EmbeddedTopics {
     }
   }
 
-  private void undo(EmbeddedTopic made, IOException cause) {
+  private void undo(EmbeddedTopic created, IOException cause) {
     try {
-      for (PartitionLog log : made.logs()) {
+      for (PartitionLog log : created.logs()) {
         log.abandon();
       }
-      directories.remove(made.entry());
+      directories.remove(created.entry());
     } catch (IOException e) {
-      cause.addSuppressed(e); // Empty, so the next start deletes it.
+      cause.addSuppressed(e); // The directories are empty, so the next startup deletes them.
     }
   }
 
@@ -161,30 +160,30 @@ final class EmbeddedTopics {
   }
 
   /**
-   * Deletes a topic. It is gone when this returns, even if some of its files are not.
+   * Deletes a topic. The deletion takes effect even if some files cannot be removed yet.
    *
-   * @param find finds the topic, or fails
-   * @param expected deletes it only if it has this id
+   * @param find returns the topic or throws
+   * @param expected if present, the topic must have this ID
    */
   EmbeddedTopic delete(Supplier<EmbeddedTopic> find, Optional<TopicId> expected)
       throws IOException {
     synchronized (lock) {
       requireOpen();
-      EmbeddedTopic gone = find.get();
-      requireId(gone.entry(), expected);
+      EmbeddedTopic deleted = find.get();
+      requireId(deleted.entry(), expected);
       TopicsFile.Entry mark =
-          new TopicsFile.Entry(gone.entry().name(), gone.entry().id(), 0, Map.of());
+          new TopicsFile.Entry(deleted.entry().name(), deleted.entry().id(), 0, Map.of());
       deleting.add(mark);
       try {
         data.writeFewerTopics(
-            entries(topics.values().stream().filter(topic -> !topic.equals(gone)).toList()));
+            entries(topics.values().stream().filter(topic -> !topic.equals(deleted)).toList()));
       } catch (IOException e) {
         deleting.remove(mark);
         throw e;
       }
       topics.remove(mark.name());
-      removeFiles(gone, mark);
-      return gone;
+      removeFiles(deleted, mark);
+      return deleted;
     }
   }
 
@@ -207,15 +206,15 @@ final class EmbeddedTopics {
   }
 
   @GuardedBy("lock")
-  private void removeFiles(EmbeddedTopic gone, TopicsFile.Entry mark) throws IOException {
-    for (PartitionLog log : gone.logs()) {
+  private void removeFiles(EmbeddedTopic deleted, TopicsFile.Entry mark) throws IOException {
+    for (PartitionLog log : deleted.logs()) {
       log.abandon();
     }
     removeDirectories(mark)
-        .ifPresent(warning -> events.warned(gone.logs().get(0).partition(), warning));
+        .ifPresent(warning -> events.warned(deleted.logs().get(0).partition(), warning));
   }
 
-  /** Takes no more changes. */
+  /** Rejects further creations and deletions. */
   void close() {
     synchronized (lock) {
       closed = true;
@@ -230,7 +229,7 @@ final class EmbeddedTopics {
     }
   }
 
-  /** Removes what is left of a topic; it stays marked if that fails, and is tried again. */
+  /** Removes a deleted topic's directories. On failure it stays marked and is retried later. */
   @GuardedBy("lock")
   private Optional<String> removeDirectories(TopicsFile.Entry mark) {
     try {

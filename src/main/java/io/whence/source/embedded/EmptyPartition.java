@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Tells the directory of a partition that never held a record, such as one of a creation that did
- * not finish, from one that may. Only looks.
+ * Recognizes partition directories that never held a record, such as those left by an interrupted
+ * topic creation. Read-only.
  */
 final class EmptyPartition {
   private static final Pattern DIRECTORY = Pattern.compile("([a-zA-Z0-9._-]+)-([0-9]{1,9})");
@@ -26,13 +26,13 @@ final class EmptyPartition {
 
   private EmptyPartition() {}
 
-  /** Returns the topic in the name of a partition directory; nothing if it isn't such a name. */
+  /** Parses the topic from a partition directory name; empty if the name does not match. */
   static Optional<String> topicOf(String name) {
     Matcher matcher = DIRECTORY.matcher(name);
     return matcher.matches() ? Optional.of(String.valueOf(matcher.group(1))) : Optional.empty();
   }
 
-  /** Returns whether a directory is one of a partition without records. */
+  /** Returns whether the directory is a partition that never held a record. */
   static boolean isAt(Path directory) throws IOException {
     if (!Files.isDirectory(directory) || topicOf(nameOf(directory)).isEmpty()) {
       return false;

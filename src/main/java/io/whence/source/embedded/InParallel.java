@@ -9,23 +9,20 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/**
- * Does the same to many things on several threads, since most of the time goes to waiting. Thread
- * safety: thread-safe.
- */
+/** Runs an I/O-bound task on many items concurrently. Stateless. */
 final class InParallel {
   private InParallel() {}
 
-  /** What is done to each. */
   @FunctionalInterface
   interface Task<T> {
     void run(T item) throws IOException;
   }
 
   /**
-   * Does something to all items, also when one fails, and returns when all are done.
+   * Runs the task on every item, even if some fail, and waits for all of them.
    *
-   * @throws IOException the first failure, with the others suppressed; it may also be unchecked
+   * @throws IOException the first failure, which may instead be unchecked, with the others
+   *     suppressed
    */
   static <T> void forEach(List<T> items, Executor executor, Task<T> task) throws IOException {
     List<CompletableFuture<Void>> running = new ArrayList<>(items.size());
@@ -48,7 +45,7 @@ final class InParallel {
       return CompletableFuture.runAsync(() -> run(item, task), executor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(
-          e); // Those that have begun are waited for all the same.
+          e); // The caller still waits for the tasks that started.
     }
   }
 

@@ -13,10 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the logs of a source need done from time to time: retention and recovery points. Thread
- * safety: thread-safe.
- */
+/** Periodically applies retention and checkpoints recovery points. Thread-safe. */
 final class Maintenance {
   static final Comparator<TopicPartition> BY_TOPIC_AND_PARTITION =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
@@ -66,7 +63,7 @@ final class Maintenance {
       try {
         log.retain(data);
       } catch (IOException | RuntimeException e) {
-        // Tried again at the next run; the others must not wait for this one.
+        // Continue with the other logs; the next run retries this one.
         options.events().warned(log.partition(), "retention failed: " + e);
       }
     }
@@ -76,7 +73,7 @@ final class Maintenance {
     try {
       data.storeRecoveryPoints(this::highWatermarks);
     } catch (IOException | RuntimeException e) {
-      // The older ones stay; the schedule must not end.
+      // The previous checkpoint remains valid, and throwing would cancel the schedule.
       logs.get().stream()
           .findFirst()
           .ifPresent(

@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An internal topic of a source of our own.
+ * An internal topic of the embedded source.
  *
- * @param topic the topic; clients can't delete it, so its logs stay open
+ * @param topic clients cannot delete it, so its logs stay open
  */
 record OwnInternalTopic(EmbeddedTopic topic) implements InternalTopic {
   @Override

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Makes, opens and removes the directories of topics. Thread safety: thread-safe. */
+/** Creates, opens and removes the directories of topics. Thread-safe. */
 final class TopicDirectories {
   private final DataDirectory data;
   private final LogEnvironment environment;
@@ -36,11 +36,11 @@ final class TopicDirectories {
     this.opener = opener;
   }
 
-  /** Makes the directories of a new topic; leaves nothing behind when it fails. */
+  /** Creates the directories of a new topic, and removes them again on failure. */
   EmbeddedTopic create(TopicsFile.Entry entry) throws IOException {
     List<TopicPartition> partitions = partitions(entry);
     for (TopicPartition partition : partitions) {
-      makeRoom(data.partitionPath(partition));
+      removeEmptyLeftover(data.partitionPath(partition));
     }
     data.forget(partitions);
     try {
@@ -51,7 +51,7 @@ final class TopicDirectories {
     }
   }
 
-  private static void makeRoom(Path directory) throws IOException {
+  private static void removeEmptyLeftover(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;
     }
@@ -68,11 +68,11 @@ final class TopicDirectories {
         delete(data.partitionPath(partition));
       }
     } catch (IOException e) {
-      cause.addSuppressed(e); // Empty, so the next start deletes it.
+      cause.addSuppressed(e); // The directories are empty, so the next startup deletes them.
     }
   }
 
-  /** Opens all logs of a topic; makes what is missing. */
+  /** Opens all logs of a topic, creating any that are missing. */
   EmbeddedTopic open(TopicsFile.Entry entry) throws IOException {
     LogConfig config = configOf(entry);
     Map<Integer, PartitionLog> logs = new ConcurrentSkipListMap<>();
@@ -90,7 +90,7 @@ final class TopicDirectories {
     return new EmbeddedTopic(entry, config, List.copyOf(logs.values()));
   }
 
-  /** What the server writes for itself can't always be split. */
+  /** Internal topics allow oversized batches, because the server cannot always split them. */
   private static LogConfig configOf(TopicsFile.Entry entry) {
     LogConfig config = LogConfig.of(entry.config());
     return TopicName.isInternal(entry.name()) ? config.withLargeBatches() : config;
@@ -124,24 +124,24 @@ final class TopicDirectories {
         data.logStartOffset(partition));
   }
 
-  /** Removes the directories of a topic that is gone; does nothing for those that are gone. */
+  /** Removes the remaining directories of a deleted topic. */
   void remove(TopicsFile.Entry entry) throws IOException {
-    List<TopicPartition> forgotten = new ArrayList<>();
+    List<TopicPartition> removed = new ArrayList<>();
     for (Path directory : partitionDirectories()) {
-      if (isOf(entry, directory)) {
+      if (belongsTo(entry, directory)) {
         String number = fileName(directory).substring(entry.name().length() + 1);
-        forgotten.add(new TopicPartition(entry.name(), Integer.parseInt(number)));
+        removed.add(new TopicPartition(entry.name(), Integer.parseInt(number)));
       }
     }
-    // First, or a new topic of this name could begin where this one was trimmed.
-    data.forget(forgotten);
-    for (TopicPartition partition : forgotten) {
+    // Checkpoints first, or a recreated topic could inherit this one's log start offset.
+    data.forget(removed);
+    for (TopicPartition partition : removed) {
       delete(data.partitionPath(partition));
     }
   }
 
-  /** The name alone won't do: a topic of the same name may have been made since. */
-  private static boolean isOf(TopicsFile.Entry entry, Path directory) throws IOException {
+  /** Also compares the topic ID, because the topic may have been recreated. */
+  private static boolean belongsTo(TopicsFile.Entry entry, Path directory) throws IOException {
     return EmptyPartition.topicOf(fileName(directory)).filter(entry.name()::equals).isPresent()
         && new PartitionMetadataFile(directory.resolve(PartitionMetadataFile.FILE_NAME))
             .read()
@@ -149,7 +149,7 @@ final class TopicDirectories {
             .isPresent();
   }
 
-  /** Deletes a directory; what says whose it is goes last, so that a crash leaves no riddle. */
+  /** Deletes partition.metadata last, so that the directory is identifiable after a crash. */
   private static void delete(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return;
@@ -169,10 +169,10 @@ final class TopicDirectories {
   }
 
   /**
-   * Deletes the partition directories of creations that did not finish.
+   * Deletes partition directories left by interrupted topic creations.
    *
-   * @param known the partitions that there are
-   * @return the other directories that no topic has; they may hold records, and are left alone
+   * @param known the partitions of existing topics
+   * @return the other unknown directories, which may hold records and are kept
    */
   List<Path> cleanUnknown(Set<TopicPartition> known) throws IOException {
     Set<String> names =

@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one call wrote to the offsets topic: a batch. Thread safety: immutable.
+ * The batch that one call wrote to the offsets topic. Immutable.
  *
- * @param position where its first record is
- * @param op the call
- * @param group whose offsets; of the first record
- * @param offsets by record; an empty value removes
- * @param requestId of the request that it answers; empty for none
+ * @param position the batch's base offset
+ * @param op the ID of the call
+ * @param group the group of the first record
+ * @param offsets one write per record; an empty value is a deletion
+ * @param requestId the request whose response it stores; empty for none
  */
 public record LoggedChange(
     long position, long op, String group, List<SequentialGroups.Write> offsets, String requestId) {
 
-  /** Reads a partition of the offsets topic. The times of records are the ids of calls. */
+  /** Reads a partition of the offsets topic, whose record timestamps encode call IDs. */
   public static List<LoggedChange> read(LogSnapshot log, long startMs) {
     List<LoggedChange> changes = new ArrayList<>();
     log.readAll(

@@ -38,19 +38,19 @@ class OffsetRecordsTest {
     "'', 0",
     "polygenelubricants, 0"
   })
-  void group_hasThePartitionThatKafkaGivesIt(String group, int partition) {
+  void partitionFor_matchesKafka(String group, int partition) {
     assertThat(OffsetsTopic.partitionFor(group, 50)).isEqualTo(partition);
   }
 
   @Test
-  void keyOfAnOffset_hasKafkasBytes() {
+  void offsetKey_matchesKafkaBytes() {
     byte[] key = OffsetsKey.offset(utf8("g1"), utf8("t1"), 0);
     assertThat(HEX.formatHex(key)).isEqualTo(KAFKA_KEY);
     assertThat(OffsetsKey.parse(key)).isEqualTo(new OffsetsKey.Offset("g1", "t1", 0));
   }
 
   @Test
-  void valueOfAnOffset_hasKafkasBytes() {
+  void offsetValue_matchesKafkaBytes() {
     TopicId id = new TopicId(new UUID(0x0102030405060708L, 0x090a0b0c0d0e0f10L));
     OffsetValue value = new OffsetValue(1_000_000_000, 77, "m", 0x1a22890a4a9L, -1, id);
     String expected = KAFKA_VALUE + "0102030405060708090a0b0c0d0e0f10";
@@ -59,7 +59,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void olderValues_areRead() {
+  void olderValueVersions_areParsed() {
     assertThat(value("0000 0000000000000005 0001 78 0000000000000009"))
         .isEqualTo(new OffsetValue(5, -1, "x", 9, -1, null));
     assertThat(value("0001 0000000000000005 0000 0000000000000009 000000000000000b"))
@@ -69,7 +69,7 @@ class OffsetRecordsTest {
     assertThat(value("0003 0000000000000005 00000003 0000 0000000000000009"))
         .isEqualTo(new OffsetValue(5, 3, "", 9, -1, null));
     assertThat(value("0004 0000000000000005 ffffffff 01 0000000000000009 01 07 02 abcd"))
-        .as("a field that isn't known is passed over")
+        .as("unknown tagged fields are skipped")
         .isEqualTo(new OffsetValue(5, -1, "", 9, -1, null));
   }
 
@@ -78,7 +78,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void otherKeys_areToldApart() {
+  void keyTypes_areDistinguished() {
     assertThat(key("0000 0001 67 0001 74 00000002")).isEqualTo(new OffsetsKey.Offset("g", "t", 2));
     assertThat(key("0002 0001 67")).isEqualTo(new OffsetsKey.ClassicGroup("g"));
     assertThat(key("0003 0001 67")).isEqualTo(new OffsetsKey.ConsumerGroup("g"));
@@ -93,7 +93,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void everyValue_survivesItsBytes() {
+  void randomValuesAndNotes_roundTrip() {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     Random random = new Random(seed);
@@ -125,7 +125,7 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void answerOfARequest_survivesItsBytes() {
+  void storedResponse_roundTrips() {
     List<CommitResult> results = new ArrayList<>();
     results.add(new CommitResult(CommitOutcome.COMMITTED, -1, 7, null));
     results.add(
@@ -146,12 +146,12 @@ class OffsetRecordsTest {
   }
 
   @Test
-  void bytesThatAreNoRecord_areNamedWithTheirPlace() {
+  void malformedValue_errorGivesBytePosition() {
     byte[] value = new OffsetValue(1, 2, "abc", 3, -1, null).toBytes();
     for (int length = 0; length < value.length; length++) {
-      byte[] cut = java.util.Arrays.copyOf(value, length);
-      assertThatThrownBy(() -> OffsetValue.parse(cut))
-          .as("cut to %s", length)
+      byte[] truncated = java.util.Arrays.copyOf(value, length);
+      assertThatThrownBy(() -> OffsetValue.parse(truncated))
+          .as("truncated to %s", length)
           .isInstanceOf(MalformedRecordException.class)
           .hasMessageContaining("at byte");
     }

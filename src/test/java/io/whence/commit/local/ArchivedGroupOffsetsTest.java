@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The groups in the directory of a real broker are those that it was recorded with. */
+/** The groups in a real broker's log directory match the fixture's recorded expectations. */
 class ArchivedGroupOffsetsTest {
   private static final Path EXPECTED =
       Path.of("src/test/resources/fixtures/consumer-offsets/expected.json");
@@ -51,7 +51,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void everyGroup_hasTheOffsetsThatItWasRecordedWith() {
+  void everyGroup_hasTheRecordedOffsets() {
     Set<String> names = new TreeSet<>();
     int compared = 0;
     for (JsonNode group : expected.get("groups")) {
@@ -87,7 +87,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void kindsOfGroups_areToldApart() {
+  void groupKinds_areDistinguished() {
     assertThat(kind("billing")).isEqualTo(GroupKind.SIMPLE);
     assertThat(kind("classic-members")).isEqualTo(GroupKind.CLASSIC);
     assertThat(kind("new-members")).isEqualTo(GroupKind.CONSUMER);
@@ -98,7 +98,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void expiry_isToldWhereTheCommitSaysIt() {
+  void expiry_isReportedOnlyIfStoredInTheCommit() {
     Group simple = offsets.group("billing").orElseThrow();
     assertThat(offsets.expiresAtMs(simple, simple.offset("t2", 0).orElseThrow())).isEmpty();
     Group explicit = offsets.group("expiring").orElseThrow();
@@ -107,7 +107,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void history_isWhatTheLogStillHolds() {
+  void history_listsCommitsRemainingInTheLog() {
     List<OffsetChange> changes =
         offsets.history("g1", new TopicPartition("t1", 0), 100, Cancellation.NONE);
     assertThat(changes).isNotEmpty();
@@ -120,7 +120,7 @@ class ArchivedGroupOffsetsTest {
   }
 
   @Test
-  void writing_isRefused() {
+  void writes_areRejectedAsReadOnly() {
     CommitRequest request = GroupsDir.request("g1", Entries.entry(0, 1));
     assertThatThrownBy(() -> offsets.commit(request, Cancellation.NONE))
         .isInstanceOfSatisfying(

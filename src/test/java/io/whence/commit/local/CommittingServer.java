@@ -24,9 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Commits and deletes offsets for ever from several threads, and prints a line before everything
- * that it does and one when that was acknowledged. Offsets expire and the log is compacted
- * meanwhile. Made to be killed.
+ * Commits and deletes offsets from several threads until it is killed, while expiry and compaction
+ * run. Prints one line before each operation and one when it is acknowledged.
  *
  * <pre>
  *   begin KIND GROUP OFFSET PARTITIONS
@@ -36,7 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class CommittingServer implements AutoCloseable {
   public static final int THREADS = 4;
 
-  /** Groups of this prefix are committed by a clock that is late, so that they expire at once. */
+  /** Groups with this prefix commit with a backdated clock, so their offsets expire immediately. */
   public static final String FLEETING = "fleeting-";
 
   private static final Duration RETENTION = Duration.ofDays(7);
@@ -44,12 +43,12 @@ public final class CommittingServer implements AutoCloseable {
 
   public final EmbeddedSource source;
   public final EmbeddedGroupOffsets offsets;
-  private final ThreadLocal<Duration> late = ThreadLocal.withInitial(() -> Duration.ZERO);
+  private final ThreadLocal<Duration> backdate = ThreadLocal.withInitial(() -> Duration.ZERO);
   private final AtomicLong nextOffset = new AtomicLong();
 
   private CommittingServer(Path data, Executor flusher, ScheduledExecutorService scheduler)
       throws IOException {
-    InstantSource clock = () -> Instant.now().minus(late.get());
+    InstantSource clock = () -> Instant.now().minus(backdate.get());
     source =
         EmbeddedSource.open(
             "local",
@@ -77,8 +76,7 @@ public final class CommittingServer implements AutoCloseable {
   /**
    * Runs until it is killed.
    *
-   * @param args the data directory, a seed, and an offset that is larger than all that were
-   *     committed
+   * @param args the data directory, a seed, and an offset above all previously committed ones
    */
   public static void main(String[] args) throws IOException {
     ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(2);
@@ -113,9 +111,9 @@ public final class CommittingServer implements AutoCloseable {
       List<String> kept = GroupOp.groupsOf(thread);
       while (true) {
         if (random.nextInt(6) == 0) {
-          late.set(RETENTION.plusDays(1));
+          backdate.set(RETENTION.plusDays(1));
           apply(fleeting(thread));
-          late.set(Duration.ZERO);
+          backdate.set(Duration.ZERO);
         } else {
           String group = kept.get(random.nextInt(kept.size()));
           apply(GroupOp.random(group, nextOffset.incrementAndGet(), random));
@@ -128,13 +126,13 @@ public final class CommittingServer implements AutoCloseable {
   }
 
   private GroupOp fleeting(int thread) {
-    // Without an id: requests of long ago are not remembered.
+    // No request ID: a backdated request would be outside the deduplication window.
     long odd = nextOffset.addAndGet(2) | 1;
     return new GroupOp(GroupOp.Kind.COMMIT, FLEETING + thread, odd, List.of(thread, 10 + thread));
   }
 
   private void apply(GroupOp op) {
-    say("begin " + op.toLine());
+    print("begin " + op.toLine());
     String result = "done";
     switch (op.kind()) {
       case DELETE ->
@@ -153,10 +151,10 @@ public final class CommittingServer implements AutoCloseable {
         result = GroupOp.textOf(reply);
       }
     }
-    say("end " + op.group() + " " + result);
+    print("end " + op.group() + " " + result);
   }
 
-  private static void say(String line) {
+  private static void print(String line) {
     System.out.print(line + "\n");
   }
 

@@ -55,13 +55,13 @@ class EmbeddedGroupOffsetsTest {
     dir.close();
   }
 
-  private static void assertRefused(CommitResult result, ErrorReason reason) {
+  private static void assertRejected(CommitResult result, ErrorReason reason) {
     assertThat(result.outcome()).isEqualTo(CommitOutcome.FAILED);
     assertThat(result.failure().orElseThrow().reason()).isEqualTo(reason);
   }
 
   @Test
-  void commit_isFoundAlsoAfterARestart() {
+  void commit_survivesRestart() {
     CommitEntry entry = withMetadata(withEpochs(entry(1, 42), 3, 9), "notes ✓");
     CommitResult result = dir.commit(GROUP, entry);
     assertThat(result).isEqualTo(new CommitResult(CommitOutcome.COMMITTED, -1, 42, null));
@@ -80,7 +80,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void offsetZero_isAnOffset() {
+  void offsetZero_isDistinctFromNoOffset() {
     dir.commit(GROUP, entry(0, 0));
     dir.reopen();
     assertThat(dir.committed(GROUP, 0)).isZero();
@@ -88,14 +88,14 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void lowerOffset_isRefusedUnlessARewindIsAllowed() {
+  void lowerOffset_isRejectedUnlessRewindIsAllowed() {
     dir.commit(GROUP, entry(0, 500));
     CommitResult back = dir.commit(GROUP, entry(0, 10));
-    assertRefused(back, ErrorReason.REGRESSION);
+    assertRejected(back, ErrorReason.REGRESSION);
     assertThat(back.now()).isEqualTo(500);
     assertThat(back.failure().orElseThrow().metadata()).containsEntry("committed_offset", "500");
     CommitEntry rewind = allowing(entry(0, 10), true, false);
-    assertRefused(
+    assertRejected(
         dir.commit(GROUP, expecting(rewind, new Expected.Offset(499))), ErrorReason.CONFLICT);
     assertThat(dir.committed(GROUP, 0)).isEqualTo(500);
     assertThat(dir.commit(GROUP, expecting(rewind, new Expected.Offset(500))).outcome())
@@ -104,18 +104,18 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void staleRetryOfAnOlderCommit_isRefused() {
+  void staleRetryOfOlderCommit_isRejected() {
     dir.commit(GROUP, entry(0, 120));
-    assertRefused(dir.commit(GROUP, entry(0, 100)), ErrorReason.REGRESSION);
+    assertRejected(dir.commit(GROUP, entry(0, 100)), ErrorReason.REGRESSION);
     assertThat(dir.committed(GROUP, 0)).isEqualTo(120);
   }
 
   @Test
-  void expectedNothing_isMetOnce() {
+  void expectingNoOffset_succeedsOnlyForFirstCommit() {
     CommitEntry first = expecting(entry(0, 5), Expected.NOTHING);
     assertThat(dir.commit(GROUP, first).outcome()).isEqualTo(CommitOutcome.COMMITTED);
     CommitResult second = dir.commit(GROUP, first);
-    assertRefused(second, ErrorReason.CONFLICT);
+    assertRejected(second, ErrorReason.CONFLICT);
     assertThat(second.failure().orElseThrow())
         .hasMessage("expected_offset: expected nothing, but 5 is committed");
     CommitResult other = dir.commit(GROUP, expecting(entry(1, 5), new Expected.Offset(4)));
@@ -124,10 +124,10 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void offsetOutsideTheLog_isRefusedUnlessAllowed() {
+  void offsetOutsideTheLog_isRejectedUnlessAllowed() {
     dir.source.trim(new TopicPartition(TOPIC, 0), 5);
-    assertRefused(dir.commit(GROUP, entry(0, 1_001)), ErrorReason.OFFSET_OUT_OF_RANGE);
-    assertRefused(dir.commit(GROUP, entry(0, 4)), ErrorReason.OFFSET_OUT_OF_RANGE);
+    assertRejected(dir.commit(GROUP, entry(0, 1_001)), ErrorReason.OFFSET_OUT_OF_RANGE);
+    assertRejected(dir.commit(GROUP, entry(0, 4)), ErrorReason.OFFSET_OUT_OF_RANGE);
     assertThat(dir.commit(GROUP, entry(0, 5)).outcome()).isEqualTo(CommitOutcome.COMMITTED);
     assertThat(dir.commit(GROUP, entry(0, 1_000)).outcome()).isEqualTo(CommitOutcome.COMMITTED);
     assertThat(dir.commit(GROUP, allowing(entry(0, 1_001), false, true)).outcome())
@@ -135,25 +135,25 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void metadataThatIsTooLong_isRefusedAlone() {
+  void oversizedMetadata_failsOnlyItsEntry() {
     CommitReply reply =
         dir.commit(
             request(
                 GROUP,
                 withMetadata(entry(0, 1), "✓".repeat(4_097)),
                 withMetadata(entry(1, 1), "✓".repeat(4_096))));
-    assertRefused(reply.results().get(0), ErrorReason.METADATA_TOO_LARGE);
+    assertRejected(reply.results().get(0), ErrorReason.METADATA_TOO_LARGE);
     assertThat(reply.results().get(1).outcome()).isEqualTo(CommitOutcome.COMMITTED);
     assertThat(dir.committed(GROUP, 0)).isEqualTo(-1);
     assertThat(dir.committed(GROUP, 1)).isEqualTo(1);
   }
 
   @Test
-  void olderWriter_isFencedOff() {
+  void olderWriterEpoch_isFenced() {
     dir.commit(GROUP, withEpochs(entry(0, 10), -1, 5));
     dir.reopen();
-    assertRefused(dir.commit(GROUP, withEpochs(entry(0, 11), -1, 4)), ErrorReason.FENCED);
-    assertRefused(dir.commit(GROUP, entry(0, 11)), ErrorReason.FENCED);
+    assertRejected(dir.commit(GROUP, withEpochs(entry(0, 11), -1, 4)), ErrorReason.FENCED);
+    assertRejected(dir.commit(GROUP, entry(0, 11)), ErrorReason.FENCED);
     assertThat(dir.commit(GROUP, withEpochs(entry(1, 11), -1, 4)).outcome())
         .as("another partition")
         .isEqualTo(CommitOutcome.COMMITTED);
@@ -161,20 +161,20 @@ class EmbeddedGroupOffsetsTest {
         .isEqualTo(CommitOutcome.COMMITTED);
     assertThat(dir.commit(GROUP, withEpochs(entry(0, 12), -1, 6)).outcome())
         .isEqualTo(CommitOutcome.COMMITTED);
-    assertRefused(dir.commit(GROUP, withEpochs(entry(0, 13), -1, 5)), ErrorReason.FENCED);
+    assertRejected(dir.commit(GROUP, withEpochs(entry(0, 13), -1, 5)), ErrorReason.FENCED);
   }
 
   @Test
-  void unknownTopicAndPartition_leaveTheirNeighboursAlone() {
+  void unknownTopicOrPartition_failsOnlyItsEntry() {
     CommitReply reply =
         dir.commit(request(GROUP, inTopic(entry(0, 1), "gone"), entry(99, 1), entry(2, 1)));
-    assertRefused(reply.results().get(0), ErrorReason.UNKNOWN_TOPIC);
-    assertRefused(reply.results().get(1), ErrorReason.UNKNOWN_PARTITION);
+    assertRejected(reply.results().get(0), ErrorReason.UNKNOWN_TOPIC);
+    assertRejected(reply.results().get(1), ErrorReason.UNKNOWN_PARTITION);
     assertThat(reply.results().get(2).outcome()).isEqualTo(CommitOutcome.COMMITTED);
   }
 
   @Test
-  void topicThatWasCreatedAgain_makesItsOffsetsStale() {
+  void recreatedTopic_makesItsOffsetsStale() {
     dir.commit(GROUP, entry(0, 1_000));
     TopicId old = dir.source.topic(TOPIC).topicId().orElseThrow();
     dir.source.deleteTopic(TOPIC, Optional.empty());
@@ -182,27 +182,27 @@ class EmbeddedGroupOffsetsTest {
     TopicId now = dir.source.topic(TOPIC).topicId().orElseThrow();
     CommittedOffset stored = dir.offsets.group(GROUP).orElseThrow().offset(TOPIC, 0).orElseThrow();
     assertThat(stored.isStaleFor(Optional.of(now))).isTrue();
-    assertRefused(dir.commit(GROUP, entry(0, 3)), ErrorReason.STALE_TOPIC);
-    assertRefused(dir.commit(GROUP, ofTopic(entry(0, 3), old)), ErrorReason.STALE_TOPIC);
-    assertRefused(
+    assertRejected(dir.commit(GROUP, entry(0, 3)), ErrorReason.STALE_TOPIC);
+    assertRejected(dir.commit(GROUP, ofTopic(entry(0, 3), old)), ErrorReason.STALE_TOPIC);
+    assertRejected(
         dir.commit(GROUP, expecting(ofTopic(entry(0, 3), now), new Expected.Offset(1_000))),
         ErrorReason.CONFLICT);
     assertThat(dir.commit(GROUP, ofTopic(entry(0, 3), now)).outcome())
-        .as("no rewind: the old offset says nothing about the new topic")
+        .as("not a rewind: the old offset belongs to the deleted topic")
         .isEqualTo(CommitOutcome.COMMITTED);
     assertThat(dir.commit(GROUP, entry(0, 4)).outcome()).isEqualTo(CommitOutcome.COMMITTED);
   }
 
   @Test
-  void staleness_isNotDecidedByOffsets() {
+  void recreatedTopic_offsetWithinNewLog_isStillStale() {
     dir.commit(GROUP, entry(0, 5));
     dir.source.deleteTopic(TOPIC, Optional.empty());
     dir.withTopic(TOPIC, 1, 10);
-    assertRefused(dir.commit(GROUP, entry(0, 7)), ErrorReason.STALE_TOPIC);
+    assertRejected(dir.commit(GROUP, entry(0, 7)), ErrorReason.STALE_TOPIC);
   }
 
   @Test
-  void sameCommitAgain_isUnchangedAndRenewsItsTime() {
+  void identicalCommit_isUnchangedAndRenewsCommitTime() {
     dir.commit(GROUP, entry(0, 5));
     dir.clock.advance(1_000);
     assertThat(dir.commit(GROUP, entry(0, 5)))
@@ -219,7 +219,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void history_tellsWhoChangedWhatNewestFirst() {
+  void history_listsChangesWithWriterNewestFirst() {
     for (int i = 1; i <= 12; i++) {
       dir.clock.advance(10);
       dir.commit(request(GROUP, "request-" + i, entry(0, 10L * i), entry(1, i)));
@@ -245,7 +245,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void atomicRequest_isMadeAsAWholeOrNotAtAll() {
+  void atomicRequest_oneEntryFails_appliesNothing() {
     dir.commit(GROUP, entry(1, 50));
     CommitRequest half =
         new CommitRequest(
@@ -277,7 +277,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void requestThatIsSentAgain_givesTheFirstResultAndCommitsNothing() {
+  void retriedRequest_replaysFirstResultAndCommitsNothing() {
     CommitRequest first =
         request(GROUP, "id-1", entry(0, 5), entry(1, 2_000), withMetadata(entry(2, 3), "x"));
     List<CommitResult> results = dir.commit(first).results();
@@ -286,7 +286,7 @@ class EmbeddedGroupOffsetsTest {
       CommitReply again = dir.commit(first);
       assertThat(again.replayed()).isTrue();
       assertThat(again.results().get(0)).isEqualTo(results.get(0));
-      assertRefused(again.results().get(1), ErrorReason.OFFSET_OUT_OF_RANGE);
+      assertRejected(again.results().get(1), ErrorReason.OFFSET_OUT_OF_RANGE);
       assertThat(again.results().get(2)).isEqualTo(results.get(2));
       assertThat(dir.committed(GROUP, 0)).isEqualTo(9);
       dir.reopen();
@@ -294,17 +294,17 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void refusedRequestThatIsSentAgain_isRefusedAgain() {
-    CommitRequest refused = request(GROUP, "id-2", expecting(entry(0, 5), new Expected.Offset(1)));
-    assertRefused(dir.commit(refused).results().get(0), ErrorReason.CONFLICT);
+  void retriedRejectedRequest_isRejectedAgain() {
+    CommitRequest rejected = request(GROUP, "id-2", expecting(entry(0, 5), new Expected.Offset(1)));
+    assertRejected(dir.commit(rejected).results().get(0), ErrorReason.CONFLICT);
     dir.commit(GROUP, entry(0, 1));
     dir.reopen();
-    assertRefused(dir.commit(refused).results().get(0), ErrorReason.CONFLICT);
+    assertRejected(dir.commit(rejected).results().get(0), ErrorReason.CONFLICT);
     assertThat(dir.committed(GROUP, 0)).isEqualTo(1);
   }
 
   @Test
-  void requestId_isOfOneRequestAndOneGroup() {
+  void requestId_isScopedToGroupAndCannotBeReused() {
     dir.commit(request(GROUP, "id", entry(0, 5)));
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(() -> dir.commit(request(GROUP, "id", entry(0, 6))))
@@ -316,12 +316,12 @@ class EmbeddedGroupOffsetsTest {
     assertThat(dir.commit(request("other", "id", entry(0, 6))).replayed()).isFalse();
     dir.commit(request(GROUP, "id-2", withMetadata(entry(0, 6), "Aa")));
     assertThatThrownBy(() -> dir.commit(request(GROUP, "id-2", withMetadata(entry(0, 6), "BB"))))
-        .as("texts of the same hash code")
+        .as("strings with the same hash code")
         .hasMessageContaining("was used for another request");
   }
 
   @Test
-  void requestIsForgotten_afterItsTime() {
+  void requestId_expiresAfterDeduplicationWindow() {
     CommitRequest first = request(GROUP, "id", entry(0, 5));
     dir.commit(first);
     dir.clock.advance(Duration.ofMinutes(15).toMillis() - 1);
@@ -332,7 +332,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void moreRequestsThanCanBeRemembered_areRefusedAndNoneIsForgotten() {
+  void requestLimitReached_rejectsNewIdsAndEvictsNone() {
     for (int i = 0; i < 1_000; i++) {
       dir.commit(request(GROUP, "id-" + i, entry(0, i)));
     }
@@ -346,7 +346,7 @@ class EmbeddedGroupOffsetsTest {
   }
 
   @Test
-  void deletedOffsets_areGoneAlsoAfterARestart() {
+  void deletedOffsets_stayDeletedAfterRestart() {
     dir.commit(request(GROUP, entry(0, 5), entry(1, 6), entry(2, 7)));
     List<DeletedOffset> deleted =
         dir.offsets

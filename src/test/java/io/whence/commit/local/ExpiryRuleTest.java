@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Kafka's rules of expiry, with the times of Kafka's own cases. */
+/** Kafka's expiry rules, with the timestamps from Kafka's own tests. */
 class ExpiryRuleTest {
   private static final ExpiryRule RULE = new ExpiryRule(Duration.ofMillis(500));
   private static final List<TopicPartition> BOTH =
@@ -31,7 +31,7 @@ class ExpiryRuleTest {
   }
 
   @Test
-  void simpleGroup_losesEachOffsetAWhileAfterItsCommit() {
+  void simpleGroup_eachOffsetExpiresRetentionAfterItsCommit() {
     Group group = group(GroupState.SIMPLE);
     assertThat(RULE.expired(group, 999)).isEmpty();
     assertThat(RULE.expired(group, 1_000)).containsExactly(BOTH.get(0));
@@ -39,14 +39,14 @@ class ExpiryRuleTest {
   }
 
   @Test
-  void emptyClassicGroup_losesAllAWhileAfterItBecameEmpty() {
+  void emptyClassicGroup_allOffsetsExpireRetentionAfterItEmptied() {
     Group group = group(new GroupState(GroupKind.CLASSIC, 0, 2_000));
     assertThat(RULE.expired(group, 2_499)).isEmpty();
     assertThat(RULE.expired(group, 2_500)).isEqualTo(BOTH);
   }
 
   @Test
-  void groupWithMembersOrOfUnknownOnes_losesNothing() {
+  void groupWithMembersOrUnknownMembership_neverExpires() {
     for (GroupState state :
         List.of(new GroupState(GroupKind.CLASSIC, 2, 0), GroupState.UNREADABLE)) {
       Group group = group(state);
@@ -56,13 +56,13 @@ class ExpiryRuleTest {
   }
 
   @Test
-  void timeInTheCommitItself_decides() {
+  void explicitExpiryInCommit_takesPrecedence() {
     Group group = group(new GroupState(GroupKind.CLASSIC, 2, 0));
     assertThat(RULE.expiresAtMs(group, committed(500, 1_500))).hasValue(1_500);
   }
 
   @Test
-  void endlessRetention_neverEnds() {
+  void unlimitedRetention_neverExpires() {
     ExpiryRule endless = new ExpiryRule(Duration.ofMillis(Long.MAX_VALUE));
     assertThat(endless.expired(group(GroupState.SIMPLE), Long.MAX_VALUE)).isEmpty();
   }

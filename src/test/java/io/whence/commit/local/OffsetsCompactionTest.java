@@ -37,9 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compaction changes nothing that anybody can ask for: groups, the changes of their offsets and the
- * answers to requests are those of a model that forgets nothing. What is left on disk depends on
- * what is live.
+ * Compaction is invisible to clients: groups, offset history and replayed responses match a model
+ * that keeps everything. The remaining log size depends only on the live data.
  */
 class OffsetsCompactionTest {
   private static final int PARTITIONS = 6;
@@ -47,26 +46,26 @@ class OffsetsCompactionTest {
   private static final Duration WINDOW = Duration.ofMinutes(10);
   private static final int SEGMENT_BYTES = 4_000;
 
-  /** Of one partition of the offsets topic, so that its log grows. */
+  /** These groups hash to the same offsets partition, so that its log grows. */
   private static final List<String> GROUPS = List.of("b", "test", "polygenelubricants");
 
   @TempDir private Path path;
   private GroupsDir dir;
   private Random random;
 
-  /** By group and partition the changes of an offset, oldest first. */
+  /** The changes of each offset by group and partition, oldest first. */
   private final Map<String, TreeMap<Integer, List<OffsetChange>>> model = new TreeMap<>();
 
   private final Map<String, Map<Integer, Long>> commitTimes = new HashMap<>();
 
-  /** What was answered when. */
-  private record Answered(CommitRequest request, List<RecordedOp.Verdict> verdicts, long atMs) {}
+  /** A request with its response and response time. */
+  private record Response(CommitRequest request, List<RecordedOp.Verdict> verdicts, long atMs) {}
 
-  private final Map<String, Answered> answers = new LinkedHashMap<>();
+  private final Map<String, Response> responses = new LinkedHashMap<>();
   private int requestCount;
 
   @Test
-  void randomCommits_areWhatTheModelKnowsAfterCompactions() throws IOException {
+  void randomCommits_matchModelAfterCompactions() throws IOException {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     random = new Random(seed);
@@ -90,7 +89,7 @@ class OffsetsCompactionTest {
   }
 
   @Test
-  void tombstone_staysForADayForThoseWhoReadTheLog() throws IOException {
+  void tombstone_isRetainedForOneDay() throws IOException {
     try (GroupsDir opened = open()) {
       opened.commit("b", entry(0, 0));
       opened.offsets.deleteGroup("b", Cancellation.NONE).toCompletableFuture().join();
@@ -106,8 +105,7 @@ class OffsetsCompactionTest {
   }
 
   @Test
-  void commitsAfterTheLookThroughTheLog_areKeptAlsoWhenTheirSegmentsAreCompacted()
-      throws IOException {
+  void commitsAfterCompactionScan_surviveCompactionOfTheirSegments() throws IOException {
     try (GroupsDir opened = open()) {
       opened.commit("b", entry(0, 0));
       OffsetsCompaction keeper = OffsetsCompaction.of(log(), HISTORY, 0, opened.clock.millis());
@@ -122,7 +120,7 @@ class OffsetsCompactionTest {
     }
   }
 
-  /** Commits in the same partition of the offsets topic, until much is out of date. */
+  /** Commits to the same offsets partition until most of its records are obsolete. */
   private void fillSegments() {
     for (int i = 0; i < 300; i++) {
       dir.clock.advance(1);
@@ -171,12 +169,12 @@ class OffsetsCompactionTest {
     String group = GROUPS.get(random.nextInt(GROUPS.size()));
     int dice = random.nextInt(20);
     if (dice == 0) {
-      TopicPartition gone = new TopicPartition(TOPIC, random.nextInt(PARTITIONS));
+      TopicPartition deleted = new TopicPartition(TOPIC, random.nextInt(PARTITIONS));
       dir.offsets
-          .deleteOffsets(group, List.of(gone), Cancellation.NONE)
+          .deleteOffsets(group, List.of(deleted), Cancellation.NONE)
           .toCompletableFuture()
           .join();
-      changes(group).remove(gone.partition());
+      changes(group).remove(deleted.partition());
     } else if (dice == 1 && random.nextInt(4) == 0 && !changes(group).isEmpty()) {
       dir.offsets.deleteGroup(group, Cancellation.NONE).toCompletableFuture().join();
       changes(group).clear();
@@ -193,7 +191,7 @@ class OffsetsCompactionTest {
     List<CommitEntry> entries = new ArrayList<>();
     for (int partition = 0; partition < PARTITIONS; partition++) {
       if (random.nextInt(3) == 0) {
-        // Few values, so that many of them are the same as before.
+        // Few distinct values, so that many commits repeat the previous offset.
         long offset = random.nextInt(3);
         CommitEntry entry = allowing(entry(partition, offset), true, random.nextInt(10) > 0);
         entries.add(withMetadata(entry, "at " + offset));
@@ -211,9 +209,9 @@ class OffsetsCompactionTest {
       note(group, entries.get(i), result, id, nowMs);
     }
     if (named) {
-      answers.put(
+      responses.put(
           id,
-          new Answered(
+          new Response(
               request, reply.results().stream().map(RecordedOp.Verdict::of).toList(), nowMs));
     }
   }
@@ -268,22 +266,24 @@ class OffsetsCompactionTest {
 
   private void checkReplays() {
     long sinceMs = dir.clock.millis() - WINDOW.toMillis();
-    answers.values().removeIf(answer -> answer.atMs() <= sinceMs);
-    for (Answered answer : answers.values()) {
-      CommitReply reply = dir.commit(answer.request());
+    responses.values().removeIf(response -> response.atMs() <= sinceMs);
+    for (Response response : responses.values()) {
+      CommitReply reply = dir.commit(response.request());
       assertThat(reply.replayed()).isTrue();
       assertThat(reply.results().stream().map(RecordedOp.Verdict::of).toList())
-          .isEqualTo(answer.verdicts());
+          .isEqualTo(response.verdicts());
     }
   }
 
-  /** A fresh compaction leaves what is live, whatever was written before. */
+  /** After compaction, the log size is bounded by the live data, however much was written. */
   private void checkSize() {
     int live = GROUPS.size() * PARTITIONS;
-    // Per offset its changes, a renewal and a tombstone; requests; what is not sealed yet. Twice,
-    // for one half may be out of date before it is worth a compaction.
+    // Each offset's changes, renewal and tombstone, plus requests, doubled because half of the log
+    // may be obsolete before compaction runs; plus the unsealed data.
     long limit =
-        2L * (live * (HISTORY + 2) * 250L + answers.size() * 600L) + 2 * SEGMENT_BYTES + 50 * 1_000;
+        2L * (live * (HISTORY + 2) * 250L + responses.size() * 600L)
+            + 2 * SEGMENT_BYTES
+            + 50 * 1_000;
     assertThat(log().sizeBytes()).isLessThan(limit);
   }
 }

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Expiry and compaction while commits come, and of more than one batch can hold. */
+/** Expiry and compaction with concurrent commits, and with more offsets than fit in one batch. */
 class OffsetsUpkeepTest {
   private static final String GROUP = "billing";
   private static final int NUMBER = OffsetsTopic.partitionFor(GROUP, 50);
@@ -46,7 +46,7 @@ class OffsetsUpkeepTest {
   }
 
   @Test
-  void commitBetweenLookAndCompaction_isKept() throws IOException {
+  void commitBetweenScanAndCompaction_isKept() throws IOException {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 1, 1_000)) {
       dir.reopen(smallSegments(dir));
       dir.commit(GROUP, entry(0, 1));
@@ -64,7 +64,7 @@ class OffsetsUpkeepTest {
   }
 
   @Test
-  void commitThatWaitsForTheDisk_winsAgainstExpiry() {
+  void pendingCommit_preventsExpiry() {
     Deque<Runnable> flushes = new ArrayDeque<>();
     boolean[] held = {false};
     try (GroupsDir dir =
@@ -95,7 +95,7 @@ class OffsetsUpkeepTest {
   }
 
   @Test
-  void groupOfManyOffsets_isCommittedExpiredAndDeletedWhateverTheSegments() {
+  void groupLargerThanSegment_isCommittedExpiredAndDeleted() {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 3_000, 0)) {
       dir.reopen(smallSegments(dir));
       List<CommitEntry> entries = new ArrayList<>();
@@ -118,7 +118,7 @@ class OffsetsUpkeepTest {
   }
 
   @Test
-  void clockThatStepsBack_keepsRequestsForTheirTimeAndNoLonger() {
+  void clockStepsBack_requestIdsExpireAfterOneWindow() {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 1, 1_000)) {
       dir.clock.advance(Duration.ofDays(365).toMillis());
       dir.commit(request(GROUP, "future", entry(0, 1)));
@@ -133,7 +133,7 @@ class OffsetsUpkeepTest {
   }
 
   @Test
-  void dryRun_makesNoTopic() {
+  void dryRun_doesNotCreateOffsetsTopic() {
     try (GroupsDir dir = GroupsDir.open(path).withTopic(TOPIC, 1, 10)) {
       CommitRequest dry =
           new CommitRequest(

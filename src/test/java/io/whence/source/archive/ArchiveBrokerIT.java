@@ -33,15 +33,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A real broker that opens a copy of an archive answers as we do, but for its known limits. */
+/** A real broker on a copy of an archive returns the same offsets, apart from its known limits. */
 @Tag(Tags.ENDURANCE)
 class ArchiveBrokerIT {
   private static final Stamp NOTHING = new Stamp(-1, -1, -1);
 
   @TempDir private Path archive;
 
-  /** A question to the broker whose answer is under way. */
-  private record Asked(
+  /** A pending ListOffsets request. */
+  private record Request(
       Partition partition,
       Position position,
       io.whence.model.IsolationLevel isolation,
@@ -50,7 +50,7 @@ class ArchiveBrokerIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"transactions", "disordered", "kill9-intact"})
-  void broker_answersTheSame(String name) throws Exception {
+  void broker_returnsSameOffsets(String name) throws Exception {
     Fixtures.unpack(name, archive);
     ArchiveSource source = Archives.load(archive);
 
@@ -58,15 +58,15 @@ class ArchiveBrokerIT {
     int different = 0;
     try (KafkaBroker broker = KafkaAdoption.start(archive, Map.of());
         Admin admin = broker.admin()) {
-      for (Asked asked : ask(admin, Fixtures.load(name))) {
-        LogSnapshot log = source.snapshot(asked.partition().topicPartition());
-        Stamp theirs = theirs(asked);
-        Stamp ours = ours(log, asked);
-        if (asked.differs()) {
-          assertThat(theirs).as("%s", asked).isNotEqualTo(ours);
+      for (Request request : send(admin, Fixtures.load(name))) {
+        LogSnapshot log = source.snapshot(request.partition().topicPartition());
+        Stamp theirs = theirs(request);
+        Stamp ours = ours(log, request);
+        if (request.differs()) {
+          assertThat(theirs).as("%s", request).isNotEqualTo(ours);
           different++;
         } else {
-          assertThat(theirs).as("%s", asked).isEqualTo(ours);
+          assertThat(theirs).as("%s", request).isEqualTo(ours);
           same++;
         }
       }
@@ -76,29 +76,29 @@ class ArchiveBrokerIT {
     assertThat(different > 0).isEqualTo(name.equals("transactions"));
   }
 
-  private static List<Asked> ask(Admin admin, Fixture fixture) {
-    List<Asked> asked = new ArrayList<>();
+  private static List<Request> send(Admin admin, Fixture fixture) {
+    List<Request> requests = new ArrayList<>();
     for (Partition partition : fixture.partitions()) {
       if (partition.topicPartition().topic().startsWith("__")) {
-        continue; // The broker has its own.
+        continue; // The broker has its own internal topics.
       }
       for (var isolation : io.whence.model.IsolationLevel.values()) {
-        asked.add(ask(admin, partition, new Position.Earliest(), isolation, false));
-        asked.add(ask(admin, partition, new Position.Latest(), isolation, false));
+        requests.add(send(admin, partition, new Position.Earliest(), isolation, false));
+        requests.add(send(admin, partition, new Position.Latest(), isolation, false));
         for (Query query : partition.queries()) {
-          // Kafka's API takes negative times for positions by name.
+          // ListOffsets reserves negative timestamps for symbolic positions.
           if (query.timestampMs() >= 0) {
             Position position = new Position.AtOrAfter(query.timestampMs());
             boolean differs = query.kafkaDiffers().containsKey(isolation);
-            asked.add(ask(admin, partition, position, isolation, differs));
+            requests.add(send(admin, partition, position, isolation, differs));
           }
         }
       }
     }
-    return asked;
+    return requests;
   }
 
-  private static Asked ask(
+  private static Request send(
       Admin admin,
       Partition partition,
       Position position,
@@ -116,24 +116,24 @@ class ArchiveBrokerIT {
     ListOffsetsOptions options = new ListOffsetsOptions(IsolationLevel.valueOf(isolation.name()));
     KafkaFuture<ListOffsetsResultInfo> answer =
         admin.listOffsets(Map.of(topicPartition, spec), options).partitionResult(topicPartition);
-    return new Asked(partition, position, isolation, differs, answer);
+    return new Request(partition, position, isolation, differs, answer);
   }
 
-  private static Stamp theirs(Asked asked) throws Exception {
-    ListOffsetsResultInfo info = asked.answer().get(60, SECONDS);
-    // For positions by name the broker gives the epoch of its own leadership.
-    return asked.position() instanceof Position.AtOrAfter
+  private static Stamp theirs(Request request) throws Exception {
+    ListOffsetsResultInfo info = request.answer().get(60, SECONDS);
+    // For symbolic positions, the broker returns its current leader epoch.
+    return request.position() instanceof Position.AtOrAfter
         ? new Stamp(info.offset(), info.timestamp(), info.leaderEpoch().orElse(-1))
         : new Stamp(info.offset(), -1, -1);
   }
 
-  private static Stamp ours(LogSnapshot log, Asked asked) {
+  private static Stamp ours(LogSnapshot log, Request request) {
     Resolution answer =
-        new LogResolver().resolve(log, asked.position(), asked.isolation(), Cancellation.NONE);
+        new LogResolver().resolve(log, request.position(), request.isolation(), Cancellation.NONE);
     if (answer.outcome() != Outcome.FOUND) {
       return NOTHING;
     }
-    if (!(asked.position() instanceof Position.AtOrAfter) || answer.record() == null) {
+    if (!(request.position() instanceof Position.AtOrAfter) || answer.record() == null) {
       return new Stamp(answer.offset(), -1, -1);
     }
     return new Stamp(

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damage is told where it matters, and only there. */
+/** Corruption fails exactly the lookups whose results could depend on it. */
 class ArchiveDamageTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders_i100000", 0);
   private static final TopicPartition KILLED = new TopicPartition("u", 0);
@@ -44,26 +44,26 @@ class ArchiveDamageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"kill9-corrupt", "kill9-truncated"})
-  void salvage_keepsWhatLiesBehindDamage(String fixture) throws IOException {
+  void salvage_keepsRecordsAfterCorruption(String fixture) throws IOException {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
 
     ArchiveSource source = Archives.load(ArchiveOptions.of(List.of(archive)).withSalvage(true));
 
-    int refused = 0;
+    int failed = 0;
     for (Partition partition : Fixtures.load(fixture).partitions()) {
       SurvivingRecords left = SurvivingRecords.of(archive.resolve(partition.dir()));
       LogSnapshot log = source.snapshot(partition.topicPartition());
       assertThat(log.highWatermark()).as(partition.dir()).isEqualTo(left.nextOffset());
       DamageComparison comparison = new DamageComparison(log, left.records(), left.lost());
       comparison.compareAll(targets(partition));
-      assertThat(comparison.answered()).isPositive();
-      refused += comparison.refused();
+      assertThat(comparison.succeeded()).isPositive();
+      failed += comparison.failed();
     }
-    assertThat(refused).isPositive();
+    assertThat(failed).isPositive();
   }
 
   @Test
-  void salvage_damagedFirstSegment_keepsTheOthers() throws IOException {
+  void salvage_corruptFirstSegment_keepsLaterSegments() throws IOException {
     Path archive = Fixtures.unpack("kill9-corrupt", directory.resolve("archive"));
     TopicPartition partition = new TopicPartition("u", 1);
 
@@ -88,7 +88,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void damage_counts_failOnlyWhereItLies() throws IOException {
+  void recordCounts_failOnlyForRangesWithCorruption() throws IOException {
     Path archive = Fixtures.unpack("kill9-corrupt", directory.resolve("archive"));
     LogSnapshot log =
         Archives.load(ArchiveOptions.of(List.of(archive)).withSalvage(true))
@@ -117,14 +117,14 @@ class ArchiveDamageTest {
         .recordCount();
   }
 
-  private static void assertDamaged(Runnable question) {
-    WhenceException failure = catchThrowableOfType(WhenceException.class, question::run);
+  private static void assertDamaged(Runnable lookup) {
+    WhenceException failure = catchThrowableOfType(WhenceException.class, lookup::run);
     assertThat(failure).isNotNull();
     assertThat(failure.reason()).isEqualTo(ErrorReason.DAMAGED_LOG);
   }
 
   @Test
-  void flippedByteInClosedSegment_failsOnlyWhereItMatters() throws IOException {
+  void flippedByteInSealedSegment_failsOnlyAffectedLookups() throws IOException {
     long seed = System.nanoTime();
     System.out.println("ArchiveDamageTest seed " + seed);
     Random random = new Random(seed);
@@ -150,7 +150,7 @@ class ArchiveDamageTest {
     OffsetRange lost = offsetsAt(log, position);
     FileTime time = Files.getLastModifiedTime(log);
     flip(log, position);
-    // The index of an earlier start is in the cache, and the file looks as it did then.
+    // Restore the modification time, so that the cached index still appears valid.
     Files.setLastModifiedTime(log, time);
     List<OracleRecord> left =
         Fixtures.records("ordered-plain", partition.dir()).stream()
@@ -161,14 +161,13 @@ class ArchiveDamageTest {
 
     DamageComparison comparison = new DamageComparison(snapshot, left, List.of(lost));
     comparison.compareAll(targets(partition));
-    assertThat(comparison.answered()).as("byte %s of %s", position, log).isGreaterThan(50);
-    assertThat(comparison.refused()).isGreaterThan(50);
+    assertThat(comparison.succeeded()).as("byte %s of %s", position, log).isGreaterThan(50);
+    assertThat(comparison.failed()).isGreaterThan(50);
   }
 
   @ParameterizedTest
   @CsvSource({"0, 0", "7, 1", "7, 64", "1, 128", "3, 1"})
-  void flippedBaseOffset_thatNoChecksumCovers_isDamageOfItsBatchAlone(int at, int mask)
-      throws IOException {
+  void flippedBaseOffsetOutsideCrc_corruptsOnlyItsBatch(int at, int mask) throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Partition partition = Fixtures.load("ordered-plain").partition(ORDERS.toString());
     Path log = archive.resolve(ORDERS.toString()).resolve("%020d.log".formatted(73));
@@ -198,7 +197,8 @@ class ArchiveDamageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void cleanLogThatWasCut_isDamageUpToTheRecoveryPoint(boolean betweenBatches) throws IOException {
+  void truncatedLogAfterCleanShutdown_isCorruptUpToRecoveryPoint(boolean betweenBatches)
+      throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Partition partition = Fixtures.load("ordered-plain").partition(ORDERS.toString());
     Path log = archive.resolve(ORDERS.toString()).resolve("%020d.log".formatted(556));
@@ -219,8 +219,8 @@ class ArchiveDamageTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0, 73", "73, 0, 156", "73, 1, 156"})
-  void closedSegmentCutBetweenBatches_isDamageUpToTheNext(long base, int batches, long next)
-      throws IOException {
+  void sealedSegmentTruncatedAtBatchBoundary_isCorruptUpToNextSegment(
+      long base, int batches, long next) throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Partition partition = Fixtures.load("ordered-plain").partition(ORDERS.toString());
     Path log = archive.resolve(ORDERS.toString()).resolve("%020d.log".formatted(base));
@@ -239,7 +239,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void lastSegmentUnderAnotherName_isDamageFromTheEndOfTheOneBefore() throws IOException {
+  void renamedLastSegment_isCorruptFromEndOfPreviousSegment() throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     List<OracleRecord> records = Fixtures.records("ordered-plain", ORDERS.toString());
     Path partition = archive.resolve(ORDERS.toString());
@@ -254,7 +254,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void crashedBroker_damageBelowTheRecoveryPoint_endsNothing() throws IOException {
+  void crashedBroker_corruptionBelowRecoveryPoint_doesNotEndTheLog() throws IOException {
     Path archive = Fixtures.unpack("kill9-intact", directory.resolve("archive"));
     Partition partition = Fixtures.load("kill9-intact").partition("u-0");
     new OffsetCheckpoint(archive.resolve(OffsetCheckpoint.RECOVERY_POINT))
@@ -274,7 +274,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void crashedBroker_damageAboveTheRecoveryPoint_endsTheLog() throws IOException {
+  void crashedBroker_corruptionAboveRecoveryPoint_endsTheLog() throws IOException {
     Path archive = Fixtures.unpack("kill9-intact", directory.resolve("archive"));
     new OffsetCheckpoint(archive.resolve(OffsetCheckpoint.RECOVERY_POINT))
         .write(Map.of(KILLED, 300L));
@@ -295,7 +295,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void segmentGoneOrCutAfterOpening_failsOnlyReadsOfIt() throws IOException {
+  void segmentDeletedOrTruncatedAfterOpening_failsOnlyItsReads() throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     List<OracleRecord> records = Fixtures.records("ordered-plain", ORDERS.toString());
     LogSnapshot log = Archives.load(archive).snapshot(ORDERS);
@@ -317,7 +317,7 @@ class ArchiveDamageTest {
   }
 
   @Test
-  void segmentsThatOverlap_failTheirPartitionAlone() throws IOException {
+  void overlappingSegments_failOnlyTheirPartition() throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Path partition = archive.resolve(ORDERS.toString());
     Files.copy(
@@ -355,7 +355,7 @@ class ArchiveDamageTest {
         .offset();
   }
 
-  /** Returns a position that is not in a leader epoch: no checksum covers these. */
+  /** Returns a position outside the leader epoch fields, which no checksum covers. */
   private static int flippable(byte[] bytes, Random random) {
     while (true) {
       int position = random.nextInt(bytes.length);

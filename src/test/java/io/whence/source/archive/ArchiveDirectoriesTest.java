@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which directories make an archive, and what becomes of those that don't. */
+/** Tests which directories form an archive and how the others are handled. */
 class ArchiveDirectoriesTest {
   private static final List<String> CHECKPOINTS =
       List.of(
@@ -53,15 +53,15 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void open_notALogDirectory_namesPathAndRule() throws IOException {
+  void open_notALogDirectory_errorGivesPathAndReason() throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "");
     Path empty = Files.createDirectory(directory.resolve("empty"));
     Path partition = Fixtures.unpack("disordered", a).resolve("jitter-0");
 
-    assertRefused(directory.resolve("absent"), "does not exist");
-    assertRefused(file, "is not a directory");
-    assertRefused(empty, "contains neither meta.properties nor partitions");
-    assertRefused(partition, "is a partition directory");
+    assertRejected(directory.resolve("absent"), "does not exist");
+    assertRejected(file, "is not a directory");
+    assertRejected(empty, "contains neither meta.properties nor partitions");
+    assertRejected(partition, "is a partition directory");
     assertThatThrownBy(() -> Archives.load(a, a)).hasMessageContaining(a + ": given twice");
     assertThatThrownBy(() -> ArchiveOptions.of(List.of(a)).withCache(a.resolve("cache")))
         .isInstanceOf(IllegalArgumentException.class)
@@ -71,10 +71,10 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void open_parentOfALogDirectory_pointsToIt() {
+  void open_parentOfLogDirectory_errorSuggestsTheChild() {
     Path nested = Fixtures.unpack("disordered", a.resolve("data-0/kafka-log0"));
 
-    assertRefused(a, "is a parent of a log directory; use " + nested);
+    assertRejected(a, "is a parent of a log directory; use " + nested);
   }
 
   @Test
@@ -89,7 +89,7 @@ class ArchiveDirectoriesTest {
     assertThat(source.warnings()).hasSize(2).allMatch(w -> w.endsWith("no partition files"));
   }
 
-  private static void assertRefused(Path path, String rule) {
+  private static void assertRejected(Path path, String rule) {
     assertThatThrownBy(() -> Archives.load(path))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("archive directory " + path + ": " + rule)
@@ -141,7 +141,7 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void severalLogDirectories_oneCleanAndOneNot_eachIsTreatedAsItIs() {
+  void cleanAndCrashedLogDirectories_areRecoveredIndependently() {
     Fixtures.unpack("disordered", a);
     Fixtures.unpack("kill9-corrupt", b);
 
@@ -152,7 +152,7 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void samePartitionInTwoDirectories_failsAlone() {
+  void samePartitionInTwoDirectories_failsOnlyThatPartition() {
     Fixtures.unpack("disordered", a);
     Directories.copy(a.resolve("jitter-1"), b.resolve("jitter-1"));
 
@@ -197,7 +197,7 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void malformedCheckpoints_areIgnoredAsByABroker() throws IOException {
+  void malformedCheckpoints_areIgnoredWithWarning() throws IOException {
     Fixtures.unpack("delete-records", a);
     for (String name : CHECKPOINTS) {
       Files.writeString(a.resolve(name), "0\nmany\ndr 0 102\n");
@@ -209,7 +209,7 @@ class ArchiveDirectoriesTest {
         .hasSize(CHECKPOINTS.size())
         .allSatisfy(
             w -> assertThat(w).contains("checkpoint").contains("ignoring this checkpoint file"));
-    // Where the first segment starts; the checkpoint had 102.
+    // The first segment's base offset; the checkpoint had 102.
     assertThat(source.snapshot(new TopicPartition("dr", 0)).logStartOffset()).isZero();
   }
 
@@ -233,7 +233,7 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void unreadableLog_failsAlone() throws IOException {
+  void unreadableLog_failsOnlyItsPartition() throws IOException {
     Fixtures.unpack("disordered", a);
     Path log = a.resolve("jitter-2/00000000000000000109.log");
     Files.delete(log);
@@ -250,7 +250,7 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void partitionMetadata_malformedOrOfTwoTopics_leavesTheTopicWithoutId() throws IOException {
+  void malformedOrConflictingPartitionMetadata_leavesTopicWithoutId() throws IOException {
     Fixtures.unpack("disordered", a);
     Fixtures.unpack("ordered-plain", a.resolve("x"));
     Path orders = a.resolve("orders-1");
@@ -319,7 +319,7 @@ class ArchiveDirectoriesTest {
   }
 
   @Test
-  void load_executorThatRefuses_failsTheStage() {
+  void load_executorRejectsTasks_failsTheStage() {
     Fixtures.unpack("disordered", a);
     ArchiveSource source = ArchiveSource.open("old", ArchiveOptions.of(List.of(a)), Archives.CLOCK);
 

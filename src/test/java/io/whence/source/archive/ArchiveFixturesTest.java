@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every answer about the log directories of a real broker is that of a brute-force scan. */
+/** Lookups on a real broker's log directories match a brute-force scan. */
 class ArchiveFixturesTest {
   @TempDir private Path directory;
 
@@ -28,7 +28,7 @@ class ArchiveFixturesTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void everyQuestion_answeredAsByBruteForce(String fixture) {
+  void everyLookup_matchesBruteForce(String fixture) {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
     ArchiveSource source = Archives.load(archive);
     long seed = System.nanoTime();
@@ -66,7 +66,7 @@ class ArchiveFixturesTest {
   @ParameterizedTest
   @MethodSource("fixtures")
   @Tag(Tags.SLOW)
-  void cacheOfEarlierStart_answersTheSame(String fixture) throws IOException {
+  void cachedIndexes_giveSameResultsEvenIfCorrupt(String fixture) throws IOException {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
     ArchiveOptions options =
         ArchiveOptions.of(List.of(archive)).withCache(directory.resolve("cache"));
@@ -76,12 +76,12 @@ class ArchiveFixturesTest {
     assertThat(cacheFiles()).isNotEmpty();
     Archives.assertAnswersOf(fixture, Archives.load(options), random);
 
-    damageCache(random);
+    corruptCache(random);
     Archives.assertAnswersOf(fixture, Archives.load(options), random);
   }
 
-  /** Truncates, flips and mixes up the files of the cache. */
-  private void damageCache(Random random) throws IOException {
+  /** Truncates, corrupts and swaps the cache files. */
+  private void corruptCache(Random random) throws IOException {
     List<Path> files = cacheFiles();
     for (Path file : files) {
       byte[] bytes = Files.readAllBytes(file);

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files beside the segments, and segments of unusual shape, change no answer. */
+/** Leftover files and unusually shaped segments do not change results. */
 class ArchiveLeftoversTest {
   private static final String FIRST = "00000000000000000000";
   private static final String SECOND = "00000000000000000088";
@@ -46,7 +46,7 @@ class ArchiveLeftoversTest {
   }
 
   @Test
-  void finishedSwap_takesThePlaceOfWhatItCovers() throws IOException {
+  void completeSwapFile_replacesTheSegmentsItCovers() throws IOException {
     Path partition = disordered();
     mergeFirstTwo(partition, ".log.swap");
     Files.writeString(partition.resolve(FIRST + ".log"), "noise in the place of the first");
@@ -65,7 +65,7 @@ class ArchiveLeftoversTest {
   }
 
   @Test
-  void swapBelowUnfinishedCleaning_counts() throws IOException {
+  void swapBeforeUnfinishedCleaning_isUsed() throws IOException {
     Path partition = disordered();
     mergeFirstTwo(partition, ".log.swap");
     Files.writeString(partition.resolve(FIRST + ".log"), "noise");
@@ -75,7 +75,7 @@ class ArchiveLeftoversTest {
   }
 
   @Test
-  void fileTimesAtRandom_changeNothing() throws IOException {
+  void randomModificationTimes_doNotAffectResults() throws IOException {
     for (String fixture : List.of("ordered-plain", "no-timestamp-mtime")) {
       Path directory = Fixtures.unpack(fixture, archive.resolve(fixture));
       Random random = new Random(29);
@@ -91,7 +91,7 @@ class ArchiveLeftoversTest {
   }
 
   @Test
-  void emptyActiveSegment_isNoObstacle() throws IOException {
+  void emptyActiveSegment_doesNotAffectLookups() throws IOException {
     Path partition = log("case23-0");
     write(partition, 0, batch(0).record(10).record(20).build());
     write(partition, 2);
@@ -114,7 +114,7 @@ class ArchiveLeftoversTest {
   }
 
   @Test
-  void targetBetweenSegments_isInTheNextOne() throws IOException {
+  void targetBetweenSegments_resolvesToNextSegment() throws IOException {
     Path partition = log("case22-0");
     write(partition, 0, batch(0).record(0).record(10).build());
     write(partition, 2, batch(2).record(40).record(50).build());
@@ -126,7 +126,7 @@ class ArchiveLeftoversTest {
   }
 
   @Test
-  void offsetsBetweenSegments_mayBeMissing() throws IOException {
+  void offsetGapsBetweenSegments_areNotCorruption() throws IOException {
     Path partition = log("gap-0");
     write(partition, 5, batch(5).record(10).record(20).build(), batch(9).record(15).build());
     write(partition, 100, batch(120).record(40).record(30).build());
@@ -164,7 +164,7 @@ class ArchiveLeftoversTest {
     Files.write(partition.resolve(FIRST + suffix), both.toByteArray());
   }
 
-  /** Makes the directory of a partition in a cleanly closed archive without checkpoints. */
+  /** Creates a partition directory in a cleanly shut down archive without checkpoints. */
   private Path log(String name) throws IOException {
     new CleanShutdownMarker(archive).write();
     Files.deleteIfExists(archive.resolve(OffsetCheckpoint.RECOVERY_POINT));

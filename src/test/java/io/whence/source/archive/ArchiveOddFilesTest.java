@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files that are not what their names say: other kinds of files, other formats. */
+/** Files that are not what their names suggest: special files and older message formats. */
 class ArchiveOddFilesTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders_i100000", 0);
   private static final TopicPartition KILLED = new TopicPartition("u", 0);
@@ -59,7 +59,7 @@ class ArchiveOddFilesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void messageOfOlderFormat_isUnsupportedAndNamed(int magic) throws IOException {
+  void olderMessageFormat_failsAsUnsupportedWithLocation(int magic) throws IOException {
     Path archive = Fixtures.unpack("kill9-intact", directory.resolve("archive"));
     Path log = archive.resolve("u-3/00000000000000000000.log");
     int end = (int) Files.size(log);

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing in an archive changes, whatever state it is in. */
+/** Whence never modifies an archive, whatever its state. */
 class ArchiveReadOnlyTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
   @ValueSource(strings = {"kill9-corrupt", "index-damage", "delete-records", "transactions"})
-  void openedAndAsked_archiveIsUnchanged(String fixture) throws IOException {
+  void loadingAndLookups_leaveArchiveUnchanged(String fixture) throws IOException {
     Path archive = Fixtures.unpack(fixture, directory.resolve("archive"));
     Map<String, String> before = contents(archive);
     ArchiveOptions options =
@@ -43,7 +43,7 @@ class ArchiveReadOnlyTest {
   }
 
   @Test
-  void cacheUnchangedArchive_isNotWrittenAgain() throws IOException {
+  void unchangedArchive_cacheIsNotRewritten() throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
     Path cache = directory.resolve("cache");
     ArchiveOptions options = ArchiveOptions.of(List.of(archive)).withCache(cache);
@@ -56,7 +56,7 @@ class ArchiveReadOnlyTest {
   }
 
   @Test
-  void cacheThatCannotBeWritten_isAWarning() throws IOException {
+  void unwritableCache_onlyWarns() throws IOException {
     Path archive = Fixtures.unpack("disordered", directory.resolve("archive"));
     Path file = Files.writeString(directory.resolve("file"), "not a directory");
 

@@ -19,21 +19,21 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An archive that is damaged after it was opened. */
+/** An archive that becomes corrupt after it was opened. */
 class ArchiveReadersDamageTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders_i100000", 0);
 
   @TempDir private Path directory;
 
   @Test
-  void flippedByte_isToldOfOnce_byWhoeverReadsIt() throws IOException {
+  void flippedByte_isReportedOnceByFirstRead() throws IOException {
     Path archive = Fixtures.unpack("ordered-plain", directory.resolve("archive"));
-    List<String> told = new ArrayList<>();
+    List<String> reported = new ArrayList<>();
     LogEvents listener =
         new LogEvents() {
           @Override
           public void damaged(Path log, long position, String expected, String found) {
-            told.add(log + " at " + position + ": " + expected + ", " + found);
+            reported.add(log + " at " + position + ": " + expected + ", " + found);
           }
         };
     LogSnapshot log =
@@ -53,7 +53,11 @@ class ArchiveReadersDamageTest {
           .hasMessageContaining("CRC-32C");
     }
 
-    assertThat(told).singleElement().asString().startsWith(segment + " at ").contains("CRC-32C");
+    assertThat(reported)
+        .singleElement()
+        .asString()
+        .startsWith(segment + " at ")
+        .contains("CRC-32C");
     assertThat(FoundDamage.count(log)).isEqualTo(1);
   }
 }

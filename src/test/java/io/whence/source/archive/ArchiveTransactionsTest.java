@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions that the segments alone don't tell all about. */
+/** Transactions whose state the segments alone do not determine. */
 class ArchiveTransactionsTest {
   private static final long PRODUCER = 7;
 
@@ -46,7 +46,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void openBeforeFirstSegment_nothingIsStable() throws IOException {
+  void transactionOpenBeforeFirstSegment_lastStableOffsetIsLogStart() throws IOException {
     write(5, batch(5).record(100).record(200).build());
     snapshot(7, PRODUCER, 3);
 
@@ -58,7 +58,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void openBeforeFirstSegment_endedBehindSnapshot_isStable() throws IOException {
+  void transactionOpenBeforeFirstSegment_abortedAfterSnapshot_isStable() throws IOException {
     write(
         5,
         batch(5).producer(PRODUCER, 0).transactional().record(100).build(),
@@ -75,7 +75,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void snapshot_damagedStaleOrOfLaterOffsets_isPassedOver() throws IOException {
+  void corruptStaleOrFutureProducerSnapshot_isSkipped() throws IOException {
     write(5, batch(5).record(100).record(200).build());
     snapshot(6, PRODUCER, 3);
     Path newest = snapshot(7, PRODUCER, -1);
@@ -88,7 +88,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void openInSegments_snapshotSaysNothingNew() throws IOException {
+  void transactionOpenWithinSegments_snapshotDoesNotChangeLastStableOffset() throws IOException {
     write(
         0,
         batch(0).record(100).build(),
@@ -99,7 +99,7 @@ class ArchiveTransactionsTest {
   }
 
   @Test
-  void markerThatIsDamaged_hidesFatesFromReadersOfCommittedRecords() throws IOException {
+  void corruptMarker_failsReadCommittedLookupsThatDependOnIt() throws IOException {
     byte[] marker = abort(2, PRODUCER, 0, 900);
     marker[marker.length - 1] ^= 1;
     write(
@@ -114,14 +114,14 @@ class ArchiveTransactionsTest {
     assertThat(log.lastStableOffset()).isEqualTo(6);
     assertThat(uncommitted(log, new AtOrAfter(150))).isEqualTo(1);
     assertThat(committed(log, new AtOrBefore(1000))).isEqualTo(4);
-    // The first transaction was aborted, but its marker is gone and the next one says commit.
+    // The first transaction was aborted, but its marker is corrupt and the next one is a commit.
     assertDamaged(log, new AtOrAfter(100));
     assertDamaged(log, new AtOrAfter(300));
     assertDamaged(log, new AtOrBefore(250));
   }
 
   @Test
-  void fate_isToldByTheNextMarkerOfTheProducer() throws IOException {
+  void transactionOutcome_comesFromProducersNextMarker() throws IOException {
     write(
         0,
         batch(0).producer(PRODUCER, 0).transactional().record(100).build(),
@@ -131,11 +131,11 @@ class ArchiveTransactionsTest {
         abort(4, 8, 0, 900),
         batch(5).producer(PRODUCER, 0).transactional().record(100).build());
 
-    assertThat(fates(load())).containsExactly("0 COMMITTED", "1 ABORTED", "2 NONE", "5 OPEN");
+    assertThat(outcomes(load())).containsExactly("0 COMMITTED", "1 ABORTED", "2 NONE", "5 OPEN");
   }
 
   @Test
-  void fate_hiddenByDamage_isDamagedLogWhereItIsHidden() throws IOException {
+  void transactionOutcome_withCorruptMarker_failsOnlyForThatTransaction() throws IOException {
     byte[] marker = abort(2, PRODUCER, 0, 900);
     marker[marker.length - 1] ^= 1;
     write(
@@ -146,8 +146,8 @@ class ArchiveTransactionsTest {
         commit(4, PRODUCER, 0, 901));
     LogSnapshot log = load();
 
-    assertThat(fates(log, 3)).containsExactly("3 COMMITTED");
-    assertThat(reasonOf(() -> fates(log, 0))).isEqualTo(ErrorReason.DAMAGED_LOG);
+    assertThat(outcomes(log, 3)).containsExactly("3 COMMITTED");
+    assertThat(reasonOf(() -> outcomes(log, 0))).isEqualTo(ErrorReason.DAMAGED_LOG);
     List<StoredRecord> read = log.read(0, 1, 1, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
     assertThat(read).hasSize(1);
   }
@@ -156,26 +156,27 @@ class ArchiveTransactionsTest {
     return catchThrowableOfType(WhenceException.class, call).reason();
   }
 
-  private static List<String> fates(LogSnapshot log) {
-    return fates(log, 0);
+  private static List<String> outcomes(LogSnapshot log) {
+    return outcomes(log, 0);
   }
 
-  /** Reads records without looking for damage first, so that it is met where it is. */
-  private static List<String> fates(LogSnapshot log, long fromOffset) {
-    List<String> fates = new ArrayList<>();
+  /** Reads without checking for corruption first, so that only the affected batch fails. */
+  private static List<String> outcomes(LogSnapshot log, long fromOffset) {
+    List<String> outcomes = new ArrayList<>();
     BlockCursor blocks = log.blocks(IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
     boolean more = blocks.moveToOffset(fromOffset);
     while (more) {
       blocks.readRecords(
           (batch, record) ->
-              record.offset() < fromOffset || fates.add(record.offset() + " " + log.fate(batch)));
+              record.offset() < fromOffset
+                  || outcomes.add(record.offset() + " " + log.fate(batch)));
       more = blocks.moveToNext();
     }
-    return fates;
+    return outcomes;
   }
 
   @Test
-  void markerThatIsDamaged_leavesOthersAlone() throws IOException {
+  void corruptMarker_doesNotAffectOtherProducers() throws IOException {
     byte[] marker = commit(3, 8, 0, 900);
     marker[marker.length - 1] ^= 1;
     write(

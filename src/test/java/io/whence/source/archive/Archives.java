@@ -53,9 +53,9 @@ final class Archives {
   }
 
   /**
-   * Compares every recorded answer, and some random ones, of all partitions.
+   * Compares all recorded results, and some random lookups, for every partition.
    *
-   * @return how many answers were compared
+   * @return the number of comparisons
    */
   static int assertAnswersOf(String fixture, ArchiveSource source, Random random) {
     int compared = 0;

@@ -29,11 +29,11 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Asks a damaged log, and wants the answer of the records that are left where no lost one could
- * change it, and {@code DAMAGED_LOG} everywhere else:
+ * Runs lookups on a corrupt log. Expects the result from the surviving records where no lost record
+ * could change it, and {@code DAMAGED_LOG} otherwise:
  *
  * <pre>
- * question        answer                    fails if something is lost in
+ * lookup          result                    fails if something is lost in
  * at_or_after     offset h; nothing         [log start, h); [log start, end)
  * at_or_before    offset h; nothing         (h, end); [log start, end)
  * all_after       boundary b                [b, end)
@@ -53,8 +53,8 @@ final class DamageComparison {
   private final List<OffsetRange> lost;
   private final long start;
   private final long end;
-  private int answered;
-  private int refused;
+  private int succeeded;
+  private int failed;
 
   DamageComparison(LogSnapshot log, List<OracleRecord> left, List<OffsetRange> lost) {
     this.log = log;
@@ -64,18 +64,19 @@ final class DamageComparison {
     this.oracle = new BruteForce(left, start, end, end);
   }
 
-  /** Returns how many questions were answered. */
-  int answered() {
-    return answered;
+  /** Returns the number of lookups that succeeded. */
+  int succeeded() {
+    return succeeded;
   }
 
-  /** Returns how many questions failed. */
-  int refused() {
-    return refused;
+  /** Returns the number of lookups that failed. */
+  int failed() {
+    return failed;
   }
 
   void compareAll(List<Long> targets) {
-    assertThat(log.damages().stream().map(Damage::range).filter(DamageComparison::isSome).toList())
+    assertThat(
+            log.damages().stream().map(Damage::range).filter(DamageComparison::isNonEmpty).toList())
         .isEqualTo(lost);
     named();
     for (long target : targets) {
@@ -148,8 +149,8 @@ final class DamageComparison {
                 .isEqualTo(expected));
   }
 
-  /** Where a log was cut is told with an empty range. */
-  private static boolean isSome(OffsetRange range) {
+  /** A truncation point is reported as an empty range. */
+  private static boolean isNonEmpty(OffsetRange range) {
     return range.startOffset() < range.endOffset();
   }
 
@@ -158,18 +159,18 @@ final class DamageComparison {
         .anyMatch(range -> Math.max(range.startOffset(), from) < Math.min(range.endOffset(), to));
   }
 
-  private void expect(String question, boolean fails, Supplier<?> ask) {
+  private void expect(String lookup, boolean fails, Supplier<?> assertion) {
     if (!fails) {
-      Object unused = ask.get();
-      answered++;
+      Object unused = assertion.get();
+      succeeded++;
       return;
     }
-    Throwable thrown = catchThrowable(ask::get);
-    assertThat(thrown).as(question).isInstanceOf(WhenceException.class);
+    Throwable thrown = catchThrowable(assertion::get);
+    assertThat(thrown).as(lookup).isInstanceOf(WhenceException.class);
     WhenceException failure = (WhenceException) thrown;
-    assertThat(failure.reason()).as(question).isEqualTo(ErrorReason.DAMAGED_LOG);
+    assertThat(failure.reason()).as(lookup).isEqualTo(ErrorReason.DAMAGED_LOG);
     assertThat(failure.metadata()).containsKeys("path", "position", "expected", "found");
     assertThat(failure.metadata().get("path")).endsWith(".log");
-    refused++;
+    failed++;
   }
 }

@@ -30,9 +30,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a log, and the oracle of the same log, and wants the same answers. Single-writer.
+ * Asserts that a log and its oracle give the same results. Not thread-safe.
  *
- * @param what names the log in failures
+ * @param what identifies the log in assertion messages
  */
 record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
   private static final LogResolver RESOLVER = new LogResolver();
@@ -44,7 +44,7 @@ record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
     assertThat(log.lastStableOffset()).as(what).isEqualTo(partition.lastStableOffset());
   }
 
-  /** Compares the positions by name, and returns how many answers were compared. */
+  /** Compares the symbolic positions and returns the number of comparisons. */
   int named() {
     for (IsolationLevel isolation : IsolationLevel.values()) {
       position(new Earliest(), isolation);
@@ -54,7 +54,7 @@ record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
     return 3 * IsolationLevel.values().length;
   }
 
-  /** Compares recorded answers to times with those of the log, and both with the oracle. */
+  /** Compares timestamp lookups with the recorded results and with the oracle. */
   int recorded(List<Query> queries) {
     for (Query query : queries) {
       for (IsolationLevel isolation : IsolationLevel.values()) {
@@ -124,7 +124,7 @@ record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
         .isEqualTo(oracle.resolveWindow(window, isolation));
   }
 
-  /** Compares what lies at offsets, in steps, from below the log start to behind the end. */
+  /** Compares offset lookups, in steps, from below the log start to past the log end. */
   int offsets(int step) {
     int compared = 0;
     for (IsolationLevel isolation : IsolationLevel.values()) {
@@ -145,7 +145,7 @@ record LogComparison(String what, LogSnapshot log, BruteForce oracle) {
     return compared;
   }
 
-  /** The oracle would look at all records for every offset. */
+  /** Replaces the oracle here, which would scan all records for every offset. */
   private OffsetResolution expected(
       long offset, List<OracleRecord> visible, int next, IsolationLevel isolation) {
     boolean startCut = offset < log.logStartOffset();

@@ -14,8 +14,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * What is left of a damaged log without transactions and compaction: looks for a whole batch at
- * every byte, with Kafka's classes. Offsets between batches are lost. Single-writer.
+ * The surviving records of a corrupt log without transactions or compaction. Uses Kafka's classes
+ * to search for a valid batch at every byte; offsets between batches count as lost. Not
+ * thread-safe.
  */
 final class SurvivingRecords {
   private final List<OracleRecord> records = new ArrayList<>();
@@ -38,7 +39,7 @@ final class SurvivingRecords {
     return records;
   }
 
-  /** Returns the offsets between batches, ascending. */
+  /** Returns the offset gaps between batches, ascending. */
   List<OffsetRange> lost() {
     return lost;
   }
@@ -56,7 +57,7 @@ final class SurvivingRecords {
     }
   }
 
-  /** Returns how many bytes to go on. */
+  /** Returns the number of bytes to advance. */
   private int readBatch(byte[] bytes, int at) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes, at, bytes.length - at).slice();
     long size = buffer.getInt(8) + 12L;

@@ -21,11 +21,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 
 /**
- * Appends and trims for ever from several threads, and prints a line for everything that was
- * acknowledged. Made to be killed.
+ * Appends and trims from several threads until it is killed, and prints each acknowledged
+ * operation.
  */
 final class AppendingServer {
-  /** The partitions that it writes. */
   static final List<TopicPartition> PARTITIONS =
       List.of(
           new TopicPartition("small", 0),
@@ -110,7 +109,7 @@ final class AppendingServer {
         records.stream()
             .map(record -> String.valueOf(record.timestampMs()))
             .collect(Collectors.joining(","));
-    say("appended", partition, range.startOffset() + " " + times);
+    print("appended", partition, range.startOffset() + " " + times);
   }
 
   private void trim(TopicPartition partition, Random random) {
@@ -118,11 +117,11 @@ final class AppendingServer {
     long end = source.snapshot(partition).highWatermark();
     if (end > start) {
       long to = source.trim(partition, start + random.nextLong(end - start) / 2);
-      say("trimmed", partition, String.valueOf(to));
+      print("trimmed", partition, String.valueOf(to));
     }
   }
 
-  private static void say(String what, TopicPartition partition, String details) {
+  private static void print(String what, TopicPartition partition, String details) {
     System.out.print(
         what + " " + partition.topic() + " " + partition.partition() + " " + details + "\n");
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka's own classes and tools read what a compaction leaves. */
+/** Kafka's classes and tools can read compacted logs. */
 @Tag(Tags.SLOW)
 class CompactedDirectoryIT {
   private static final String NAME = "__consumer_offsets";
@@ -61,7 +61,7 @@ class CompactedDirectoryIT {
     }
     try (EmbeddedSource source = dir.open(given)) {
       for (CompressionCodec codec : codecs) {
-        assertReadAlike(source, new TopicPartition(NAME, codec.ordinal()));
+        assertSameRecords(source, new TopicPartition(NAME, codec.ordinal()));
       }
     }
     for (Path partition : list(given, "-[0-9]+")) {
@@ -87,7 +87,7 @@ class CompactedDirectoryIT {
     }
   }
 
-  private void assertReadAlike(EmbeddedSource source, TopicPartition partition) {
+  private void assertSameRecords(EmbeddedSource source, TopicPartition partition) {
     List<OracleRecord> byKafka = KafkaRecords.read(given.resolve(partition.toString()));
     assertThat(byKafka).hasSizeGreaterThan(BATCHES / KEPT);
     ExactResults.assertExact(source.snapshot(partition), byKafka, random);
@@ -96,18 +96,18 @@ class CompactedDirectoryIT {
   private static void dump(Path partition) throws IOException {
     Path[] logs = list(partition, "\\.log").toArray(Path[]::new);
     assertThat(logs).hasSizeGreaterThan(1);
-    assertSound(KafkaTools.dumpLog(List.of("--deep-iteration"), logs));
+    assertNoErrors(KafkaTools.dumpLog(List.of("--deep-iteration"), logs));
     for (String suffix : List.of("\\.index", "\\.timeindex")) {
       Path[] indexes =
           list(partition, suffix).stream()
               .filter(file -> file.toFile().length() > 0)
               .toArray(Path[]::new);
       assertThat(indexes).isNotEmpty();
-      assertSound(KafkaTools.dumpLog(List.of("--verify-index-only"), indexes));
+      assertNoErrors(KafkaTools.dumpLog(List.of("--verify-index-only"), indexes));
     }
   }
 
-  private static void assertSound(String dump) {
+  private static void assertNoErrors(String dump) {
     assertThat(dump.toLowerCase(Locale.ROOT))
         .contains("dumping")
         .doesNotContain("mismatch", "not found", "out of order", "corrupt", "exception");

@@ -19,9 +19,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Sources of our own under test, whose retention runs only when told. Thread-safe. */
+/** Opens embedded sources whose scheduled retention never runs during a test. Thread-safe. */
 final class DataDir implements AutoCloseable {
-  /** Timestamps of any year. */
+  /** Topic settings that accept any timestamp. */
   static final Map<String, String> ANY_TIME =
       Map.of("message.timestamp.after.max.ms", String.valueOf(Long.MAX_VALUE));
 

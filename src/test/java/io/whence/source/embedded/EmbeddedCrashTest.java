@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens what a crash leaves between two steps of a change of topics, put together by hand. */
+/** Opens hand-built directories as a crash would leave them during topic creation or deletion. */
 class EmbeddedCrashTest {
   private static final TopicPartition T0 = new TopicPartition("t", 0);
 
@@ -84,7 +84,7 @@ class EmbeddedCrashTest {
   }
 
   @Test
-  void create_crashBetweenTopicsFileAndAnswer_hasTheTopic() throws IOException {
+  void create_crashAfterTopicsFileIsWritten_keepsTheTopic() throws IOException {
     try (EmbeddedSource source = dir.open(path)) {
       source.createTopic("t", 2, Map.of());
       Directories.copy(path, given.resolve("killed"));
@@ -95,15 +95,15 @@ class EmbeddedCrashTest {
   }
 
   @Test
-  void delete_crashAfterTheMark_isFinishedByTheNextStart() throws IOException {
+  void delete_crashAfterMarkingTopic_isFinishedOnRestart() throws IOException {
     String deleting = markDeleted();
     Files.writeString(path.resolve("whence-topics"), deleting);
 
-    assertGoneAndRecreatable();
+    assertDeletedAndRecreatable();
   }
 
   @Test
-  void delete_crashInTheMiddleOfADirectory_isFinishedByTheNextStart() throws IOException {
+  void delete_crashWhileRemovingDirectory_isFinishedOnRestart() throws IOException {
     String deleting = markDeleted();
     Files.writeString(path.resolve("whence-topics"), deleting);
     Directories.delete(path.resolve("t-1"));
@@ -114,20 +114,20 @@ class EmbeddedCrashTest {
         }
       }
     }
-    assertGoneAndRecreatable();
+    assertDeletedAndRecreatable();
   }
 
   @Test
-  void delete_crashBeforeTheMarkIsTakenBack_isFinishedByTheNextStart() throws IOException {
+  void delete_crashBeforeRemovingMark_isFinishedOnRestart() throws IOException {
     String deleting = markDeleted();
     Files.writeString(path.resolve("whence-topics"), deleting);
     Directories.delete(path.resolve("t-0"));
     Directories.delete(path.resolve("t-1"));
 
-    assertGoneAndRecreatable();
+    assertDeletedAndRecreatable();
   }
 
-  /** Makes a trimmed topic of two partitions. Returns the topics file once it is marked. */
+  /** Creates a trimmed two-partition topic. Returns a topics file that marks it as deleted. */
   private String markDeleted() throws IOException {
     try (EmbeddedSource source = dir.open(path)) {
       source.createTopic("t", 2, Map.of());
@@ -139,7 +139,7 @@ class EmbeddedCrashTest {
     }
   }
 
-  private void assertGoneAndRecreatable() throws IOException {
+  private void assertDeletedAndRecreatable() throws IOException {
     try (EmbeddedSource source = dir.open(path)) {
       assertThat(source.topics()).isEmpty();
       assertThat(source.warnings()).isEmpty();

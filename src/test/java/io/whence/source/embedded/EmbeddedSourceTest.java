@@ -42,16 +42,16 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void topic_createdAndWritten_isThereAfterReopen() throws IOException {
+  void topic_createdAndWritten_survivesReopen() throws IOException {
     Path path = given.resolve("a").resolve("b");
-    TopicInfo made;
+    TopicInfo created;
     try (EmbeddedSource source = dir.open(path)) {
-      made = source.createTopic("t", 3, Map.of("segment.bytes", "2048"));
+      created = source.createTopic("t", 3, Map.of("segment.bytes", "2048"));
       assertThat(DataDir.append(source, "t", 1, 5, 3)).isEqualTo(new OffsetRange(0, 2));
       assertThat(DataDir.append(source, "t", 2, 9)).isEqualTo(new OffsetRange(0, 1));
     }
     try (EmbeddedSource source = dir.open(path)) {
-      assertThat(source.topics()).containsExactly(made);
+      assertThat(source.topics()).containsExactly(created);
       assertThat(source.topic("t").config()).containsEntry("segment.bytes", "2048");
       assertThat(source.warnings()).isEmpty();
       ExactResults.assertExact(
@@ -63,13 +63,13 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void topic_recreatedAfterTrimAndCheckpoint_hasANewIdAndNothingOld() throws IOException {
+  void topic_recreatedAfterTrimAndCheckpoint_hasNewIdAndNoOldState() throws IOException {
     try (EmbeddedSource source = dir.open(given)) {
       TopicId old = source.createTopic("t", 1, Map.of()).id();
       DataDir.append(source, "t", 0, 1, 2, 3);
       source.trim(T0, 2);
     }
-    // Now the recovery point of the old topic is stored, too.
+    // Closing also checkpointed the old topic's recovery point.
     try (EmbeddedSource source = dir.open(given)) {
       var before = source.snapshot(T0);
       TopicId old = source.topic("t").id();
@@ -103,18 +103,19 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void createTopic_again_isRefusedWithTheId() throws IOException {
+  void createTopic_alreadyExists_isRejectedWithTopicId() throws IOException {
     try (EmbeddedSource source = dir.open(given)) {
-      TopicInfo made = source.createTopic("t", 1, Map.of());
+      TopicInfo created = source.createTopic("t", 1, Map.of());
       WhenceException failure =
           assertFails(ErrorReason.TOPIC_EXISTS, () -> source.createTopic("t", 2, Map.of()));
-      assertThat(failure.metadata()).containsEntry("topic_id", made.id().toString());
+      assertThat(failure.metadata()).containsEntry("topic_id", created.id().toString());
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, -1, 10_001, Integer.MAX_VALUE})
-  void createTopic_badPartitionCount_isRefusedAndHarmsNothing(int count) throws IOException {
+  void createTopic_invalidPartitionCount_isRejectedWithoutSideEffects(int count)
+      throws IOException {
     try (EmbeddedSource source = dir.open(given)) {
       assertFails(ErrorReason.INVALID_ARGUMENT, () -> source.createTopic("t", count, Map.of()));
       source.createTopic("u", 1, Map.of());
@@ -125,7 +126,7 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void createTopic_badConfig_isRefused() throws IOException {
+  void createTopic_invalidConfig_isRejected() throws IOException {
     try (EmbeddedSource source = dir.open(given)) {
       assertFails(
           ErrorReason.INVALID_ARGUMENT,
@@ -139,7 +140,7 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void deleteTopic_otherId_isStale() throws IOException {
+  void deleteTopic_wrongTopicId_failsWithStaleTopic() throws IOException {
     try (EmbeddedSource source = dir.open(given)) {
       source.createTopic("t", 1, Map.of());
       TopicId other = new TopicId(new UUID(1, 2));
@@ -150,7 +151,7 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void partition_unknown_isNamed() throws IOException {
+  void unknownPartition_errorGivesPartitionCount() throws IOException {
     try (EmbeddedSource source = dir.open(given)) {
       source.createTopic("t", 2, Map.of());
       WhenceException failure =
@@ -183,7 +184,7 @@ class EmbeddedSourceTest {
       assertThatThrownBy(() -> dir.open(given))
           .isInstanceOf(IOException.class)
           .hasMessageContaining(given.resolve(".lock").toString());
-      // The second try must not have given away the lock of the first.
+      // The failed second attempt must not have released the first one's lock.
       KillHarness other =
           new KillHarness(Opener.class, List.of(given.toString()), logs.resolve("err"));
       assertThat(other.killAfterLines(2, Duration.ofSeconds(60)).lines())
@@ -197,7 +198,7 @@ class EmbeddedSourceTest {
     }
   }
 
-  /** Opens a directory and prints why it can't. */
+  /** Tries to open a directory and prints the result. */
   static final class Opener {
     public static void main(String[] args) {
       try (DataDir dir = new DataDir();
@@ -210,7 +211,7 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void open_directoryOfABroker_isRefused() throws IOException {
+  void open_brokerLogDirectory_isRejected() throws IOException {
     Files.writeString(given.resolve("meta.properties"), "version=1\n");
     assertThatThrownBy(() -> dir.open(given))
         .isInstanceOf(IOException.class)
@@ -220,7 +221,7 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void open_whereNothingCanBeWritten_saysSo() throws IOException {
+  void open_unwritableDirectory_errorGivesPath() throws IOException {
     Path file = Files.writeString(given.resolve("file"), "");
     assertThatThrownBy(() -> dir.open(file))
         .isInstanceOf(IOException.class)
@@ -242,7 +243,7 @@ class EmbeddedSourceTest {
         "0\n1\nt AAAAAAAAAAAAAAAAAAAAAA 1 no.such=1\n",
         "0\n1\nt AAAAAAAAAAAAAAAAAAAAAA 1 segment.bytes\n"
       })
-  void open_damagedTopicsFile_namesPathAndLine(String text) throws IOException {
+  void open_corruptTopicsFile_errorGivesPathAndLine(String text) throws IOException {
     Path file = Files.writeString(given.resolve("whence-topics"), text);
     for (int attempt = 0; attempt < 2; attempt++) {
       assertThatThrownBy(() -> dir.open(given)).hasMessageContaining(file + " at line 3");
@@ -251,14 +252,14 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void open_topicTwiceInTheFile_namesTheSecondLine() throws IOException {
+  void open_duplicateTopicInFile_errorGivesSecondLine() throws IOException {
     String line = "t AAAAAAAAAAAAAAAAAAAAAA 1 -\n";
     Path file = Files.writeString(given.resolve("whence-topics"), "0\n2\n" + line + line);
     assertThatThrownBy(() -> dir.open(given)).hasMessageContaining(file + " at line 4");
   }
 
   @Test
-  void open_foreignDirectoryWithRecords_isLeftAloneAndBlocksItsName() throws IOException {
+  void open_unknownDirectoryWithRecords_isKeptAndBlocksItsTopicName() throws IOException {
     Path foreign = Files.createDirectories(given.resolve("x-0"));
     Path log = Files.write(foreign.resolve("0".repeat(20) + ".log"), new byte[100]);
     try (EmbeddedSource source = dir.open(given)) {
@@ -272,7 +273,7 @@ class EmbeddedSourceTest {
   }
 
   @Test
-  void close_afterwards_refusesAndLeavesTheCleanMarker() throws IOException {
+  void close_writesCleanShutdownMarkerAndRejectsChanges() throws IOException {
     EmbeddedSource source = dir.open(given);
     source.createTopic("t", 1, Map.of());
     assertThat(given.resolve(".kafka_cleanshutdown")).doesNotExist();

@@ -39,7 +39,7 @@ class FullDiskTest {
 
   @Test
   @Tag(Tags.ROOT)
-  void append_diskFull_isRefusedReadsGoOnAndFreeingIsEnough() throws Exception {
+  void diskFull_rejectsAppendsServesReadsAndRecoversWhenSpaceIsFreed() throws Exception {
     Path mount = Files.createDirectories(given.resolve("mount"));
     try (Tmpfs tmpfs = Tmpfs.mount(mount, 2)) {
       fillAndFree(tmpfs.directory());
@@ -82,10 +82,10 @@ class FullDiskTest {
         source.createTopic("t", 1, Map.of("segment.bytes", "200000"));
         fill(source, records);
         ExactResults.assertExact(source.snapshot(T0), records, new Random(1));
-        takeAll(rest);
+        fillDisk(rest);
         assertFull(() -> source.createTopic("u", 3, Map.of()));
         assertThat(source.topics()).extracting(TopicInfo::name).containsExactly("t");
-        // What frees room must not need some: there is a little in reserve.
+        // Freeing space must work on a full disk, by using the reserve.
         assertThat(source.trim(T0, 1)).isEqualTo(1);
         ExactResults.assertExact(source.snapshot(T0), records, new Random(2));
 
@@ -94,9 +94,9 @@ class FullDiskTest {
         append(source, records);
         source.createTopic("u", 3, Map.of());
         fill(source, records);
-        takeAll(rest);
+        fillDisk(rest);
       } catch (IOException e) {
-        // The close has no room for its checkpoints; what was acknowledged is on disk long since.
+        // Close cannot write its checkpoints, but acknowledged data is already durable.
         assertThat(e).hasMessageContaining("No space left");
       }
       Files.delete(rest);
@@ -106,7 +106,7 @@ class FullDiskTest {
         ExactResults.assertExact(source.snapshot(T0), records, new Random(4));
       }
       try (EmbeddedSource source = dir.open(mount.resolve("data"))) {
-        takeAll(rest);
+        fillDisk(rest);
         source.deleteTopic("t", Optional.empty());
         Files.delete(rest);
         assertThat(source.topics()).extracting(TopicInfo::name).containsExactly("u");
@@ -146,7 +146,7 @@ class FullDiskTest {
             WhenceException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.STORAGE_FULL));
   }
 
-  private static void takeAll(Path file) {
+  private static void fillDisk(Path file) {
     assertThatThrownBy(
             () -> {
               try (OutputStream out = Files.newOutputStream(file)) {

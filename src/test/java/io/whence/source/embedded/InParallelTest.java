@@ -26,7 +26,7 @@ class InParallelTest {
   }
 
   @Test
-  void forEach_oneFails_doesTheOthersFirst() {
+  void forEach_oneFails_othersFinishBeforeItThrows() {
     CountDownLatch failed = new CountDownLatch(1);
     assertThatThrownBy(
             () -> InParallel.forEach(List.of(1, 2, 3), executor, item -> work(item, failed)))
@@ -36,7 +36,7 @@ class InParallelTest {
   }
 
   @Test
-  void forEach_severalFail_throwsTheFirstWithTheOthers() {
+  void forEach_severalFail_throwsFirstWithOthersSuppressed() {
     assertThatThrownBy(
             () ->
                 InParallel.forEach(
@@ -51,14 +51,14 @@ class InParallelTest {
   }
 
   @Test
-  void forEach_executorIsShutDown_isRefused() {
+  void forEach_executorIsShutDown_isRejected() {
     executor.shutdown();
     assertThatThrownBy(() -> InParallel.forEach(List.of(1), executor, done::add))
         .isInstanceOf(RejectedExecutionException.class);
     assertThat(done).isEmpty();
   }
 
-  /** The first fails at once, the others only then begin. */
+  /** Item 1 fails immediately; the others wait for that failure. */
   private void work(int item, CountDownLatch failed) throws IOException {
     if (item == 1) {
       failed.countDown();

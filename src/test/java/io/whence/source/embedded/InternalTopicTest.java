@@ -43,7 +43,7 @@ class InternalTopicTest {
   }
 
   @Test
-  void topic_createdAndWritten_isThereAfterReopen() throws IOException {
+  void topic_createdAndWritten_survivesReopen() throws IOException {
     try (EmbeddedSource source = dir.open(given)) {
       assertThat(source.internalTopic(NAME)).isEmpty();
       InternalTopic topic = source.createInternalTopic(NAME, 3, Map.of("retention.ms", "-1"));
@@ -70,31 +70,31 @@ class InternalTopicTest {
   }
 
   @Test
-  void create_again_isTheSameTopic() throws IOException {
+  void create_alreadyExists_returnsExistingTopic() throws IOException {
     try (EmbeddedSource source = dir.open(given)) {
       source.createInternalTopic(NAME, 2, Map.of("segment.bytes", "2048"));
-      TopicInfo made = source.topic(NAME);
+      TopicInfo created = source.topic(NAME);
 
       InternalTopic again = source.createInternalTopic(NAME, 50, Map.of());
 
       assertThat(again.partitionCount()).isEqualTo(2);
-      assertThat(source.topic(NAME)).isEqualTo(made);
+      assertThat(source.topic(NAME)).isEqualTo(created);
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {NAME, "__transaction_state"})
-  void client_writesIt_isRefusedAndToldWhatToUse(String name) throws IOException {
+  void clientWrite_isRejectedWithAlternative(String name) throws IOException {
     TopicPartition partition = new TopicPartition(name, 0);
     try (EmbeddedSource source = dir.open(given)) {
-      assertRefused(name, () -> source.createTopic(name, 1, Map.of()));
+      assertRejected(name, () -> source.createTopic(name, 1, Map.of()));
       assertThat(source.topics()).isEmpty();
       source.createInternalTopic(name, 1, Map.of()).append(0, BATCH, 0);
 
-      assertRefused(name, () -> source.createTopic(name, 1, Map.of()));
-      assertRefused(name, () -> source.deleteTopic(name, Optional.empty()));
-      assertRefused(name, () -> source.append(partition, BATCH));
-      assertRefused(name, () -> source.trim(partition, 1));
+      assertRejected(name, () -> source.createTopic(name, 1, Map.of()));
+      assertRejected(name, () -> source.deleteTopic(name, Optional.empty()));
+      assertRejected(name, () -> source.append(partition, BATCH));
+      assertRejected(name, () -> source.trim(partition, 1));
 
       assertThat(source.topic(name).partitionCount()).isEqualTo(1);
       assertThat(source.snapshot(partition).highWatermark()).isEqualTo(1);
@@ -102,7 +102,7 @@ class InternalTopicTest {
     }
   }
 
-  private static void assertRefused(String name, ThrowingCallable call) {
+  private static void assertRejected(String name, ThrowingCallable call) {
     WhenceException failure = catchThrowableOfType(WhenceException.class, call);
     assertThat(failure.reason()).isEqualTo(ErrorReason.INTERNAL_TOPIC);
     assertThat(failure.metadata()).containsEntry("topic", name);
@@ -114,7 +114,7 @@ class InternalTopicTest {
   }
 
   @Test
-  void otherName_isNoInternalTopic() throws IOException {
+  void nonInternalName_isRejected() throws IOException {
     try (EmbeddedSource source = dir.open(given)) {
       assertThatThrownBy(() -> source.internalTopic("t")).hasMessageContaining("'t'");
       assertThatThrownBy(() -> source.createInternalTopic("t", 1, Map.of()))

@@ -24,30 +24,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills a server that appends, again and again: {@code -Dwhence.kill.rounds=200} for a long run.
- * What was acknowledged must be there, and all answers must be those of a scan of the files with
- * Kafka's own classes.
+ * Repeatedly kills a server while it appends; use {@code -Dwhence.kill.rounds=200} for a long run.
+ * Acknowledged data must survive, and lookups must match a scan of the files with Kafka's classes.
  */
 @Tag(Tags.SLOW)
 class KillAppendsIT {
   private static final int ROUNDS = Integer.getInteger("whence.kill.rounds", 20);
   private static final int ROUNDS_PER_DIRECTORY = 10;
 
-  /** On a slow machine time alone would let the server do next to nothing. */
-  private static final int MOST_LINES = 80;
+  /** With only a time limit, a slow machine would kill the server before it did any work. */
+  private static final int MAX_LINES = 80;
 
-  private static final long MOST_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long MAX_NANOS = Duration.ofMillis(100).toNanos();
 
   @TempDir private Path given;
 
-  /** What a partition was acknowledged to hold. */
+  /** The acknowledged contents of a partition. */
   private static final class Acknowledged {
     final TreeMap<Long, Long> timestamps = new TreeMap<>();
     long trimmedTo;
   }
 
   @Test
-  void server_killedWhileItAppends_keepsWhatItAcknowledged() throws IOException {
+  void server_killedDuringAppends_keepsAcknowledgedRecords() throws IOException {
     long seed = Long.getLong("whence.seed", System.nanoTime());
     System.out.println("seed " + seed);
     Random random = new Random(seed);
@@ -67,12 +66,12 @@ class KillAppendsIT {
               given.resolve("errors"));
       KillHarness.Round killed =
           child.killAfterLines(
-              1 + random.nextInt(MOST_LINES), Duration.ofNanos(random.nextLong(MOST_NANOS)));
+              1 + random.nextInt(MAX_LINES), Duration.ofNanos(random.nextLong(MAX_NANOS)));
       assertThat(killed.killed()).isTrue();
       for (String line : killed.lines()) {
         appends += line.startsWith("appended") ? 1 : 0;
         trims += line.startsWith("trimmed") ? 1 : 0;
-        note(line, acknowledged);
+        recordAcknowledgement(line, acknowledged);
       }
       check(data, acknowledged, random);
     }
@@ -82,7 +81,8 @@ class KillAppendsIT {
   }
 
   /** Reads {@code appended <topic> <partition> <start> <times>} or {@code trimmed <...> <to>}. */
-  private static void note(String line, Map<TopicPartition, Acknowledged> acknowledged) {
+  private static void recordAcknowledgement(
+      String line, Map<TopicPartition, Acknowledged> acknowledged) {
     List<String> words = List.of(line.split(" "));
     if (words.size() < 4) {
       return; // "ready"
@@ -96,12 +96,12 @@ class KillAppendsIT {
     }
     for (String timestamp : words.get(4).split(",")) {
       Long other = known.timestamps.put(offset, Long.parseLong(timestamp));
-      assertThat(other).as("offset %s given out twice", offset).isNull();
+      assertThat(other).as("offset %s assigned twice", offset).isNull();
       offset++;
     }
   }
 
-  /** Opens a copy: the next child shall find what the kill left. */
+  /** Opens a copy, so that the next child process recovers the directory as the kill left it. */
   private void check(Path data, Map<TopicPartition, Acknowledged> acknowledged, Random random)
       throws IOException {
     Path copy = given.resolve("copy");
@@ -112,7 +112,7 @@ class KillAppendsIT {
       for (TopicPartition partition : AppendingServer.PARTITIONS) {
         LogSnapshot log = source.snapshot(partition);
         List<OracleRecord> records = KafkaRecords.read(copy.resolve(partition.toString()));
-        checkWhole(copy.resolve(partition.toString()), log, records);
+        checkIntact(copy.resolve(partition.toString()), log, records);
         if (acknowledged.containsKey(partition)) {
           checkAcknowledged(log, records, acknowledged.get(partition));
         }
@@ -123,7 +123,7 @@ class KillAppendsIT {
     }
   }
 
-  private static void checkWhole(Path directory, LogSnapshot log, List<OracleRecord> records)
+  private static void checkIntact(Path directory, LogSnapshot log, List<OracleRecord> records)
       throws IOException {
     assertThat(log.damages()).isEmpty();
     long bytes = 0;

@@ -41,15 +41,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real broker opens what we wrote, and answers the same; so it does for what it wrote itself. */
+/** A real broker returns the same offsets as Whence, whichever of the two wrote the records. */
 @Tag(Tags.SLOW)
 class WhenceDirectoryIT {
   private static final LogResolver RESOLVER = new LogResolver();
   private static final long BASE_MS = 1_700_000_000_000L;
-  private static final Set<Cause> OF_TRIMMED =
+  private static final Set<Cause> EXPECTED_IF_TRIMMED =
       EnumSet.of(Cause.FIRST_SEGMENT_ONLY, Cause.MAX_BELOW_LOG_START);
 
-  /** Topics, and the settings that they differ in. */
+  /** The settings of each test topic. */
   private static final Map<String, Map<String, String>> TOPICS =
       Map.of(
           "ordered", Map.of("index.interval.bytes", "500"),
@@ -63,7 +63,7 @@ class WhenceDirectoryIT {
   @TempDir private Path given;
 
   @Test
-  void directory_stoppedOrKilled_isServedAlikeByABroker() throws Exception {
+  void directoryAfterShutdownOrKill_brokerReturnsSameOffsets() throws Exception {
     Path clean = given.resolve("clean");
     Path killed = given.resolve("killed");
     Map<TopicPartition, LogSnapshot> logs = new LinkedHashMap<>();
@@ -77,13 +77,13 @@ class WhenceDirectoryIT {
       Directories.copy(clean, killed);
     }
     dumpIndexes(clean);
-    // Opening changes a directory, and the broker is to see it as it was left.
+    // Opening modifies a directory, so open copies and give the broker the originals.
     try (EmbeddedSource source = dir.open(copyOf(clean));
         EmbeddedSource afterKill = dir.open(copyOf(killed))) {
       partitions(source).forEach(p -> logs.put(p, source.snapshot(p)));
       partitions(afterKill).forEach(p -> killedLogs.put(p, afterKill.snapshot(p)));
-      assertServedAlike(clean, logs);
-      assertServedAlike(killed, killedLogs);
+      assertBrokerAgrees(clean, logs);
+      assertBrokerAgrees(killed, killedLogs);
     }
   }
 
@@ -134,15 +134,15 @@ class WhenceDirectoryIT {
     return partitions;
   }
 
-  private void assertServedAlike(Path logDir, Map<TopicPartition, LogSnapshot> logs) {
+  private void assertBrokerAgrees(Path logDir, Map<TopicPartition, LogSnapshot> logs) {
     try (KafkaBroker broker = KafkaAdoption.start(logDir, Map.of());
         Admin admin = broker.admin()) {
-      logs.forEach((partition, log) -> assertAlike(broker, admin, partition, log));
+      logs.forEach((partition, log) -> assertSameOffsets(broker, admin, partition, log));
       assertThat(broker.processLog()).doesNotContain("Corrupt", "corrupt");
     }
   }
 
-  private void assertAlike(
+  private void assertSameOffsets(
       KafkaBroker broker, Admin admin, TopicPartition partition, LogSnapshot log) {
     var oracle = BrokerComparison.oracle(broker, admin, partition);
     List<Difference> differences =
@@ -153,7 +153,7 @@ class WhenceDirectoryIT {
     Set<Cause> causes = EnumSet.noneOf(Cause.class);
     differences.forEach(difference -> causes.add(difference.cause()));
     boolean isTrimmed = partition.equals(new TopicPartition("trimmed", 1));
-    assertThat(isTrimmed ? OF_TRIMMED : Set.<Cause>of())
+    assertThat(isTrimmed ? EXPECTED_IF_TRIMMED : Set.<Cause>of())
         .as("%s: %s", partition, differences)
         .containsAll(causes);
   }
@@ -173,18 +173,18 @@ class WhenceDirectoryIT {
     List<Path> written = logs.stream().filter(WhenceDirectoryIT::hasBytes).toList();
     assertThat(indexes).hasSameSizeAs(written);
     assertThat(timeIndexes).hasSameSizeAs(written);
-    assertSound(KafkaTools.dumpLog(List.of("--deep-iteration"), logs.toArray(Path[]::new)));
+    assertNoErrors(KafkaTools.dumpLog(List.of("--deep-iteration"), logs.toArray(Path[]::new)));
     for (List<Path> files : List.of(indexes, timeIndexes)) {
       Path[] given = files.stream().filter(WhenceDirectoryIT::hasBytes).toArray(Path[]::new);
       assertThat(given).isNotEmpty();
-      assertSound(KafkaTools.dumpLog(List.of("--verify-index-only"), given));
-      assertSound(KafkaTools.dumpLog(List.of(), given));
+      assertNoErrors(KafkaTools.dumpLog(List.of("--verify-index-only"), given));
+      assertNoErrors(KafkaTools.dumpLog(List.of(), given));
       assertThat(KafkaTools.dumpLog(List.of("--index-sanity-check"), given).split("passed", -1))
           .hasSize(given.length + 1);
     }
   }
 
-  private static void assertSound(String dump) {
+  private static void assertNoErrors(String dump) {
     assertThat(dump.toLowerCase(Locale.ROOT))
         .doesNotContain("mismatch", "not found", "out of order", "corrupt", "exception");
   }
@@ -201,7 +201,7 @@ class WhenceDirectoryIT {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void records_producedToABrokerAndAppendedHere_areFoundAlike() throws Exception {
+  void sameRecordsInBrokerAndEmbeddedSource_resolveToSameOffsets() throws Exception {
     CompressionCodec[] codecs = CompressionCodec.values();
     try (KafkaBroker broker = KafkaBroker.start(Map.of("log.index.interval.bytes", "500"));
         Admin admin = broker.admin();
@@ -213,7 +213,7 @@ class WhenceDirectoryIT {
       for (CompressionCodec codec : codecs) {
         produceToBoth(broker, source, codec);
         TopicPartition partition = new TopicPartition("t", codec.ordinal());
-        assertAlike(broker, admin, partition, source.snapshot(partition));
+        assertSameOffsets(broker, admin, partition, source.snapshot(partition));
         ExactResults.assertExact(
             source.snapshot(partition),
             KafkaRecords.read(broker.logDir().resolve(partition.toString())),
