@@ -13,6 +13,7 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.FailureHandler;
 import io.whence.cli.output.HelpLayout;
 import io.whence.cli.policy.PolicyCommand;
+import io.whence.cli.serverless.KafkaClassLoading;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -85,6 +87,9 @@ public final class Whence implements Runnable {
 
   /** Runs one command and exits with its code. */
   public static void main(String[] args) {
+    if (Stream.of(args).anyMatch(arg -> arg.startsWith("--bootstrap-server"))) {
+      KafkaClassLoading.start();
+    }
     runAndExit(new Whence(), args);
   }
 

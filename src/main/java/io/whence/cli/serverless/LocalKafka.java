@@ -66,6 +66,7 @@ final class LocalKafka implements LocalSource {
   @Override
   public OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads)
       throws InterruptedException {
+    KafkaClassLoading.await();
     protectSmallHeap();
     FirstListing listing = new FirstListing();
     try {

@@ -1,0 +1,42 @@
+package io.whence.cli.serverless;
+
+import java.lang.management.ManagementFactory;
+import java.util.List;
+
+/**
+ * Initializes Kafka's protocol classes and JMX on another core while the command line is parsed.
+ * Without a class archive, they are a large part of the startup time.
+ */
+public final class KafkaClassLoading {
+  private static final List<String> CLASSES =
+      List.of(
+          "org.apache.kafka.common.protocol.ApiKeys",
+          "org.apache.kafka.common.protocol.Errors",
+          "org.apache.kafka.clients.admin.AdminClientConfig",
+          "org.apache.kafka.clients.consumer.ConsumerConfig");
+  private static final Thread LOADER = new Thread(KafkaClassLoading::load, "whence-class-loading");
+
+  private KafkaClassLoading() {}
+
+  /** Starts loading. Call it at most once, and only if the command will contact Kafka. */
+  public static void start() {
+    LOADER.setDaemon(true);
+    LOADER.start();
+  }
+
+  /** Waits if loading has started, because two threads that initialize classes can deadlock. */
+  static void await() throws InterruptedException {
+    LOADER.join();
+  }
+
+  private static void load() {
+    try {
+      for (String name : CLASSES) {
+        Class.forName(name);
+      }
+    } catch (ClassNotFoundException e) {
+      return; // The command itself reports a missing client.
+    }
+    ManagementFactory.getPlatformMBeanServer(); // Every Kafka client registers an MBean.
+  }
+}
