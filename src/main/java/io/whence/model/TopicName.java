@@ -18,7 +18,7 @@ public final class TopicName {
   /**
    * Rejects names that Kafka would reject.
    *
-   * @throws IllegalArgumentException with a message that says what is wrong and what is allowed
+   * @throws IllegalArgumentException with a message that states the violated rule
    */
   public static void requireValid(String name) {
     if (name.isEmpty()) {

@@ -19,7 +19,7 @@ public final class StoredCommits {
   private StoredCommits() {}
 
   /** Returns the stored response at a log offset. */
-  public static StoredResponse answerAt(LogSnapshot log, long position) {
+  public static StoredResponse responseAt(LogSnapshot log, long position) {
     byte[] value = recordAt(log, position, Cancellation.NONE).map(StoredRecord::value).orElse(null);
     if (value == null) {
       throw WhenceException.of(

@@ -168,7 +168,7 @@ final class OffsetsPartition {
 
   /** Reads the durable response to a retried request. */
   private CommitReply stored(CommitRequest request, long fingerprint, long position) {
-    StoredResponse response = StoredCommits.answerAt(log(), position);
+    StoredResponse response = StoredCommits.responseAt(log(), position);
     if (response.fingerprint() != fingerprint) {
       throw CommitFailures.reused(request.group(), request.requestId());
     }

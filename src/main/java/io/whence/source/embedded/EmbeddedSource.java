@@ -200,7 +200,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   @Override
   public Optional<InternalTopic> internalTopic(String internal) {
     requireInternal(internal);
-    return topics.find(internal).map(OwnInternalTopic::new);
+    return topics.find(internal).map(EmbeddedInternalTopic::new);
   }
 
   @Override
@@ -208,7 +208,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
       String internal, int partitionCount, Map<String, String> config) {
     requireInternal(internal);
     try {
-      return new OwnInternalTopic(topics.findOrCreate(internal, partitionCount, config));
+      return new EmbeddedInternalTopic(topics.findOrCreate(internal, partitionCount, config));
     } catch (IOException e) {
       throw failure("create topic '" + internal + "'", e);
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param topic clients cannot delete it, so its logs stay open
  */
-record OwnInternalTopic(EmbeddedTopic topic) implements InternalTopic {
+record EmbeddedInternalTopic(EmbeddedTopic topic) implements InternalTopic {
   @Override
   public int partitionCount() {
     return topic.logs().size();
