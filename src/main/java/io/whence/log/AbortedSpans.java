@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The aborted transactions of a log, in the order of their markers. Only grows. Thread safety:
- * thread-safe; one writer adds. A reader that holds an older state of the log may see transactions
- * that were aborted since: none of them has a record that was decided then.
+ * The aborted transactions of a log, append-only and in marker order. Thread safety: one writer,
+ * many readers. A reader of an older snapshot may see later aborts, but none of their records is
+ * stable in that snapshot.
  */
 final class AbortedSpans {
   private static final int INITIAL_CAPACITY = 4;
@@ -15,8 +15,8 @@ final class AbortedSpans {
   private final ConcurrentHashMap<Long, OfProducer> byProducer = new ConcurrentHashMap<>();
 
   /**
-   * Those of one producer, ascending: start (inclusive) and marker (exclusive). What lies behind
-   * the count may belong to a later state.
+   * One producer's transactions in offset order, from the first record to the marker. Elements from
+   * {@code count} on may belong to a newer instance.
    */
   @SuppressWarnings("ArrayRecordComponent")
   private record OfProducer(long[] starts, long[] markers, int count) {
@@ -30,7 +30,7 @@ final class AbortedSpans {
       return new OfProducer(newStarts, newMarkers, count + 1);
     }
 
-    /** Returns the first whose marker lies behind an offset; the count if there is none. */
+    /** Returns the first transaction whose marker is after an offset, or else the count. */
     int firstEndingAfter(long offset) {
       int low = 0;
       int high = count;
@@ -45,16 +45,14 @@ final class AbortedSpans {
       return low;
     }
 
-    /** Returns whether one of them has an offset of a range; they do not overlap. */
+    /** Relies on a producer's transactions never overlapping. */
     boolean intersects(long startOffset, long endOffset) {
       int first = firstEndingAfter(startOffset);
       return first < count && starts[first] < endOffset;
     }
   }
 
-  /**
-   * Adds a transaction; its marker lies behind those of the same producer that were added before.
-   */
+  /** Adds a transaction, whose marker must follow the producer's earlier ones. */
   void add(long producerId, long startOffset, long markerOffset) {
     OfProducer before =
         byProducer.getOrDefault(producerId, new OfProducer(new long[0], new long[0], 0));
@@ -65,7 +63,7 @@ final class AbortedSpans {
     return byProducer.isEmpty();
   }
 
-  /** Returns whether one has records of a range of offsets. */
+  /** Returns whether an aborted transaction overlaps an offset range. */
   boolean intersect(long startOffset, long endOffset) {
     for (OfProducer spans : byProducer.values()) {
       if (spans.intersects(startOffset, endOffset)) {
@@ -75,7 +73,7 @@ final class AbortedSpans {
     return false;
   }
 
-  /** Returns a number that tells what a range of offsets has of them from anything else. */
+  /** Returns a hash of the aborted transactions within an offset range. */
   long fingerprint(long startOffset, long endOffset) {
     long sum = 0;
     for (Map.Entry<Long, OfProducer> each : byProducer.entrySet()) {
@@ -91,14 +89,14 @@ final class AbortedSpans {
     return sum;
   }
 
-  /** Spreads each bit over all; the steps are those of MurmurHash3. */
+  /** The finalizer of MurmurHash3. */
   private static long mixed(long value) {
     long mixed = (value ^ (value >>> 33)) * 0xff51afd7ed558ccdL;
     mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
     return mixed ^ (mixed >>> 33);
   }
 
-  /** Returns whether a batch of a producer belongs to one. */
+  /** Returns whether a producer's batch belongs to an aborted transaction. */
   boolean contains(long producerId, long baseOffset) {
     OfProducer spans = byProducer.get(producerId);
     return spans != null && spans.intersects(baseOffset, baseOffset + 1);

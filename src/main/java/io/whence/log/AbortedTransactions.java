@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Which transactions of a log were aborted, and where the undecided ones begin, told from the data
- * and the markers in the log: a batch belongs to the transaction that the next marker of its
- * producer ends. Thread safety: immutable, but for what {@link AbortedSpans} says.
+ * The aborted and open transactions of a log, derived from its batches and markers. A batch belongs
+ * to the transaction that its producer's next marker ends. Thread safety: immutable, except as
+ * {@link AbortedSpans} describes.
  */
 public final class AbortedTransactions {
   /** A log without transactions. */
@@ -18,18 +18,17 @@ public final class AbortedTransactions {
 
   private final AbortedSpans aborted;
 
-  /** By producer: the start of its undecided transaction, inclusive. */
+  /** The first offset of each producer's open transaction. */
   private final Map<Long, Long> open;
 
   private final OptionalLong firstOpenOffset;
   private final List<Damage> unknownFates;
 
   /**
-   * Makes the state of a log.
+   * Creates the state of a log.
    *
-   * @param open by producer: the start of its undecided transaction, inclusive
-   * @param firstOpenOffset from where on nothing is known to be decided
-   * @param unknownFates what a reader of committed records can't be told
+   * @param firstOpenOffset the first offset that is not known to be stable
+   * @param unknownFates the ranges whose transaction outcome is unknown
    */
   AbortedTransactions(
       AbortedSpans aborted,
@@ -43,12 +42,11 @@ public final class AbortedTransactions {
   }
 
   /**
-   * Reads the fate of all transactions from segments.
+   * Replays the transaction events of all segments.
    *
-   * @param segments all segments of the log, by offset
-   * @param openBefore transactions that were open before the first segment: producer to first
-   *     offset
-   * @param damages what can't be read of the segments, by offset: a marker may have been there
+   * @param openBefore the first offset of each producer's transaction that was open before the
+   *     first segment
+   * @param damages the corrupt ranges by offset, which may hide markers
    */
   public static AbortedTransactions of(
       List<SegmentIndex> segments, Map<Long, Long> openBefore, List<Damage> damages) {
@@ -57,17 +55,17 @@ public final class AbortedTransactions {
     return tracker.transactions();
   }
 
-  /** Returns the offset of the first record of an undecided transaction, if there is one. */
+  /** Returns the first offset of the earliest open transaction. */
   OptionalLong firstOpenOffset() {
     return firstOpenOffset;
   }
 
-  /** Returns what a reader of committed records can't be told, since a marker may be damaged. */
+  /** Returns the ranges whose outcome is unknown because a marker may be corrupt. */
   List<Damage> unknownFates() {
     return unknownFates;
   }
 
-  /** Returns what became of the transaction of a transactional batch, damage not considered. */
+  /** Returns the outcome of a transactional batch, ignoring corruption. */
   TransactionOutcome fate(long producerId, long baseOffset) {
     Long openFrom = open.get(producerId);
     if (openFrom != null && openFrom <= baseOffset) {
@@ -83,7 +81,7 @@ public final class AbortedTransactions {
     return aborted.intersect(startOffset, endOffset);
   }
 
-  /** Returns a number that tells what a range of offsets has of aborted transactions. */
+  /** Returns a hash of the aborted transactions within an offset range. */
   long fingerprint(long startOffset, long endOffset) {
     return aborted.fingerprint(startOffset, endOffset);
   }

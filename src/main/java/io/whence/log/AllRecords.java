@@ -5,7 +5,7 @@ import io.whence.model.IsolationLevel;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
-/** Visits all records from an offset on, until the visitor has enough. Single-writer. */
+/** Visits all records from an offset until the visitor stops. Thread safety: single-writer. */
 final class AllRecords implements RecordVisitor {
   private final long fromOffset;
   private final RecordVisitor visitor;

@@ -10,10 +10,9 @@ import io.whence.model.TimeWindow;
 import io.whence.record.RecordBatch;
 
 /**
- * Walks the blocks of a snapshot that may hold visible records, from block to block or straight to
- * the next one whose times qualify, and reads the visible records of the block that it is at. Moves
- * answer whether there is such a block; after a {@code false} only another absolute move makes
- * sense. Thread safety: single-writer.
+ * Iterates over the blocks of a snapshot that may hold visible records, optionally skipping by
+ * timestamp, and reads the current block. Each move returns whether it reached a block; after
+ * {@code false}, only an absolute move is valid. Thread safety: single-writer.
  */
 public final class BlockCursor {
   private final LogSnapshot log;
@@ -25,7 +24,7 @@ public final class BlockCursor {
   private int block = BlockIndex.NO_BLOCK;
   private boolean hasReadFiles;
 
-  /** The blocks of the segment {@link #blocksOf}: where they are not in memory, got once. */
+  /** The block index of segment {@link #blocksOf}, kept so that it is loaded only once. */
   private BlockIndex blocks = BlockIndex.NONE;
 
   private int blocksOf = -1;
@@ -38,7 +37,7 @@ public final class BlockCursor {
     this.cancellation = cancellation;
   }
 
-  /** Returns whether records were read from files; otherwise all that it told came from memory. */
+  /** Returns whether any records were read from files. */
   public boolean hasReadFiles() {
     return hasReadFiles;
   }
@@ -95,16 +94,16 @@ public final class BlockCursor {
     }
   }
 
-  /** What a move looks for. */
+  /** The timestamp condition of a seek. */
   private interface Wanted {
-    /** Returns whether a segment with these times may have it. */
+    /** Returns whether a segment with these timestamps may match. */
     boolean mayBeIn(TimestampHealth times);
 
-    /** Returns the block nearest to one, itself included, that has it. */
+    /** Returns the nearest matching block, starting with {@code from}. */
     int nearest(BlockIndex blocks, int from);
   }
 
-  /** Stays, or moves on to the next block with a record at or after a time. */
+  /** Seeks the first block, from the current one, with a record at or after a time. */
   public boolean seekForward(long timestampMs) {
     return seekForward(
         new Wanted() {
@@ -120,7 +119,7 @@ public final class BlockCursor {
         });
   }
 
-  /** Stays, or moves back to the previous block with a record at or before a time. */
+  /** Seeks the last block, up to the current one, with a record at or before a time. */
   public boolean seekBackward(long timestampMs) {
     return seekBackward(
         new Wanted() {
@@ -136,7 +135,7 @@ public final class BlockCursor {
         });
   }
 
-  /** Stays, or moves on to the next block whose times overlap a window. */
+  /** Seeks the first block, from the current one, that overlaps a window. */
   public boolean seekForward(TimeWindow window) {
     return seekForward(
         new Wanted() {
@@ -152,7 +151,7 @@ public final class BlockCursor {
         });
   }
 
-  /** Stays, or moves back to the previous block whose times overlap a window. */
+  /** Seeks the last block, up to the current one, that overlaps a window. */
   public boolean seekBackward(TimeWindow window) {
     return seekBackward(
         new Wanted() {
@@ -168,7 +167,7 @@ public final class BlockCursor {
         });
   }
 
-  /** Needs the blocks only of segments that may have what is wanted. */
+  /** Loads the block index only for segments that may match. */
   private boolean seekForward(Wanted wanted) {
     while (isInSegment() && index().baseOffset() < bounds.endOffset()) {
       if (moveTo(wanted)) {
@@ -191,7 +190,7 @@ public final class BlockCursor {
     return false;
   }
 
-  /** Moves to the block of this segment that is wanted, if there is one. */
+  /** Moves to the nearest matching block of this segment, if any. */
   private boolean moveTo(Wanted wanted) {
     int hit =
         wanted.mayBeIn(index().timestamps())
@@ -211,7 +210,7 @@ public final class BlockCursor {
     return index().endOffset(blocks(), block);
   }
 
-  /** Returns whether the figures of the block are those of its visible records. */
+  /** Returns whether all records of the block are visible, so that its summary applies. */
   public boolean isWhollyVisible() {
     return startOffset() >= bounds.logStartOffset()
         && endOffset() <= bounds.endOffset()
@@ -237,7 +236,7 @@ public final class BlockCursor {
     return blocks().maxMs(block);
   }
 
-  /** Returns whether no record of its segment lies before an earlier one of the segment. */
+  /** Returns whether the timestamps of the current segment never decrease. */
   public boolean isInOrder() {
     return index().timestamps().maxDisorderMs() == 0;
   }

@@ -13,9 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Reads the records of one block, with buffers that are used again. Every batch is checked before a
- * record of it is given, since the file may have been damaged after it was indexed. Thread safety:
- * single-writer; each thread has its own.
+ * Reads the records of one block into reused buffers. It validates each batch first, because the
+ * file may have been corrupted since it was indexed. Thread safety: one instance per thread.
  */
 final class BlockReader {
 

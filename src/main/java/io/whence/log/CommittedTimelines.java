@@ -10,17 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The timelines of what readers of committed records see of a log with transactions. Segments that
- * hold nothing but what they see are those of all readers; the others are read for it. Thread
- * safety: thread-safe.
+ * Builds the read committed timelines of an immutable log. Segments with aborted or unstable
+ * records are scanned; the others share their ordinary timeline. Thread safety: stateless.
  */
 final class CommittedTimelines {
   private CommittedTimelines() {}
 
   /**
-   * Returns a search, if all that it needs can be read.
-   *
-   * @param budget has room for timelines that are made, or not: then the log answers
+   * Returns empty if a segment is unreadable. Segments that exceed the budget are served from the
+   * log.
    */
   static Optional<TimelineSearch> of(LogSnapshot log, TimelineBudget budget) {
     long logStartOffset = log.logStartOffset();
@@ -34,7 +32,7 @@ final class CommittedTimelines {
         }
       }
     } catch (WhenceException e) {
-      return Optional.empty(); // Lookups find the damage, and tell of it.
+      return Optional.empty(); // Lookups fall back to the log and report the failure.
     }
     return Optional.of(TimelineSearch.of(views, logStartOffset));
   }

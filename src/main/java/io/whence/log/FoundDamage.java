@@ -4,17 +4,13 @@ import io.whence.log.file.Damage;
 import java.util.OptionalLong;
 
 /**
- * What is known to be damaged in a log: by those who opened it, and by readers since. Thread
- * safety: thread-safe; holds nothing.
+ * Reports the corruption found in a log during recovery or by later reads. Thread safety:
+ * stateless.
  */
 public final class FoundDamage {
   private FoundDamage() {}
 
-  /**
-   * Returns where the first segment begins of a log that a reader has found damaged.
-   *
-   * @return an offset, inclusive; empty if no reader has found anything
-   */
+  /** Returns the base offset of the first segment in which a read has found corruption. */
   public static OptionalLong firstOffset(LogSnapshot log) {
     for (SegmentView segment : log.views()) {
       if (segment.file().isFoundDamaged()) {
@@ -25,9 +21,8 @@ public final class FoundDamage {
   }
 
   /**
-   * Counts the places of a log where an answer could lie that can't be read: each range of offsets
-   * that was damaged when it was opened, and each segment in which a reader has found damage since.
-   * What lies below the log start counts no more.
+   * Counts the corrupt ranges found during recovery, plus the segments in which a read has found
+   * corruption since. Offsets below the log start are ignored.
    */
   public static int count(LogSnapshot log) {
     long start = log.logStartOffset();

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The timeline of what a log start leaves of the segment that it lies in. Records that are gone may
- * have hidden others from the staircase; these are read again. Thread safety: thread-safe.
+ * Trims the first segment's timeline to the log start. Deleted records may have kept later ones out
+ * of the staircases, so those are read again. Thread safety: stateless.
  */
 public final class HeadCut {
   private HeadCut() {}
 
-  /** Lets the timeline of the segment that the log begins in begin there, too. */
+  /** Trims the timeline of the segment that contains the log start. */
   public static void apply(List<SegmentView> segments, long logStartOffset) {
     due(segments, logStartOffset)
         .ifPresent(
@@ -24,7 +24,7 @@ public final class HeadCut {
                     .ifPresent(timeline -> head.slot().set(Optional.of(timeline))));
   }
 
-  /** Returns the segment that the log begins in, if its timeline is in memory and begins below. */
+  /** Returns the first segment if its timeline is loaded and still has deleted records. */
   public static Optional<SegmentView> due(LogSnapshot log) {
     return due(log.views(), log.logStartOffset());
   }
@@ -47,9 +47,8 @@ public final class HeadCut {
   }
 
   /**
-   * Returns the timeline of the records from the log start on, if it can be told.
-   *
-   * @param maxOffsets how many offsets are read for it at the most
+   * Returns the trimmed timeline, or empty if it is not loaded, the log is unreadable, or more than
+   * {@code maxOffsets} would have to be read.
    */
   public static Optional<SegmentTimeline> of(
       SegmentView view, long logStartOffset, long maxOffsets) {
@@ -70,8 +69,8 @@ public final class HeadCut {
   }
 
   /**
-   * Returns the timeline of the records between a log start and where the timeline of their segment
-   * is known from, if they can be read.
+   * Scans the records from the log start to {@link SegmentTimeline#knownFrom}. Returns empty if
+   * they are unreadable.
    */
   public static Optional<SegmentTimeline> hidden(
       SegmentView view, long logStartOffset, long knownFrom) {
@@ -81,7 +80,7 @@ public final class HeadCut {
       if (!e.reason().isRetriable()) {
         view.slot().setUncuttable(logStartOffset);
       }
-      return Optional.empty(); // Lookups find what is wrong, and tell of it.
+      return Optional.empty(); // Lookups fall back to the log and report the failure.
     }
   }
 

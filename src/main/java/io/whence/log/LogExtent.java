@@ -4,16 +4,13 @@ import io.whence.log.file.LeaderEpochs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From where to where a log goes. Thread safety: immutable.
+ * The offset bounds and leader epochs of a log. Thread safety: immutable.
  *
- * @param logStartOffset the earliest offset that a client may read, inclusive
- * @param highWatermark the end of what is committed, exclusive
- * @param head what of a log elsewhere is not here, from its start on; null if nothing
- * @param epochs where its leader epochs begin
+ * @param head the leader's offsets that precede a partial replica; null for a complete log
  */
 public record LogExtent(
     long logStartOffset, long highWatermark, @Nullable UnfollowedHead head, LeaderEpochs epochs) {
-  /** Makes the extent of a log all of which is here. */
+  /** Returns the extent of a complete log. */
   public static LogExtent of(long logStartOffset, long highWatermark) {
     return new LogExtent(logStartOffset, highWatermark, null, LeaderEpochs.NONE);
   }

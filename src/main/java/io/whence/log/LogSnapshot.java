@@ -21,8 +21,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of one partition as it was at one moment: bounds, segments and their indexes belong
- * together, and the log start is never above the end (I3). Thread safety: immutable.
+ * A consistent view of a partition's bounds, segments and indexes. The log start never exceeds the
+ * end (I3). Thread safety: immutable.
  */
 public final class LogSnapshot {
   // A batch lookup in the active segment reads only the bounds and these copies from the timelines,
@@ -46,15 +46,7 @@ public final class LogSnapshot {
   private final @Nullable UnfollowedHead head;
   private final LeaderEpochs epochs;
 
-  /**
-   * Makes a snapshot.
-   *
-   * @param segments all segments, by base offset
-   * @param logStartOffset the earliest offset that a client may read, inclusive
-   * @param highWatermark the end of what is committed, exclusive
-   * @param transactions the fate of the transactions in the segments
-   * @param damages what can't be read, by offset
-   */
+  /** Creates a snapshot. Segments and corrupt ranges must be in offset order. */
   public LogSnapshot(
       List<SegmentView> segments,
       long logStartOffset,
@@ -73,9 +65,9 @@ public final class LogSnapshot {
   }
 
   /**
-   * Makes a snapshot of segments of which all but the last stayed the same.
+   * Creates a snapshot that shares its sealed segments with earlier ones.
    *
-   * @param committedTimelines what readers of committed records see, where there are transactions
+   * @param committedTimelines the read committed timelines, if the log has transactions
    */
   public LogSnapshot(
       SegmentTable sealed,
@@ -124,7 +116,7 @@ public final class LogSnapshot {
   private static @Nullable TimelineSearch timelines(
       SegmentTable sealed, @Nullable SegmentView last, long logStartOffset, long highWatermark) {
     if (last != null && last.index().nextOffset() > highWatermark) {
-      return null; // Timelines end where their segments do: they would tell what is not visible.
+      return null; // The timeline would expose records above the high watermark.
     }
     boolean isBelowStart = last != null && last.index().nextOffset() <= logStartOffset;
     return new TimelineSearch(
@@ -136,37 +128,36 @@ public final class LogSnapshot {
     return logStartOffset;
   }
 
-  /** Returns the first offset of which this has what there is, inclusive. */
+  /** Returns the first local offset. It exceeds the log start in a partial replica. */
   public long firstOffset() {
     return head == null ? logStartOffset : head.endOffset();
   }
 
-  /** Returns where leader epochs begin: of what is followed, otherwise nothing. */
+  /** Returns a replica's leader epochs. Other logs have none. */
   public LeaderEpochs leaderEpochs() {
     return epochs;
   }
 
-  /** Returns what lies between log start and first offset; null if that is the same. */
+  /** Returns the offsets that precede a partial replica, or null for a complete log. */
   public @Nullable UnfollowedHead head() {
     return head;
   }
 
-  /** Returns the end of what is committed, exclusive. */
   public long highWatermark() {
     return highWatermark;
   }
 
-  /** Returns the end of what is decided, exclusive; never above the high watermark. */
+  /** Never exceeds the high watermark. */
   public long lastStableOffset() {
     return lastStableOffset;
   }
 
-  /** Returns the bounds of what a reader of this isolation level may see. */
+  /** Returns the visible offsets at an isolation level. */
   public LogBounds bounds(IsolationLevel isolation) {
     return new LogBounds(logStartOffset, endOffset(isolation));
   }
 
-  /** Returns the end of what a reader of this isolation level may see, exclusive. */
+  /** Returns the end of the visible offsets at an isolation level, exclusive. */
   public long endOffset(IsolationLevel isolation) {
     return isolation == IsolationLevel.READ_COMMITTED ? lastStableOffset : highWatermark;
   }
@@ -179,7 +170,7 @@ public final class LogSnapshot {
   /** Returns the segments, by base offset. */
   public List<SegmentInfo> segments() {
     List<SegmentInfo> infos = new ArrayList<>(segmentCount());
-    // A timeline that begins below the log start answers nothing until it is cut.
+    // A timeline with deleted records counts as not loaded until it is trimmed.
     Optional<SegmentView> uncut = HeadCut.due(this);
     for (int i = 0; i < segmentCount(); i++) {
       SegmentView view = segment(i);
@@ -197,19 +188,15 @@ public final class LogSnapshot {
     return infos;
   }
 
-  /**
-   * Lets the timeline begin where the log does of the segment that the log begins in. For logs
-   * whose start never moves.
-   */
+  /** Trims the first timeline to the log start in place. Only for logs whose start never moves. */
   public void cutLoadedHead() {
     HeadCut.apply(views(), logStartOffset());
   }
 
   /**
-   * Returns a time that no record from an offset on lies after: the largest of its segments. Looks
-   * at no older segment, and reads nothing.
+   * Returns an upper bound of the timestamps from an offset on, using only segment summaries.
    *
-   * @return {@link Long#MIN_VALUE} if none of them has a record with a timestamp
+   * @return {@link Long#MIN_VALUE} if those segments have no timestamps
    */
   public long largestTimestampMs(long fromOffset) {
     long largestMs = Long.MIN_VALUE;
@@ -264,17 +251,16 @@ public final class LogSnapshot {
     return isolation == IsolationLevel.READ_COMMITTED && hasTransactions();
   }
 
-  /** Returns the damage that was found, by offset. */
+  /** Returns the known corrupt ranges, by offset. */
   public List<Damage> damages() {
     return damages;
   }
 
   /**
-   * Fails if records of a range of offsets are not known: a part of it can't be read or is not
-   * followed, or, for readers of committed records, damage hides whether records of the range or
-   * next to it were committed.
+   * Fails if part of an offset range is corrupt or not replicated. Under read committed, it also
+   * fails if corruption hides a transaction outcome in or next to the range.
    *
-   * @param fromMs records before this time don't matter, in epoch milliseconds
+   * @param fromMs records before this time are irrelevant
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code NOT_FOLLOWED}
    */
   public void requireReadable(
@@ -292,18 +278,18 @@ public final class LogSnapshot {
     }
   }
 
-  /** Returns whether {@link #requireReadable} would not fail where all records matter. */
+  /** Returns whether {@link #requireReadable} would succeed for records of any time. */
   public boolean isReadable(long startOffset, long endOffset, IsolationLevel isolation) {
     return firstDamage(startOffset, endOffset, isolation).isEmpty()
         && (head == null || startOffset >= head.endOffset() || endOffset <= head.startOffset());
   }
 
-  /** Fails as the other one does, where records of all times matter. */
+  /** Requires the records of any time in a range. */
   public void requireReadable(long startOffset, long endOffset, IsolationLevel isolation) {
     requireReadable(startOffset, endOffset, Long.MIN_VALUE, isolation);
   }
 
-  /** Returns the first damage for which {@link #requireReadable} fails, if there is one. */
+  /** Returns the first corrupt range that fails {@link #requireReadable}. */
   public Optional<Damage> firstDamage(long startOffset, long endOffset, IsolationLevel isolation) {
     for (Damage damage : damages) {
       if (damage.range().intersects(startOffset, endOffset)) {
@@ -312,7 +298,7 @@ public final class LogSnapshot {
     }
     if (isolation == IsolationLevel.READ_COMMITTED) {
       for (Damage fate : transactions.unknownFates()) {
-        // The record that an answer gives lies right before or behind the range.
+        // A result's record is directly before or after the range.
         if (fate.range().intersects(startOffset - 1, endOffset + 1)) {
           return Optional.of(fate);
         }
@@ -332,12 +318,11 @@ public final class LogSnapshot {
   }
 
   /**
-   * Reads visible records from the disk.
+   * Reads visible records from the files.
    *
-   * @param offset where to start, inclusive; between log start offset and end
-   * @param maxRecords how many records at the most
-   * @param maxBytes how many bytes of keys, values and headers at the most; one record is always
-   *     given, if it has no more than {@link StoredRecord#LARGEST_BYTES}: {@code UNSUPPORTED} else
+   * @param offset the first offset, within the bounds
+   * @param maxBytes limits keys, values and headers. The first record is always returned, unless it
+   *     exceeds {@link StoredRecord#LARGEST_BYTES} and fails with {@code UNSUPPORTED}.
    */
   public List<StoredRecord> read(
       long offset,
@@ -357,13 +342,12 @@ public final class LogSnapshot {
   }
 
   /**
-   * Visits all data records, by offset, those of aborted and undecided transactions included; reads
-   * the disk. The visitor may ask for the {@link #fate} of the batch, but not read records
-   * meanwhile.
+   * Reads all data records in offset order, including those of aborted and open transactions. The
+   * visitor may call {@link #fate}, but must not read other records.
    *
-   * @param fromOffset where to start, inclusive; below the log start, that is where it starts
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if one of them can't be read;
-   *     before the first is visited where the damage is known
+   * @param fromOffset the first offset; clamped to the log start
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if a record is unreadable; known
+   *     corruption fails before the first visit
    */
   public void readAll(long fromOffset, RecordVisitor visitor, Cancellation cancellation) {
     long start = Math.max(fromOffset, logStartOffset());
@@ -396,20 +380,12 @@ public final class LogSnapshot {
     return last != null && i == sealed.count() ? last : sealed.segment(i);
   }
 
-  /**
-   * Returns a search in what is in memory.
-   *
-   * @return null if memory can't tell records that are visible from others
-   */
+  /** Returns the in-memory search, or null if the timelines cannot isolate the visible records. */
   public @Nullable TimelineSearch timelines(IsolationLevel isolation) {
     return isolation == IsolationLevel.READ_COMMITTED ? committedTimelines : timelines;
   }
 
-  /**
-   * Returns the same with answers for readers of committed records from memory, if possible.
-   *
-   * @param budget says what there is room for
-   */
+  /** Returns this snapshot with read committed timelines, as far as the budget allows. */
   public LogSnapshot withCommittedTimelines(TimelineBudget budget) {
     return transactions == AbortedTransactions.NONE
         ? this
@@ -431,18 +407,18 @@ public final class LogSnapshot {
     return transactions != AbortedTransactions.NONE;
   }
 
-  /** Returns whether readers of committed records don't see some records of a segment. */
+  /** Returns whether a segment may have aborted or unstable records. */
   public boolean hidesSome(SegmentIndex segment) {
     return segment.nextOffset() > lastStableOffset()
         || transactions.mayHide(segment.baseOffset(), segment.nextOffset());
   }
 
-  /** Returns a number that tells what readers of committed records don't see of a segment. */
+  /** Returns a hash of a segment's aborted transactions. */
   public long hiddenFingerprint(SegmentIndex segment) {
     return transactions.fingerprint(segment.baseOffset(), segment.nextOffset());
   }
 
-  /** Returns whether everything that could be visible is known. */
+  /** Returns whether the log is complete and free of known corruption. */
   public boolean isWhole(IsolationLevel isolation) {
     return head == null && isIntact(isolation);
   }
@@ -459,10 +435,9 @@ public final class LogSnapshot {
   }
 
   /**
-   * Returns what became of the transaction that a batch of this log belongs to.
+   * Returns the outcome of a batch's transaction. Markers belong to none.
    *
-   * @param batch a batch of data; a marker belongs to none
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if damage hides it
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if corruption hides the outcome
    */
   public TransactionOutcome fate(RecordBatch batch) {
     if (!batch.isTransactional() || batch.isControl()) {
@@ -476,13 +451,12 @@ public final class LogSnapshot {
     return transactions.fate(batch.producerId(), batch.baseOffset());
   }
 
-  /** Returns whether a reader of committed records must not see the records of a batch. */
   boolean isAborted(RecordBatch batch) {
     return batch.isTransactional()
         && transactions.isAborted(batch.producerId(), batch.baseOffset());
   }
 
-  /** Returns where and when the record that a cursor is at was written. */
+  /** Returns the offset, timestamp and leader epoch of the cursor's record. */
   public static RecordStamp stampOf(RecordBatch batch, RecordCursor record) {
     return new RecordStamp(
         record.offset(), record.timestampMs(), batch.timestampType(), batch.partitionLeaderEpoch());

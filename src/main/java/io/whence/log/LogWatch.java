@@ -1,9 +1,9 @@
 package io.whence.log;
 
-/** A wish to be told of new records of a log. Thread safety: implementations are thread-safe. */
+/** A subscription to a log's new records. Implementations are thread-safe. */
 @FunctionalInterface
 public interface LogWatch extends AutoCloseable {
-  /** Ends it; a call back that has begun may still go on. Does nothing the second time. */
+  /** Unsubscribes; idempotent. A callback that has already started may still run. */
   @Override
   void close();
 }

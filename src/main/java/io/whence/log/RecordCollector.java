@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Copies records until there are enough. Single-writer. */
+/** Copies records up to a count and size limit. Thread safety: single-writer. */
 final class RecordCollector implements RecordVisitor {
   private final long offset;
   private final int maxRecords;
@@ -21,11 +21,7 @@ final class RecordCollector implements RecordVisitor {
     this(offset, maxRecords, maxBytes, StoredRecord.LARGEST_BYTES);
   }
 
-  /**
-   * Makes one that has none.
-   *
-   * @param largestBytes above which size a record is not copied; it fails if it is the first
-   */
+  /** A record above {@code largestBytes} ends the read, or fails it if it is the first. */
   RecordCollector(long offset, int maxRecords, long maxBytes, long largestBytes) {
     this.offset = offset;
     this.maxRecords = maxRecords;
@@ -68,7 +64,8 @@ final class RecordCollector implements RecordVisitor {
   }
 
   /**
-   * Returns up to where all visible records were taken, exclusive; {@code end} if none was left.
+   * Returns the offset after the last copied record if a limit was reached, and otherwise {@code
+   * end}.
    */
   long nextOffset(long end) {
     return full ? records.get(records.size() - 1).stamp().offset() + 1 : end;

@@ -3,13 +3,13 @@ package io.whence.log;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
-/** Takes records one by one. */
+/** Receives records in offset order. */
 @FunctionalInterface
 public interface RecordVisitor {
   /**
-   * Takes one record. Both arguments are views that change with the next record.
+   * Visits a record. Both arguments are views that change with the next record.
    *
-   * @return whether to go on
+   * @return whether to continue
    */
   boolean visit(RecordBatch batch, RecordCursor record);
 }

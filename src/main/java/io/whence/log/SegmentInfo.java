@@ -3,15 +3,12 @@ package io.whence.log;
 import io.whence.log.index.TimestampHealth;
 
 /**
- * A segment as operators see it.
+ * Describes a segment for operators.
  *
- * @param baseOffset the smallest offset that it may hold
- * @param nextOffset the offset after its last record, exclusive
- * @param sizeBytes how many bytes its .log file holds
- * @param timestamps the timestamps of its records
- * @param active whether it is the one that is appended to
+ * @param nextOffset the offset after its last record
+ * @param sizeBytes the size of its .log file
  * @param preloaded whether its timeline is in memory
- * @param timelineBytes how much memory its timeline takes, or would take
+ * @param timelineBytes the memory size of its timeline, even if it is not loaded
  */
 public record SegmentInfo(
     long baseOffset,

@@ -4,18 +4,18 @@ import io.whence.log.index.TimestampHealth;
 import java.util.List;
 
 /**
- * The segments of a log but the last, and what of their timestamps a search over all of them needs.
- * Shared by the snapshots between two changes of it. Thread safety: immutable.
+ * The sealed segments of a log, with running timestamp bounds for a binary search. Snapshots share
+ * it until the segments change. Thread safety: immutable.
  */
 public final class SegmentTable {
   static final SegmentTable EMPTY = new SegmentTable(List.of());
 
   private final SegmentView[] segments;
 
-  /** By segment, the largest timestamp of it and those before, the first of the table left out. */
+  /** The running maximum timestamp, excluding the first segment. */
   private final long[] maxMsUpTo;
 
-  /** By segment, the smallest timestamp of it and those behind. */
+  /** The minimum timestamp of each segment and all later ones. */
   private final long[] minMsFrom;
 
   /** The last segment with timestamps; -1 if none has any. */
@@ -27,7 +27,7 @@ public final class SegmentTable {
     this.minMsFrom = new long[this.segments.length];
     long maxMs = Long.MIN_VALUE;
     for (int i = 0; i < this.segments.length; i++) {
-      // What of the first one is visible is not in its figures.
+      // The first segment's summary may include deleted records.
       maxMs = i == 0 ? maxMs : Math.max(maxMs, times(i).maxMs());
       maxMsUpTo[i] = maxMs;
     }
@@ -63,13 +63,14 @@ public final class SegmentTable {
     return segments[i];
   }
 
-  /** Returns the largest timestamp of all but the first; below all others if there is none. */
-  long maxMsBehindFirst() {
+  /** Returns the largest timestamp after the first segment, or the smallest long for none. */
+  long maxMsAfterFirst() {
     return segments.length == 0 ? Long.MIN_VALUE : maxMsUpTo[segments.length - 1];
   }
 
   /**
-   * Returns the first segment behind the first with a record at or after a time; the count if none.
+   * Returns the earliest segment with a record at or after a time, ignoring the first one; the
+   * count for none.
    */
   int firstReaching(long timestampMs) {
     int low = Math.min(1, segments.length);

@@ -8,19 +8,17 @@ import io.whence.timeline.SegmentTimeline;
 import java.util.Optional;
 
 /**
- * A segment as one snapshot sees it. Thread safety: immutable, but for what is in the slot.
+ * A segment within a snapshot. Thread safety: immutable, except for the slot's contents.
  *
- * @param file its .log file, which may have grown since
- * @param index what the snapshot knows of it
- * @param slot its timeline, while it is in memory: of all its records, or of those from the log
- *     start on
+ * @param file the .log file, which may have grown since the snapshot
+ * @param slot holds the timeline while it is loaded; it may omit records below the log start
  */
 public record SegmentView(SegmentFile file, SegmentIndex index, TimelineSlot slot) {
   public SegmentView(SegmentFile file, SegmentIndex index, Optional<SegmentTimeline> timeline) {
     this(file, index, new TimelineSlot(timeline));
   }
 
-  /** Returns how much memory its timeline takes, or would take. */
+  /** Returns the memory size of the timeline, even if it is not loaded. */
   public long timelineBytes() {
     long bytes = slot.sizeInBytes();
     return bytes == 0 && index.blocks() instanceof StoredBlocks stored

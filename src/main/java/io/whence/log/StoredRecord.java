@@ -14,15 +14,14 @@ public record StoredRecord(
     byte @Nullable [] key,
     byte @Nullable [] value,
     List<SourceRecord.Header> headers) {
-  /** A larger one is not read, since a few at a time would fill the heap; in bytes. */
+  /** The size limit of a read record. A few larger ones at once could exhaust the heap. */
   public static final long LARGEST_BYTES = Math.max(1 << 20, Runtime.getRuntime().maxMemory() / 32);
 
-  /** Copies the list of headers. */
   public StoredRecord {
     headers = List.copyOf(headers);
   }
 
-  /** Returns the failure to read a record that is larger than what is read. */
+  /** Returns the error for a record above the size limit. */
   public static WhenceException tooLarge(long offset, long sizeInBytes, long largestBytes) {
     return WhenceException.of(
         ErrorReason.UNSUPPORTED,

@@ -8,7 +8,7 @@ import io.whence.record.RecordCursor;
 import io.whence.timeline.SegmentTimeline;
 import io.whence.timeline.SegmentTimelineBuilder;
 
-/** Reads visible records of a log for a timeline of them. Thread safety: single-writer. */
+/** Builds a timeline from the visible records of an offset range. Thread safety: single-writer. */
 public final class TimelineScan implements RecordVisitor {
   private final long startOffset;
   private final long endOffset;
@@ -26,7 +26,7 @@ public final class TimelineScan implements RecordVisitor {
   }
 
   /**
-   * Reads records.
+   * Scans a range into a new timeline.
    *
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code STORAGE_ERROR}
    */
@@ -36,10 +36,10 @@ public final class TimelineScan implements RecordVisitor {
   }
 
   /**
-   * Reads records, and adds them to a timeline of those before.
+   * Scans a range and appends its records to a timeline.
    *
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code STORAGE_ERROR}; some may
-   *     have been added then
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code STORAGE_ERROR}; some
+   *     records may already have been appended
    */
   public static TimelineScan of(
       LogSnapshot log,
@@ -91,7 +91,7 @@ public final class TimelineScan implements RecordVisitor {
     return timeline.build();
   }
 
-  /** Returns the figures of the records; how far out of order they are is not among them. */
+  /** Summarizes the scanned timestamps, without measuring their disorder. */
   public TimestampHealth figures() {
     return new TimestampHealth(recordCount, recordCount - timedCount, minMs, maxMs, 0);
   }

@@ -9,17 +9,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the visible records of a snapshot in the timelines that are in memory: without a lock, a
- * file or garbage. Passes over damaged parts like {@link BlockCursor}. Thread safety: immutable.
+ * Searches a snapshot's loaded timelines without locks, I/O or allocation. Like {@link
+ * BlockCursor}, it skips corrupt ranges. Thread safety: immutable.
  */
 public final class TimelineSearch {
-  /** What a search came to. */
+  /** The outcome of a search. */
   public enum Result {
-    /** There is such a record. */
+    /** A record matches. */
     FOUND,
-    /** There is none. */
+    /** No record matches. */
     NONE,
-    /** The answer lies where no timeline is in memory. */
+    /** The result depends on a timeline that is not loaded. */
     NOT_LOADED
   }
 
@@ -29,7 +29,7 @@ public final class TimelineSearch {
   private final int last;
   private final long logStartOffset;
 
-  /** Here, since each further object that a search looks at costs it a cache line. */
+  /** Copied from the segments to save a search cache misses. */
   private final long firstMaxMs;
 
   private final long lastMaxMs;
@@ -38,11 +38,7 @@ public final class TimelineSearch {
   /** Whether the first segment begins below the log start. */
   private final boolean isHeadCut;
 
-  /**
-   * Searches all records of segments from the log start on.
-   *
-   * @param sealed the segments but the last; only the first may lie below the log start in part
-   */
+  /** Only the first segment may start below the log start. */
   TimelineSearch(SegmentTable sealed, @Nullable SegmentView lastSegment, long logStartOffset) {
     this.sealed = sealed;
     this.lastSegment = lastSegment;
@@ -153,7 +149,7 @@ public final class TimelineSearch {
 
   /** Returns a time that no record before the last segment exceeds. */
   long maxMsBeforeLast() {
-    return last > 0 ? Math.max(firstMaxMs, sealed.maxMsBehindFirst()) : Long.MIN_VALUE;
+    return last > 0 ? Math.max(firstMaxMs, sealed.maxMsAfterFirst()) : Long.MIN_VALUE;
   }
 
   long lastMinMs() {
@@ -196,7 +192,7 @@ public final class TimelineSearch {
         : timeline;
   }
 
-  /** Returns a timeline that is in memory, or notes that it was missed. */
+  /** Returns a loaded timeline, or else asks the preload for it and returns null. */
   private @Nullable SegmentTimeline loaded(int at) {
     TimelineSlot slot = slot(at);
     SegmentTimeline timeline = slot.timeline();
@@ -211,11 +207,7 @@ public final class TimelineSearch {
     return !timeline.first(scratch) || scratch.offset() >= logStartOffset;
   }
 
-  /**
-   * Finds the last record at or before a time.
-   *
-   * @param next is used, and has no meaning afterwards
-   */
+  /** Finds the last record at or before a time. Pass {@code next} on to {@link #next}. */
   public Result lastAtOrBefore(long timestampMs, TimelineHit hit, TimelineHit next) {
     if (last < 0 || timestampMs < 0) {
       return Result.NONE;
@@ -246,9 +238,9 @@ public final class TimelineSearch {
   }
 
   /**
-   * Finds the record behind the one that {@link #lastAtOrBefore} has just found.
+   * Finds the record after the one that {@link #lastAtOrBefore} has just found.
    *
-   * @param next as that left it; gets the record
+   * @param next as that call left it; receives the record
    */
   public Result next(TimelineHit hit, TimelineHit next) {
     return next.isFound() ? Result.FOUND : firstFrom(segmentOf(hit.offset()) + 1, next);
@@ -291,12 +283,12 @@ public final class TimelineSearch {
       return Result.NONE;
     }
     long firstMs = firstMaxMs;
-    long sealedMs = sealed.maxMsBehindFirst();
+    long sealedMs = sealed.maxMsAfterFirst();
     long lastMs = last == 0 ? Long.MIN_VALUE : lastMaxMs;
     if (firstMs >= 0 && firstMs >= sealedMs && firstMs >= lastMs) {
       Result result = firstOfLargest(0, hit);
       if (result == Result.FOUND && hit.offset() < logStartOffset) {
-        return Result.NOT_LOADED; // What is largest of the rest is not known.
+        return Result.NOT_LOADED; // The maximum of the remaining records is unknown.
       }
       boolean isLargest = result == Result.FOUND && hit.timestampMs() >= Math.max(sealedMs, lastMs);
       if (isLargest || result == Result.NOT_LOADED) {
@@ -317,7 +309,7 @@ public final class TimelineSearch {
     return timeline.firstOfLargest(hit) ? Result.FOUND : Result.NONE;
   }
 
-  /** Returns whether there is a record; with a timestamp, if asked. */
+  /** Returns whether any record exists, optionally only one with a timestamp. */
   public Result anyRecord(boolean timedOnly, TimelineHit scratch) {
     for (int i = 1; i <= last; i++) {
       TimestampHealth times = timestamps(i);

@@ -1,12 +1,12 @@
 package io.whence.log;
 
-/** What became of the transaction that a batch belongs to. */
+/** The outcome of a batch's transaction. */
 public enum TransactionOutcome {
-  /** The batch belongs to none. */
+  /** The batch is not transactional. */
   NONE,
-  /** Its marker says that it counts. */
+  /** A commit marker ended the transaction. */
   COMMITTED,
-  /** Its marker says that it doesn't count. */
+  /** An abort marker ended the transaction. */
   ABORTED,
   /** There is no marker yet. */
   OPEN

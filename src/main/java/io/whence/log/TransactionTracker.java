@@ -11,28 +11,27 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the transactions of a log that grows, from event to event. Invariant: {@link
- * #transactions} costs nothing where nothing has happened since, and else what the open
- * transactions take, not what the log has. Thread safety: single-writer.
+ * Tracks the transactions of a growing log. {@link #transactions} is free if nothing changed, and
+ * otherwise proportional to the open transactions, not to the log. Thread safety: single-writer.
  */
 public final class TransactionTracker {
   private final AbortedSpans aborted = new AbortedSpans();
 
-  /** By producer: the start of its undecided transaction, the lowest first. */
+  /** The first offset of each producer's open transaction, lowest first. */
   private final Map<Long, Long> open = new LinkedHashMap<>();
 
   private final List<Damage> damages = new ArrayList<>();
-  private final UnknownOutcomes fates = new UnknownOutcomes(damages);
+  private final UnknownOutcomes outcomes = new UnknownOutcomes(damages);
   private final List<Damage> orphans = new ArrayList<>();
 
-  /** What holds, until something happens. */
+  /** The cached state; null after a change. */
   private @Nullable AbortedTransactions current;
 
   /**
-   * Begins at the start of a log.
+   * Starts at the beginning of a log.
    *
-   * @param openBefore transactions that were open before it: producer to first offset
-   * @param damages what can't be read, by offset
+   * @param openBefore the first offset of each producer's transaction that was already open
+   * @param damages the corrupt ranges, by offset
    */
   public TransactionTracker(Map<Long, Long> openBefore, List<Damage> damages) {
     openBefore.entrySet().stream()
@@ -41,14 +40,14 @@ public final class TransactionTracker {
     this.damages.addAll(damages);
   }
 
-  /** Adds what can't be read, behind all that was; nothing behind it was told before. */
+  /** Adds a corrupt range, which must follow all earlier ranges and events. */
   public void addDamage(Damage damage) {
     damages.add(damage);
   }
 
-  /** Goes on to an event; none lies before an earlier one. */
+  /** Applies an event. Events must arrive in offset order. */
   public void add(TransactionEvent event) {
-    fates.passTo(event, open);
+    outcomes.passTo(event, open);
     switch (event.kind()) {
       case NONE -> {}
       case DATA -> {
@@ -71,18 +70,18 @@ public final class TransactionTracker {
     return open.remove(event.producerId());
   }
 
-  /** Returns where the first undecided transaction begins, if there is one. */
+  /** Returns the first offset of the earliest open transaction. */
   public OptionalLong firstOpenOffset() {
     return open.isEmpty() ? OptionalLong.empty() : OptionalLong.of(open.values().iterator().next());
   }
 
   /**
-   * Ends the transactions that are known to be decided though no marker says how: it was removed
-   * before it was read, or lies in damage. Their fate is unknown.
+   * Ends the transactions that have completed without a readable marker, because it was compacted
+   * away or is corrupt.
    *
-   * @param decidedOffset those that began below are decided
-   * @param endOffset the end of what was read, exclusive
-   * @return what a reader of committed records can't be told for it
+   * @param decidedOffset transactions that began below this have completed
+   * @param endOffset the end of the fetched offsets, exclusive
+   * @return the ranges whose outcome is therefore unknown
    */
   public List<Damage> endOrphans(long decidedOffset, long endOffset, String log) {
     List<Damage> found = new ArrayList<>();
@@ -116,13 +115,9 @@ public final class TransactionTracker {
     return state;
   }
 
-  /**
-   * Returns the state of the log where more is undecided than its transactions tell.
-   *
-   * @param firstOpenOffset from where on nothing is known to be decided
-   */
+  /** Returns the state with an explicit first unstable offset. */
   public AbortedTransactions transactions(OptionalLong firstOpenOffset) {
-    List<Damage> unknown = new ArrayList<>(fates.found());
+    List<Damage> unknown = new ArrayList<>(outcomes.found());
     unknown.addAll(orphans);
     return open.isEmpty() && aborted.isEmpty() && unknown.isEmpty() && firstOpenOffset.isEmpty()
         ? AbortedTransactions.NONE

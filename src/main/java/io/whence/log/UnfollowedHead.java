@@ -4,24 +4,20 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 
 /**
- * The beginning of a log of which a copy has nothing: the log elsewhere has records there. Thread
+ * The leader's offsets {@code [startOffset, endOffset)} that precede a partial replica. Thread
  * safety: immutable.
  *
  * @param source the source name, for error messages
- * @param startOffset where the log begins, inclusive
- * @param endOffset where the copy begins, exclusive end of this; above the start
- * @param belowMs no record of it has a timestamp at or after this, in epoch milliseconds; the
- *     largest long where that is not known
+ * @param belowMs all timestamps in the range are below this; the largest long if that is unknown
  */
 public record UnfollowedHead(String source, long startOffset, long endOffset, long belowMs) {
-  /** Rejects one without offsets. */
   public UnfollowedHead {
     if (startOffset >= endOffset) {
       throw new IllegalArgumentException("empty range [" + startOffset + ", " + endOffset + ")");
     }
   }
 
-  /** Returns whether it may have a record at or after a time, for all that is known. */
+  /** Returns whether the range may contain a record at or after a time. */
   public boolean mayHave(long timestampMs) {
     return timestampMs < belowMs || belowMs == Long.MAX_VALUE;
   }

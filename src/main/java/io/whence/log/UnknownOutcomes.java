@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the transactional records whose fate a damaged part hides: of a transaction that was open
- * where the damage begins, the marker may lie in it, and the next one that can be read may belong
- * to a later transaction of the same producer. Thread safety: single-writer.
+ * Finds the records whose transaction outcome is hidden by corruption. If a transaction is open
+ * where a corrupt range starts, its marker may be in that range, and the next readable marker may
+ * end a later transaction of the same producer. Thread safety: single-writer.
  */
 final class UnknownOutcomes {
   private final List<Damage> damages;
   private int passed;
 
-  /** By producer: the last damage that its open transaction spans. */
+  /** The last corrupt range that each producer's open transaction spans. */
   private final Map<Long, Damage> spanned = new HashMap<>();
 
   private final List<Damage> found = new ArrayList<>();
@@ -27,9 +27,9 @@ final class UnknownOutcomes {
   }
 
   /**
-   * Goes on to an event.
+   * Advances to an event.
    *
-   * @param open the transactions that are open before it: producer to first offset
+   * @param open the first offset of each producer's transaction that is open before the event
    */
   void passTo(TransactionEvent event, Map<Long, Long> open) {
     while (passed < damages.size() && damages.get(passed).range().startOffset() <= event.offset()) {
@@ -47,7 +47,7 @@ final class UnknownOutcomes {
     }
   }
 
-  /** Returns the records whose fate is unknown, each with the damage that hides it. */
+  /** Returns the ranges with an unknown outcome, each with the corruption that caused it. */
   List<Damage> found() {
     return found;
   }

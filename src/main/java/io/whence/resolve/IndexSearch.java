@@ -76,7 +76,7 @@ final class IndexSearch implements RecordSearch {
     if (log.head() != null) {
       return false;
     }
-    // A log that was cut in the middle of a block shows it in part; the next one tells then.
+    // The log start may fall within the first block, in which case the second one decides.
     boolean more = blocks.moveToStart();
     for (int tries = 0; more && tries < 2 && blocks.endOffset() <= offset; tries++) {
       if (blocks.isWhollyVisible() && blocks.recordCount() > 0) {
@@ -116,7 +116,7 @@ final class IndexSearch implements RecordSearch {
     return Optional.empty();
   }
 
-  /** Visits the visible records of a range; reads only blocks whose figures don't suffice. */
+  /** Visits the visible records of a range, reading only blocks whose summaries do not suffice. */
   void visit(OffsetRange range, RangeVisitor visitor) {
     RecordVisitor inRange =
         (batch, record) -> {

@@ -11,15 +11,15 @@ import io.whence.model.WhenceException;
 import io.whence.timeline.TimelineHit;
 
 /**
- * Answers positions from timelines, as {@link PositionResolver} does from the log, or says that it
- * can't. Makes no garbage. Thread safety: single-writer.
+ * Resolves positions from timelines without allocating, with the same results as {@link
+ * PositionResolver}. Thread safety: single-writer.
  */
 final class MemoryResolver {
   private final TimelineHit hit = new TimelineHit();
   private final TimelineHit next = new TimelineHit();
   private final TimelineHit scratch = new TimelineHit();
 
-  /** Returns whether there is an answer. */
+  /** Returns false if the lookup needs a timeline that is not loaded. */
   boolean resolve(
       LogSnapshot log, Position position, IsolationLevel isolation, PositionResult answer) {
     answer.begin(log, isolation);
@@ -70,7 +70,7 @@ final class MemoryResolver {
     return !isCut(answer) || log.head() != null || setStartCutIfFirst(search, answer);
   }
 
-  /** What is gone may have been at or after the time, too, if this is the first that is left. */
+  /** If the result is the first remaining record, a deleted one might have matched too. */
   private boolean setStartCutIfFirst(TimelineSearch search, PositionResult answer) {
     Result first = search.first(scratch);
     answer.setStartCut(first == Result.FOUND && scratch.offset() == answer.offset());
@@ -104,7 +104,7 @@ final class MemoryResolver {
       long targetMs,
       IsolationLevel isolation,
       PositionResult answer) {
-    // Nothing is before the smallest of all times, and one less would be the largest.
+    // Nothing precedes the smallest long, and subtracting one would overflow.
     Result before =
         targetMs == Long.MIN_VALUE ? Result.NONE : search.lastAtOrBefore(targetMs - 1, hit, next);
     if (before == Result.NOT_LOADED) {
@@ -119,7 +119,7 @@ final class MemoryResolver {
     if (following == Result.NOT_LOADED) {
       return false;
     }
-    // A record with a time behind the boundary is the last one with a time, or lies before that.
+    // A timestamped record follows the boundary exactly if the last such record does.
     Result lastTimed = search.lastAtOrBefore(Long.MAX_VALUE, hit, scratch);
     if (lastTimed == Result.NOT_LOADED) {
       return false;
@@ -140,7 +140,7 @@ final class MemoryResolver {
       LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult answer) {
     Result first = search.first(hit);
     answer.found(answer.logStartOffset());
-    // The offset is known whatever is damaged; which record comes first may not be.
+    // Corruption cannot change the log start, but it may hide the first record.
     boolean known =
         first == Result.FOUND
             && (log.isWhole(isolation)
@@ -167,7 +167,7 @@ final class MemoryResolver {
     return true;
   }
 
-  /** What lies before all that is late enough tells whether there is anything. */
+  /** No record is late enough, so the earlier ones determine the outcome. */
   private boolean nothingAfter(
       LogSnapshot log, TimelineSearch search, IsolationLevel isolation, PositionResult answer) {
     if (log.head() != null && search.anyRecord(true, scratch) == Result.NONE) {

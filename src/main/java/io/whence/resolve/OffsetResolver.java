@@ -5,7 +5,7 @@ import io.whence.model.Outcome;
 import io.whence.model.RecordStamp;
 import java.util.Optional;
 
-/** Answers offsets. Thread safety: single-writer; one a question. */
+/** Resolves an offset to its record. An instance serves one lookup. */
 final class OffsetResolver {
   private final RangeSearch search;
 

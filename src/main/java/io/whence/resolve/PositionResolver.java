@@ -7,7 +7,7 @@ import io.whence.model.Resolution;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Answers positions. Thread safety: single-writer; one a question. */
+/** Resolves a position. An instance serves one lookup. */
 final class PositionResolver {
   private final RecordSearch search;
   private final long logStartOffset;
@@ -57,7 +57,7 @@ final class PositionResolver {
   }
 
   private Resolution allAfter(long targetMs) {
-    // Nothing is before the smallest of all times, and one less would be the largest.
+    // Nothing precedes the smallest long, and subtracting one would overflow.
     Optional<RecordStamp> lastBefore =
         targetMs == Long.MIN_VALUE ? Optional.empty() : search.lastAtOrBefore(targetMs - 1);
     long boundary = lastBefore.map(record -> record.offset() + 1).orElse(logStartOffset);
@@ -72,7 +72,7 @@ final class PositionResolver {
   }
 
   private Resolution earliest() {
-    // The offset is known whatever is damaged; which record comes first may not be.
+    // Corruption cannot change the log start, but it may hide the first record.
     Optional<RecordStamp> first =
         search
             .firstFrom(logStartOffset)

@@ -10,11 +10,11 @@ import io.whence.model.Resolution;
 import io.whence.model.TimestampType;
 
 /**
- * The answer about one position, in an object that is used again: so that answers from memory leave
- * no garbage. Thread safety: single-writer.
+ * A reusable lookup result, so that in-memory lookups allocate nothing. Thread safety:
+ * single-writer.
  */
 public final class PositionResult {
-  /** Here, since it is as little to be shared, and as often to be used again. */
+  /** Kept here because it is reused and confined in the same way. */
   private final MemoryResolver resolver = new MemoryResolver();
 
   private Outcome outcome = Outcome.EMPTY;
@@ -34,7 +34,7 @@ public final class PositionResult {
     return resolver;
   }
 
-  /** Begins an answer about a log: all else is as for an answer without a record. */
+  /** Resets this to a log's bounds, without a record. */
   void begin(LogSnapshot log, IsolationLevel isolation) {
     logStartOffset = log.logStartOffset();
     endOffset = log.endOffset(isolation);
@@ -120,12 +120,12 @@ public final class PositionResult {
     return logStartOffset;
   }
 
-  /** Returns the end of the isolation level, exclusive. */
+  /** Returns the end of the visible offsets, exclusive. */
   public long endOffset() {
     return endOffset;
   }
 
-  /** Returns whether records below the log start, now gone, could have changed the answer. */
+  /** Returns whether deleted records could have changed the result. */
   public boolean isStartCut() {
     return startCut;
   }
@@ -134,7 +134,7 @@ public final class PositionResult {
     return origin;
   }
 
-  /** Returns whether the answer has a record; the methods below have no meaning if not. */
+  /** Returns whether the result has a record. Otherwise, the methods below are undefined. */
   public boolean hasRecord() {
     return hasRecord;
   }
@@ -152,7 +152,7 @@ public final class PositionResult {
     return timestampType;
   }
 
-  /** Returns the leader epoch of the record; negative when the log does not say. */
+  /** Returns the record's leader epoch; negative if it is unknown. */
   public int leaderEpoch() {
     return leaderEpoch;
   }

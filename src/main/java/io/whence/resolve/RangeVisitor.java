@@ -4,15 +4,15 @@ import io.whence.log.BlockCursor;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
-/** Takes the visible records of a range of offsets, as blocks where their figures suffice. */
+/** Visits the visible records of an offset range, as whole blocks where their summaries suffice. */
 interface RangeVisitor {
   /**
-   * Takes a block all of whose records are visible and in the range.
+   * Visits a block whose records are all visible and in the range.
    *
-   * @return whether its figures suffice; else its records follow one by one
+   * @return whether its summary suffices; otherwise its records are visited next
    */
   boolean visitBlock(BlockCursor block);
 
-  /** Takes one record. Both arguments are views that change with the next record. */
+  /** Visits a record. Both arguments are views that change with the next record. */
   void visitRecord(RecordBatch batch, RecordCursor record);
 }

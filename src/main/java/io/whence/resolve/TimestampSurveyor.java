@@ -10,8 +10,8 @@ import io.whence.record.RecordCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the records whose timestamps are unusual. Passes over blocks whose figures show that they
- * hold none. Thread safety: single-writer.
+ * Finds future, missing and out-of-order timestamps. Skips blocks whose summaries rule them out.
+ * Thread safety: single-writer.
  */
 final class TimestampSurveyor implements RangeVisitor {
   private final long nowMs;

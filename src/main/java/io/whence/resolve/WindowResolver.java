@@ -7,7 +7,7 @@ import io.whence.model.TimeWindow;
 import io.whence.model.WindowResolution;
 import java.util.Optional;
 
-/** Answers windows. Thread safety: single-writer; one a question. */
+/** Resolves a time window. An instance serves one lookup. */
 final class WindowResolver {
   private final RangeSearch search;
   private final TimeWindow window;
@@ -21,7 +21,7 @@ final class WindowResolver {
   }
 
   WindowResolution resolve() {
-    // A record of the window could lie in any part that can't be read.
+    // Any unreadable range could hold a record of the window.
     search.requireReadable(logStartOffset, search.bounds().endOffset(), window.fromMs());
     Optional<RecordStamp> first = search.firstIn(window);
     if (first.isEmpty()) {

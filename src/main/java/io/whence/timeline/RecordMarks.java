@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Who set the timestamps of records, and in which leader epoch they were written: runs of records
- * that have the same, by offset. Thread safety: immutable.
+ * The timestamp type and leader epoch of records, run-length encoded by offset. Thread safety:
+ * immutable.
  */
 final class RecordMarks {
   static final RecordMarks NONE = new RecordMarks(new long[0], new int[0], new boolean[0]);
@@ -22,7 +22,7 @@ final class RecordMarks {
 
   private final int runCount;
 
-  /** What all have where there is one run, without a look at the arrays. */
+  /** The values of a single run, which save reading the arrays. */
   private final int onlyLeaderEpoch;
 
   private final TimestampType onlyType;
@@ -40,7 +40,7 @@ final class RecordMarks {
     return logAppendTime[run] ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME;
   }
 
-  /** Returns these and, behind them, a run that begins at an offset. */
+  /** Appends a run that starts at an offset. */
   RecordMarks plus(long offset, TimestampType type, int leaderEpoch) {
     boolean appendTime = type == TimestampType.LOG_APPEND_TIME;
     int count = offsets.length;
@@ -58,7 +58,7 @@ final class RecordMarks {
     return new RecordMarks(allOffsets, allEpochs, allTypes);
   }
 
-  /** Returns these and others, which lie behind them. */
+  /** Appends the marks of later records. */
   RecordMarks plus(RecordMarks next) {
     int count = offsets.length;
     int skipped =
@@ -89,12 +89,11 @@ final class RecordMarks {
             Arrays.copyOfRange(logAppendTime, count - 1, count));
   }
 
-  /** Returns who set the timestamp of the record at an offset. */
   TimestampType timestampType(long offset) {
     return runCount == 1 ? onlyType : type(run(offset));
   }
 
-  /** Returns the leader epoch of the record at an offset; negative when the log does not say. */
+  /** Returns the leader epoch of the record at an offset; negative if it is unknown. */
   int leaderEpoch(long offset) {
     return runCount == 1 ? onlyLeaderEpoch : leaderEpochs[run(offset)];
   }

@@ -4,15 +4,13 @@ import io.whence.timeline.Timeline.Figures;
 import java.util.Arrays;
 
 /**
- * The last records of a log that grows, as they are; too few to be worth packing. Later tails may
- * share the arrays, and go on behind the count of this one. Thread safety: immutable.
+ * The newest records of an active segment, which are too few to pack. Later tails may share the
+ * arrays and append after {@code count}. Thread safety: immutable.
  *
- * @param offsets their offsets
- * @param timestampMs their timestamps, negative for none
- * @param count how many of the arrays are records
- * @param marks of these records, and perhaps of earlier ones
- * @param ordered whether all have timestamps and these never decrease
- * @param minMs a lower bound of their timestamps
+ * @param timestampMs negative for a record without a timestamp
+ * @param marks may also cover earlier records
+ * @param ordered whether all records have timestamps and these never decrease
+ * @param minMs a lower bound of the timestamps
  */
 @SuppressWarnings("ArrayRecordComponent")
 record RecordTail(

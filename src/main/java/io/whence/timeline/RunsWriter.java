@@ -2,7 +2,7 @@ package io.whence.timeline;
 
 import io.whence.timeline.Timeline.Columns;
 
-/** Packs the runs of ordered records; joins those of one time. Thread safety: single-writer. */
+/** Packs ordered records into runs of equal timestamps. Thread safety: single-writer. */
 final class RunsWriter {
   private final StepsWriter steps = new StepsWriter(Columns.RUNS);
   private final Holes.Writer holes = new Holes.Writer();
@@ -11,7 +11,7 @@ final class RunsWriter {
   private long firstOffset;
   private long lastOffset;
 
-  /** Adds records of one time, not before the last ones. */
+  /** Adds records that share a timestamp, which must not precede the previous one. */
   void add(long timestampMs, long first, long last) {
     if (timestampMs != runMs) {
       if (runMs >= 0) {

@@ -324,7 +324,7 @@ public final class SegmentTimeline {
   /**
    * Finds the last record with a timestamp at or before a time.
    *
-   * @param next gets the record behind it, if this timeline has it
+   * @param next receives the following record, if this timeline has one
    */
   public boolean lastAtOrBefore(long timestampMs, TimelineHit hit, TimelineHit next) {
     next.clear();
@@ -416,11 +416,9 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Returns from where on this tells all of a log that now begins at an offset. What lies between
-   * was perhaps hidden by records that are gone, and has to be read.
-   *
-   * @param startOffset where the log now begins, inclusive
-   * @return the end of what has to be read, exclusive; not below the start
+   * Returns the offset from which this timeline stays exact if the log starts at {@code
+   * startOffset}. Deleted records may have kept the records in between out of a staircase, so those
+   * must be read again. The result is at least {@code startOffset}.
    */
   public long knownFrom(long startOffset) {
     for (Part part : parts) {
@@ -434,11 +432,10 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Returns the timeline of the records from an offset on.
+   * Trims the timeline to a new log start.
    *
-   * @param startOffset the offset, inclusive
-   * @param knownFrom what {@link #knownFrom} says of it
-   * @param head the records between
+   * @param knownFrom the result of {@link #knownFrom} for that offset
+   * @param head the records between both offsets
    */
   public SegmentTimeline startingAt(long startOffset, long knownFrom, SegmentTimeline head) {
     List<Part> rest = new ArrayList<>();
@@ -450,7 +447,7 @@ public final class SegmentTimeline {
         first.add(part.from(knownFrom));
       }
     }
-    // One part comes from the one that was cut: however often that happens, there are no more.
+    // The trimmed part yields one part, so repeated trims do not add any.
     rest.add(0, TimelineMerger.merge(first));
     return new SegmentTimeline(rest, tail.startingAt(startOffset));
   }
@@ -507,9 +504,9 @@ public final class SegmentTimeline {
   }
 
   /**
-   * Reads what {@link #writeTo} wrote, which must end at the limit of the buffer.
+   * Reads what {@link #writeTo} wrote, which must end at the buffer's limit.
    *
-   * @throws RuntimeException of some kind if that is not what the bytes are
+   * @throws RuntimeException if the bytes are malformed
    */
   public static SegmentTimeline readFrom(ByteBuffer in) {
     int count = in.getInt();

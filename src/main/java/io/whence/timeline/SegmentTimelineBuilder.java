@@ -6,13 +6,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Builds the timeline of a segment record by record. Records are packed a few hundred at a time,
- * and packed parts of the same size merged a few at a time, so that there are few parts, and each
- * record is packed a few times. Thread safety: single-writer; what {@link #build} returned never
- * changes.
+ * Builds a segment's timeline incrementally. It packs a few hundred records at a time and merges
+ * parts of similar size, so that parts stay few and each record is repacked only a few times.
+ * Thread safety: single-writer; built timelines are immutable.
  */
 public final class SegmentTimelineBuilder {
-  /** How many records a tail has at the most: a search reads all of them. */
+  /** Bounds the tail, because a search may scan all of it. */
   private static final int TAIL_RECORDS = 256;
 
   private static final int INITIAL_RECORDS = 8;
@@ -23,7 +22,7 @@ public final class SegmentTimelineBuilder {
   private final List<Part> parts = new ArrayList<>();
   private final List<Integer> levels = new ArrayList<>();
 
-  /** They grow from nothing: most logs of many are idle and empty. */
+  /** Initially empty, because most logs are idle. */
   private long[] offsets = new long[0];
 
   private long[] timestampMs = new long[0];
@@ -36,7 +35,7 @@ public final class SegmentTimelineBuilder {
 
   public SegmentTimelineBuilder() {}
 
-  /** Goes on behind the records of a timeline. */
+  /** Continues after the records of a timeline. */
   public SegmentTimelineBuilder(SegmentTimeline timeline) {
     for (Part part : timeline.parts()) {
       parts.add(part);
@@ -50,16 +49,12 @@ public final class SegmentTimelineBuilder {
     }
   }
 
-  /** Begins a batch: the records that are added from now on have this in common. */
+  /** Sets the timestamp type and leader epoch of the records that follow. */
   public void beginBatch(long baseOffset, TimestampType type, int leaderEpoch) {
     marks = marks.plus(baseOffset, type, leaderEpoch);
   }
 
-  /**
-   * Adds a record behind the last one.
-   *
-   * @param recordMs its timestamp in epoch milliseconds; negative for none
-   */
+  /** Appends a record. A negative timestamp means that it has none. */
   public void addRecord(long offset, long recordMs) {
     if (count == TAIL_RECORDS) {
       packTail();
@@ -88,7 +83,7 @@ public final class SegmentTimelineBuilder {
     marks = marks.last();
   }
 
-  /** Parts of which nobody knows how often they were merged have a level by their size. */
+  /** Derives the level of an existing part from its size. */
   private static int levelOf(Part part) {
     int level = 0;
     long rows = part.rowCount();
@@ -115,7 +110,7 @@ public final class SegmentTimelineBuilder {
     }
   }
 
-  /** Returns all parts, what is in the tail packed as well. */
+  /** Returns all parts, including the packed tail. */
   List<Part> packedParts() {
     List<Part> all = new ArrayList<>(parts);
     if (count > 0) {

@@ -4,26 +4,25 @@ import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 
 /**
- * Rows of numbers of which the first column, timestamps, and the second, offsets, strictly ascend.
- * They are packed in frames: of each column, a frame has the straight line that comes nearest, and
- * for each row how far it lies above that line, in as few bits as the furthest takes. Thread
- * safety: immutable.
+ * Packed rows whose first two columns, timestamps and offsets, strictly ascend. For each column, a
+ * frame stores a straight line and each row's distance above it, using as many bits as the largest
+ * distance needs. Thread safety: immutable.
  *
  * <pre>
  * frame = int8 x columns  bits of a distance        int32 x 2  slopes of the first two columns
- *         int64 x columns begin of the line         then the distances, column by column
+ *         int64 x columns start of the line         then the distances, column by column
  * </pre>
  */
 final class Steps {
   /** How many rows a frame has; the last one may have fewer. */
   static final int FRAME_ROWS = 128;
 
-  /** What columns are. */
+  /** Column indexes. */
   static final int TIMESTAMP = 0;
 
   static final int OFFSET = 1;
 
-  /** A slope of 1 row by row, in the fixed-point numbers that slopes are. */
+  /** Slopes are fixed-point numbers with this many fractional bits. */
   static final int SLOPE_BITS = 10;
 
   static final long[] NO_SUMS = {};
@@ -31,7 +30,7 @@ final class Steps {
   private static final int FRAME_ROWS_LOG2 = Integer.numberOfTrailingZeros(FRAME_ROWS);
   private static final int MAX_COLUMNS = 4;
 
-  /** So far, the line tells between which rows a time lies, and nothing overflows. */
+  /** Up to this rise, the line bounds the candidate rows without overflow. */
   private static final long MAX_GUESSED_RISE = 1L << 50;
 
   private static final int MAX_GUESSED_WIDTH = 50;
@@ -53,13 +52,13 @@ final class Steps {
 
   private final int frameCount;
 
-  /** How many frames a millisecond has, if all are as long as each other. */
+  /** The average density, for an interpolation search. */
   private final double framesPerMs;
 
   /**
    * Copies packed rows.
    *
-   * @throws IllegalArgumentException if that is not what the words are
+   * @throws IllegalArgumentException if the words are malformed
    */
   Steps(int rowCount, int columnCount, LongBuffer packed) {
     if (rowCount < 0 || columnCount < 2 || columnCount > MAX_COLUMNS) {
@@ -146,8 +145,8 @@ final class Steps {
     int high = rowsOf(frame);
     long rise = timestampMs - words[at + 2];
     if (slope > 0 && width < MAX_GUESSED_WIDTH && rise > 0 && rise < MAX_GUESSED_RISE) {
-      // Rows of which the line is at the time or above are not before it; those of which it is a
-      // whole width below are.
+      // A row whose line has reached the time cannot precede it. A row whose line is a full
+      // distance range below the time must precede it.
       high = (int) Math.min(high, ((rise << SLOPE_BITS) + slope - 1) / slope);
       long surelyBefore = Math.max(0, rise - (1L << width));
       low = (int) Math.min(high, (surelyBefore << SLOPE_BITS) / slope + 1);
@@ -201,15 +200,14 @@ final class Steps {
     return (int) ((rise - wantedRise) >> (Long.SIZE - 1));
   }
 
-  /** Returns in which frame a time would be if time went by evenly. */
+  /** Interpolates the frame of a time. */
   private int evenFrame(long timestampMs) {
     return Math.min((int) ((timestampMs - frameMs(0)) * framesPerMs), frameCount - 1);
   }
 
   /**
-   * Returns the last frame that begins before a time; -1 if none does. Looks first where it would
-   * be if time went by evenly, and then further and further off: close by it looks at little
-   * memory.
+   * Returns the last frame that starts before a time, or -1. It gallops outward from the
+   * interpolated frame, so a good estimate touches little memory.
    */
   int lastFrameBefore(long timestampMs) {
     if (frameCount <= FEW_FRAMES) {
@@ -329,7 +327,7 @@ final class Steps {
     return rest.toSteps();
   }
 
-  /** Returns how far the line of a slope is above its begin. */
+  /** Returns the rise of a line at a row. */
   static long line(int slope, int row) {
     return ((long) slope * row) >> SLOPE_BITS;
   }
@@ -344,7 +342,7 @@ final class Steps {
     }
     int word = (int) (firstBit >>> WORD_BITS_LOG2);
     int shift = (int) firstBit & (Long.SIZE - 1);
-    // Whether a number goes over the end of a word can't be foreseen: both are read.
+    // Reading both words avoids an unpredictable branch on whether the value spans them.
     long low = words[word] >>> shift;
     long high = words[Math.min(word + 1, words.length - 1)] << 1 << (Long.SIZE - 1 - shift);
     return (low | high) & (-1L >>> (Long.SIZE - width));

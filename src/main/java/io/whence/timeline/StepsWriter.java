@@ -73,7 +73,7 @@ final class StepsWriter {
     pending = 0;
   }
 
-  /** Columns that ascend lie along the line from their first row to their last. */
+  /** Fits a line from the column's first row to its last. */
   private int slopeOf(long[] column) {
     if (pending < 2) {
       return 0;
@@ -84,7 +84,7 @@ final class StepsWriter {
     return tooSteep || rise < 0 ? 0 : (int) ((rise << Steps.SLOPE_BITS) / (pending - 1));
   }
 
-  /** Leaves the distances above the line, and returns where it begins. */
+  /** Replaces the values with their distances above the line, and returns the line's start. */
   static long subtractLine(long[] column, int rowCount, int slope) {
     long lowest = Long.MAX_VALUE;
     for (int row = 0; row < rowCount; row++) {
@@ -97,7 +97,7 @@ final class StepsWriter {
     return lowest;
   }
 
-  /** Distances are unsigned: between the smallest and the largest long lie more than a long has. */
+  /** Distances are unsigned, because the difference of two longs can overflow. */
   static int widthOf(long[] distances, int rowCount) {
     long all = 0;
     for (int row = 0; row < rowCount; row++) {

@@ -5,16 +5,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exact time index of consecutive data records of a log: all that the questions "first at or
- * after" and "last at or before" can have as an answer, and nothing else. Thread safety: immutable.
+ * Indexes consecutive data records by the only ones that a timestamp lookup can return. Thread
+ * safety: immutable.
  *
- * <p>The first record at or after a time is later than all before it: a row of the ascending
- * staircase. The last record at or before a time is earlier than all after it: a row of the
- * descending one, which is kept in the order of the log too. Where timestamps never go back and
- * none is missing, both have the same times, and one staircase is enough: its rows are the runs of
- * records of one time, each with the first record and what tells the last. Together with the {@link
- * Holes}, the runs describe every record, so an ordered timeline can also count records and find
- * them by offset.
+ * <p>The first record at or after a time is later than all records before it. These running maxima
+ * form the ascending staircase. The last record at or before a time is earlier than all records
+ * after it. These form the descending staircase, which is also stored in offset order.
+ *
+ * <p>If no timestamp decreases or is missing, one staircase suffices, and its rows are the runs of
+ * equal timestamps. Together with the {@link Holes}, the runs describe every record, so the part is
+ * complete.
  */
 final class Timeline implements Part, OrderedRecords {
   /** A timeline of no records. */
@@ -41,13 +41,16 @@ final class Timeline implements Part, OrderedRecords {
 
   /** How many columns the staircases have. */
   static final class Columns {
-    /** Time and first offset of a run; how many offsets are free between it and the next. */
+    /** A run's timestamp and first offset, and the unused offsets before the next run. */
     static final int RUNS = 3;
 
     /** Time and offset of a record. */
     static final int ASCENDING = 2;
 
-    /** Time and offset of a record; how far off the next record is, less one, and its time. */
+    /**
+     * A record's timestamp and offset, the unused offsets after it, and the next record's timestamp
+     * difference.
+     */
     static final int DESCENDING = 4;
 
     static final int GAP = 2;
@@ -57,12 +60,11 @@ final class Timeline implements Part, OrderedRecords {
   }
 
   /**
-   * Of all the records.
+   * Describes all records of a part.
    *
-   * @param firstOffset the offset of the first one
-   * @param firstMs the timestamp of the first one; negative for none
-   * @param lastOffset the offset of the last one, inclusive; below the first where there are none
-   * @param ordered whether all have timestamps and these never go back
+   * @param firstMs the first record's timestamp; negative for none
+   * @param lastOffset inclusive; below {@code firstOffset} if the part is empty
+   * @param ordered whether the part is stored as runs of non-decreasing timestamps
    */
   record Figures(long firstOffset, long firstMs, long lastOffset, boolean ordered) {
     /** Three int64 and an int8 kind: 0 for two staircases, 1 for runs and 2 for frames. */

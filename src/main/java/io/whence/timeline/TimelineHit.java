@@ -2,9 +2,7 @@ package io.whence.timeline;
 
 import io.whence.model.TimestampType;
 
-/**
- * The record that a search found, in an object that is used again. Thread safety: single-writer.
- */
+/** A reusable search result. Thread safety: single-writer. */
 public final class TimelineHit {
   private boolean found;
   private long offset;
@@ -40,7 +38,7 @@ public final class TimelineHit {
     return false;
   }
 
-  /** Returns whether there is a record; the methods below have no meaning if not. */
+  /** Returns whether a record was found. Otherwise, the methods below are undefined. */
   public boolean isFound() {
     return found;
   }
@@ -58,7 +56,7 @@ public final class TimelineHit {
     return logAppendTime ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME;
   }
 
-  /** Returns the leader epoch of the record; negative when the log does not say. */
+  /** Returns the record's leader epoch; negative if it is unknown. */
   public int leaderEpoch() {
     return leaderEpoch;
   }

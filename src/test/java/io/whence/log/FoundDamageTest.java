@@ -19,13 +19,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Damage that a reader finds is told once of each segment, and counts for as long as it is there.
- */
+/** Corruption found by a read is reported once per segment, and counted until it is trimmed. */
 class FoundDamageTest {
   @TempDir private Path directory;
 
-  /** Makes a log of some segments, none of which is damaged. */
+  /** Creates an intact log of several segments. */
   private OwnedLog segments() {
     OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024);
     for (int i = 0; owned.baseOffsets().size() < 4; i++) {
@@ -34,7 +32,7 @@ class FoundDamageTest {
     return owned;
   }
 
-  /** Changes a byte of the last batch of a segment; returns where that batch begins. */
+  /** Corrupts a segment's last batch and returns its position. */
   private static long damage(OwnedLog owned, long baseOffset) throws IOException {
     Path log = owned.file(baseOffset, SegmentNames.LOG);
     byte[] bytes = Files.readAllBytes(log);
@@ -58,7 +56,7 @@ class FoundDamageTest {
   }
 
   @Test
-  void readersOfAFlippedByte_areToldOfOnce_withFileAndPlace() throws IOException {
+  void flippedByte_isReportedOnceWithFileAndPosition() throws IOException {
     try (OwnedLog owned = segments()) {
       assertThat(FoundDamage.count(owned.snapshot())).isZero();
       long second = owned.baseOffsets().get(1);
@@ -85,7 +83,7 @@ class FoundDamageTest {
   }
 
   @Test
-  void eachSegment_isToldOfAndCounted_untilItIsTrimmed() throws IOException {
+  void corruptSegments_areReportedAndCountedUntilTrimmed() throws IOException {
     try (OwnedLog owned = segments()) {
       List<Long> bases = owned.baseOffsets();
       damage(owned, bases.get(0));
@@ -103,7 +101,7 @@ class FoundDamageTest {
   }
 
   @Test
-  void damageThatAStartFinds_countsUntilItIsTrimmed() throws IOException {
+  void corruptionFoundAtStartup_isCountedUntilTrimmed() throws IOException {
     try (OwnedLog owned = segments()) {
       long second = owned.baseOffsets().get(1);
       damage(owned, second);
@@ -119,9 +117,9 @@ class FoundDamageTest {
     }
   }
 
-  /** The log is read for it, and is not what it was. */
+  /** Rebuilding the index scans the log, which has changed. */
   @Test
-  void indexThatCantBeMadeAgain_isDamageToo() throws IOException {
+  void failedIndexRebuild_countsAsCorruption() throws IOException {
     OwnedLog owned = segments();
     owned.close();
     owned.recoveryPoint = owned.records.size();
@@ -139,7 +137,7 @@ class FoundDamageTest {
   }
 
   @Test
-  void fileThatWasCut_isToldOfOnce() throws IOException {
+  void truncatedFile_isReportedOnce() throws IOException {
     try (OwnedLog owned = segments()) {
       Path log = owned.file(0, SegmentNames.LOG);
       byte[] bytes = Files.readAllBytes(log);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever reads a large batch lets the next one in, however the reading ends. */
+/** A reader of a large batch releases its permit, however the read ends. */
 class LargeBatchReadersTest {
   private static final byte[] LARGE = large().build();
   private static final byte[] SMALL = BatchBuilder.batch(2).records(7, 8).build();
@@ -55,59 +55,59 @@ class LargeBatchReadersTest {
   }
 
   /** Another thread can read a large batch. */
-  private void assertNobodyIsIn() throws Exception {
+  private void assertPermitIsFree() throws Exception {
     CompletableFuture<List<Long>> read =
         CompletableFuture.supplyAsync(() -> TestLogs.offsets(other.log()));
     assertThat(read.get(50, SECONDS)).containsExactly(0L, 1L, 2L, 3L);
   }
 
   @Test
-  void loading_letsTheNextIn() throws Exception {
+  void loading_releasesTheLargeBatchPermit() throws Exception {
     try (TestLogs.Loaded loaded = TestLogs.load(directory("log"), 1, 0)) {
       assertThat(loaded.log().highWatermark()).isEqualTo(4);
-      assertNobodyIsIn();
+      assertPermitIsFree();
     }
   }
 
   @Test
-  void readingSomeRecords_letsTheNextIn() throws Exception {
+  void partialRead_releasesTheLargeBatchPermit() throws Exception {
     assertThat(other.log().read(0, 1, 100, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE))
         .hasSize(1);
-    assertNobodyIsIn();
+    assertPermitIsFree();
   }
 
   @Test
-  void readerThatThrows_letsTheNextIn() throws Exception {
+  void failingReader_releasesTheLargeBatchPermit() throws Exception {
     RecordVisitor throwing =
         (batch, record) -> {
           throw new IllegalStateException("a test");
         };
     assertThatThrownBy(() -> other.log().readAll(0, throwing, Cancellation.NONE))
         .hasMessage("a test");
-    assertNobodyIsIn();
+    assertPermitIsFree();
   }
 
   @Test
-  void following_letsTheNextIn() throws Exception {
+  void replication_releasesTheLargeBatchPermit() throws Exception {
     byte[] damaged = large().lastOffsetDelta(0).build();
     try (Follower follower = Follower.open(directory.resolve("log"), 0)) {
       follower.append(damaged);
-      assertNobodyIsIn();
+      assertPermitIsFree();
     }
     try (Follower follower = Follower.open(directory.resolve("next"), 0).append(LARGE, SMALL)) {
       assertThat(follower.offsets(IsolationLevel.READ_UNCOMMITTED)).containsExactly(0L, 1L, 2L, 3L);
-      assertNobodyIsIn();
+      assertPermitIsFree();
     }
   }
 
   @Test
-  void compacting_letsTheNextIn() throws Exception {
+  void compaction_releasesTheLargeBatchPermit() throws Exception {
     directory("log");
     try (OwnedLog owned = OwnedLog.open(directory.resolve("log"), "segment.bytes", 1024)) {
       owned.appendValue(
-          new byte[600], 9); // In a segment behind, for the active one is not compacted.
+          new byte[600], 9); // The active segment is not compacted, so a later one must exist.
       assertThat(owned.log().compact((batch, record) -> record.offset() != 1)).isEqualTo(1);
-      assertNobodyIsIn();
+      assertPermitIsFree();
       assertThat(TestLogs.offsets(owned.snapshot())).containsExactly(0L, 2L, 3L, 4L);
     }
   }

@@ -38,7 +38,7 @@ class ReadAllTest {
   }
 
   @Test
-  void readAll_visitorHasEnough_ends() {
+  void readAll_visitorReturnsFalse_stops() {
     try (OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 1024)) {
       for (int i = 0; i < 40; i++) {
         owned.append(i, i);
@@ -48,7 +48,7 @@ class ReadAllTest {
   }
 
   @Test
-  void readAll_overDamage_visitsNothing() throws IOException {
+  void readAll_acrossCorruption_visitsNothing() throws IOException {
     OwnedLog owned = OwnedLog.open(directory);
     for (int i = 0; i < 10; i++) {
       owned.append(i, i);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class RecordCollectorTest {
   private static final int LARGEST = 1_000;
 
-  /** At offset 10 a small one, at 11 a large one, at 12 a small one. */
+  /** The record at offset 11 is large; those at 10 and 12 are small. */
   private final RecordBatch batch =
       new RecordBatch()
           .wrap(
@@ -40,7 +40,7 @@ class RecordCollectorTest {
   }
 
   @Test
-  void tooLargeOne_endsWhatIsBeforeIt() {
+  void oversizedRecord_endsTheReadBeforeIt() {
     RecordCollector collector = collected(10);
     assertThat(collector.records()).hasSize(1);
     assertThat(collector.isFull()).isTrue();
@@ -48,7 +48,7 @@ class RecordCollectorTest {
   }
 
   @Test
-  void tooLargeOne_failsWhereItIsTheFirst_andSaysHowToGoOn() {
+  void oversizedFirstRecord_failsWithARemedy() {
     assertThatThrownBy(() -> collected(11))
         .isInstanceOfSatisfying(
             WhenceException.class,
@@ -60,7 +60,7 @@ class RecordCollectorTest {
   }
 
   @Test
-  void whatLiesBehindIt_isRead() {
+  void recordsAfterAnOversizedOne_areReadable() {
     assertThat(collected(12).records()).hasSize(1);
   }
 }

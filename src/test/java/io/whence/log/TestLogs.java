@@ -30,7 +30,6 @@ public final class TestLogs {
 
   /** A log and its open files. */
   public record Loaded(LogSnapshot log) implements AutoCloseable {
-    /** Closes the files. */
     @Override
     public void close() {
       try {
@@ -43,7 +42,7 @@ public final class TestLogs {
     }
   }
 
-  /** Loads a directory as an archive of a broker that stopped cleanly is loaded. */
+  /** Loads a directory as the archive of a cleanly stopped broker. */
   public static Loaded loadArchive(Path directory, long logStartOffset) {
     ArchiveRules rules =
         new ArchiveRules(
@@ -62,7 +61,7 @@ public final class TestLogs {
     }
   }
 
-  /** Loads a directory, with an index as dense as a test needs it. */
+  /** Loads a directory with the given index interval. */
   public static Loaded load(Path directory, int indexIntervalBytes, long logStartOffset) {
     List<SegmentView> views = scanAll(directory, indexIntervalBytes);
     SegmentIndex last = views.get(views.size() - 1).index();
@@ -70,16 +69,15 @@ public final class TestLogs {
   }
 
   /**
-   * Loads a directory as a log of our own is seen while a part of it is not on disk yet.
-   *
-   * @param highWatermark the end of what readers may see, exclusive
+   * Loads a directory like an embedded log whose records from the high watermark on are not yet
+   * fsynced.
    */
   public static Loaded load(
       Path directory, int indexIntervalBytes, long logStartOffset, long highWatermark) {
     return snapshot(scanAll(directory, indexIntervalBytes), logStartOffset, highWatermark);
   }
 
-  /** Reads the offsets of all records that readers of uncommitted records see. */
+  /** Reads the offsets of all records under read uncommitted. */
   public static List<Long> offsets(LogSnapshot log) {
     return log
         .read(log.logStartOffset(), Integer.MAX_VALUE, Long.MAX_VALUE, READ_UNCOMMITTED, NONE)
@@ -125,7 +123,7 @@ public final class TestLogs {
     if (result.tail().isPresent()) {
       throw new AssertionError(result.tail().get().toString());
     }
-    file.close(); // Opened again when it is read, so that thousands of segments may be loaded.
+    file.close(); // The file reopens on demand, so thousands of segments can be loaded.
     return new SegmentView(file, result.index(), result.timeline());
   }
 }

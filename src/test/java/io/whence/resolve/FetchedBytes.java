@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Bytes of logs as a follower gets them, and as a crash leaves them. Thread safety: immutable. */
+/** Simulates Fetch responses and torn files. Thread safety: stateless. */
 final class FetchedBytes {
   private FetchedBytes() {}
 
-  /** The last batch of an answer is often cut off. */
+  /** A Fetch response often ends with a partial batch. */
   static ByteBuffer joined(List<byte[]> portion, Optional<byte[]> next, Random random) {
     int size = portion.stream().mapToInt(batch -> batch.length).sum();
     ByteBuffer bytes = ByteBuffer.allocate(size + 100 + 30);
@@ -25,7 +25,7 @@ final class FetchedBytes {
     return bytes.limit(bytes.position()).position(start);
   }
 
-  /** Leaves the last .log as a crash of the machine may: cut, or with something else behind. */
+  /** Simulates a power loss by truncating the last .log file or appending garbage. */
   static String tear(Path directory, Random random) throws IOException {
     Path last;
     try (Stream<Path> files = Files.list(directory)) {

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Followed logs of what real brokers have answer as a brute-force scan of it does. */
+/** Replicas of real broker logs must equal a brute-force scan. */
 class FollowedFixturesTest {
-  /** So many take the oracle long: they are compared once. */
+  /** Logs of this size are slow for the oracle, so they are compared only once. */
   private static final int MANY_RECORDS = 20_000;
 
   private static final int LENGTH = 8;
@@ -43,7 +43,7 @@ class FollowedFixturesTest {
 
   @ParameterizedTest
   @MethodSource("fixtures")
-  void everyQuestion_answeredAsByBruteForce(String fixture) throws IOException {
+  void everyQuery_equalsBruteForce(String fixture) throws IOException {
     Path broker = Fixtures.unpack(fixture, directory.resolve("broker"));
     long seed = System.nanoTime();
     System.out.println("FollowedFixturesTest " + fixture + " seed " + seed);
@@ -100,7 +100,7 @@ class FollowedFixturesTest {
     }
   }
 
-  /** Returns the batches of a partition that its leader has after a start. */
+  /** Returns the batches that a partition's leader would have after recovery. */
   private static List<byte[]> batches(Path partition, long endOffset) throws IOException {
     List<byte[]> batches = new ArrayList<>();
     List<Path> logs;

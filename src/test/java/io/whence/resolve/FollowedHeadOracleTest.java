@@ -39,10 +39,9 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows logs from the middle, and compares what is answered with a scan of all that the leaders
- * have. No answer is right where the answer could lie in what is not followed, and only there. The
- * seed is set by {@code -Dwhence.oracle.seed}, the number of logs by {@code
- * -Dwhence.oracle.followed}.
+ * Compares partial replicas with a scan of their leaders' complete logs. A lookup may fail only if
+ * its result could be in the unreplicated head. Set the seed with {@code -Dwhence.oracle.seed} and
+ * the number of logs with {@code -Dwhence.oracle.followed}.
  */
 class FollowedHeadOracleTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
@@ -57,7 +56,7 @@ class FollowedHeadOracleTest {
   private long bounded;
 
   @Test
-  void followedFromTheMiddle_answersEqualBruteForceOfAll() throws IOException {
+  void partialReplica_equalsBruteForceOfTheCompleteLog() throws IOException {
     System.out.println("FollowedHeadOracleTest seed=" + SEED + " logs=" + LOGS);
     for (int index = 0; index < LOGS; index++) {
       long seed = SEED * 31 + index;
@@ -200,7 +199,7 @@ class FollowedHeadOracleTest {
     log.confirm(ends);
   }
 
-  /** Tells the log of its head what is true, exactly or loosely, or nothing. */
+  /** Gives the replica an exact, a loose or no timestamp bound for its head. */
   private static long prove(
       FollowedLog log, LeaderHistory leader, long start, long from, Random random) {
     int kind = random.nextInt(3);
@@ -223,7 +222,7 @@ class FollowedHeadOracleTest {
     return belowMs;
   }
 
-  /** What is asked of one log. */
+  /** The queries against one log. */
   private final class Questions {
     private final LogSnapshot log;
     private final BruteForce oracle;
@@ -300,7 +299,7 @@ class FollowedHeadOracleTest {
       }
     }
 
-    /** What is not told of a log that is not followed from its beginning. */
+    /** Removes the fields that a partial replica does not report. */
     private Resolution told(Position position, Resolution expected) {
       boolean isEarliest = position instanceof Position.Earliest;
       return new Resolution(
@@ -313,12 +312,12 @@ class FollowedHeadOracleTest {
           expected.origin());
     }
 
-    /** A head that is not visible at all leaves the record known. */
+    /** If the head has no visible records, the first record is known. */
     private boolean isFirstFollowed(Resolution expected) {
       return expected.bounds().logStartOffset() >= from;
     }
 
-    /** What is known whatever the head holds. */
+    /** Returns whether the result is independent of the head's contents. */
     private boolean isKnown(Position position, Resolution expected, IsolationLevel isolation) {
       boolean someTimed =
           oracle.visible(isolation).stream()

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares every kind of answer of followed logs with a brute-force scan of what their leaders
- * have, step by step. The seed and the log are set as for {@link RandomLogs}.
+ * After each step, compares every kind of query on a replica with a brute-force scan of its leader.
+ * {@link RandomLogs} describes how to set the seed and the log.
  */
 class FollowedLogOracleTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());

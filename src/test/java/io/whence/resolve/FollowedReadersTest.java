@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** While a log is followed, memory and files tell its readers the same. */
+/** During replication, lookups from memory and from files give the same results. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class FollowedReadersTest {
   private static final int APPENDS = 1_500;
@@ -37,7 +37,7 @@ class FollowedReadersTest {
   private final LogResolver resolver = new LogResolver();
 
   @Test
-  void readersOfAnyMoment_getTheSameFromMemoryAndFiles() throws Exception {
+  void concurrentReaders_getTheSameResultsFromMemoryAndFiles() throws Exception {
     long seed = System.nanoTime();
     System.out.println("FollowedReadersTest seed " + seed);
     FollowedLog log = open();
@@ -95,7 +95,7 @@ class FollowedReadersTest {
     }
   }
 
-  /** Removes records for as long as there are new ones, whatever is cut meanwhile. */
+  /** Compacts until the appends end, despite concurrent truncations. */
   private static long clean(FollowedLog log, CompletableFuture<Void> following, Random random) {
     long removed = 0;
     try {

@@ -28,9 +28,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Lets a log follow a leader that has the batches of a log that was made up: in portions, with
- * truncations, raised log starts, jumps and restarts in between; compares every answer after each
- * step. Thread safety: single-writer; one a log.
+ * Replicates a generated log in portions, with truncations, log start changes, jumps and restarts
+ * in between, and checks all results after each step. An instance serves one log.
  */
 final class FollowedTraffic {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
@@ -39,7 +38,7 @@ final class FollowedTraffic {
   private final Random random;
   private final Path root;
 
-  /** What the leader has, and what it is going to have. */
+  /** The leader's current and future batches. */
   private final List<byte[]> history = new ArrayList<>();
 
   private final List<byte[]> future = new ArrayList<>();
@@ -49,7 +48,7 @@ final class FollowedTraffic {
   private int restarts;
   private FollowedLog log;
 
-  /** What is expected of the log: where it begins, what it has, and whether that is decided. */
+  /** The expected state of the replica. */
   private long startOffset;
 
   private long followedFrom;
@@ -60,7 +59,7 @@ final class FollowedTraffic {
 
   private final LeaderCleaner cleaner;
 
-  /** Questions to an older snapshot of the same files. */
+  /** Queries against an older snapshot of the same files. */
   private Optional<RandomQueries> older = Optional.empty();
 
   private final List<String> steps = new ArrayList<>();
@@ -99,7 +98,7 @@ final class FollowedTraffic {
     }
   }
 
-  /** Runs all of it; returns how many questions were asked. */
+  /** Runs all steps and returns the number of queries. */
   long run() {
     try {
       compare();
@@ -157,7 +156,7 @@ final class FollowedTraffic {
     int count = 1 + random.nextInt(10);
     long nextOffset = log.position().nextOffset();
     for (byte[] batch : history) {
-      // Some come again, as when a fetch is repeated.
+      // Some batches arrive twice, as after a retried fetch.
       long last = LeaderHistory.lastOffset(batch);
       boolean again = last < nextOffset && last > nextOffset - 4 && random.nextInt(5) == 0;
       if (portion.size() < count && (again || last >= nextOffset)) {
@@ -189,7 +188,7 @@ final class FollowedTraffic {
 
   private void truncate() throws IOException {
     long lowest = Math.max(0, startOffset - 2);
-    // What a cleaner worked on no leader loses; below, there is only another log.
+    // A leader never loses compacted offsets, so truncating below them means a different log.
     boolean isAnother = cleaner.endOffset() > 0 && random.nextInt(4) == 0;
     long offset =
         isAnother
@@ -268,7 +267,7 @@ final class FollowedTraffic {
     }
     endOffset = position.nextOffset();
     if (endOffset == startOffset && !isOrderly) {
-      // Perhaps nothing was left, perhaps something below the start.
+      // The log may be empty, or hold only records below its start.
       log.restartAt(startOffset);
       begin(startOffset);
     }
@@ -283,7 +282,7 @@ final class FollowedTraffic {
     log.confirm(ends(false));
   }
 
-  /** Of a transaction that began before all that is left, only the leader says when it ends. */
+  /** If a transaction began before the first segment, only the leader can report its end. */
   private void forgetOpenBelow(long firstBase) {
     if (known().firstOpenOffset() < Math.min(firstBase, endOffset)) {
       followedFrom = Math.max(followedFrom, firstBase);
@@ -296,7 +295,8 @@ final class FollowedTraffic {
   }
 
   /**
-   * Returns what was followed. What a transaction has below was decided when the leader said so.
+   * Returns the replicated history. Transactions that began earlier complete when the leader
+   * reports so.
    */
   private LeaderHistory known() {
     return LeaderHistory.of(
@@ -343,7 +343,7 @@ final class FollowedTraffic {
     compareOlder(current);
   }
 
-  /** What an older snapshot answers must not change with the log. */
+  /** The results of an older snapshot must not change with the log. */
   private void compareOlder(RandomQueries current) {
     if (older.isEmpty() || random.nextInt(4) == 0) {
       older = Optional.of(current);

@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * The log cleaner of a leader: takes away random records that are decided, and lets the log that
- * follows do so too. Thread safety: single-writer.
+ * Simulates a leader's log cleaner: removes random stable records, then compacts the replica.
+ * Thread safety: single-writer.
  */
 final class LeaderCleaner {
   private final Random random;
@@ -26,12 +26,7 @@ final class LeaderCleaner {
     this.random = random;
   }
 
-  /**
-   * Cleans.
-   *
-   * @param leader what the leader has of what was followed
-   * @return how many records it has taken away
-   */
+  /** Runs one pass and returns the number of removed records. */
   int clean(LeaderHistory leader, FollowedLog log) throws IOException {
     LogSnapshot before = log.snapshot();
     long stable = Math.min(leader.firstOpenOffset(), before.lastStableOffset());
@@ -51,7 +46,7 @@ final class LeaderCleaner {
     return count;
   }
 
-  /** Returns below which offset it was at work; 0 if it was not. */
+  /** Returns the end of the cleaned offsets, or 0 before the first pass. */
   long endOffset() {
     return endOffset;
   }
@@ -60,12 +55,12 @@ final class LeaderCleaner {
     return removed.contains(offset);
   }
 
-  /** All from an offset on is fetched again, whole. */
+  /** Records that the offsets from here on are fetched again, uncompacted. */
   void fetchedAgain(long fromOffset) {
     removed.removeIf(offset -> offset >= fromOffset);
   }
 
-  /** The log goes on empty. */
+  /** Records that the log has restarted empty. */
   void beginAnew() {
     endOffset = 0;
   }

@@ -13,15 +13,11 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A log that was made up, with what is to be known about it. Thread safety: immutable.
+ * A generated log and its expected contents. Thread safety: immutable.
  *
- * @param segments the segments, by base offset
- * @param records all records, by offset
- * @param logStartOffset the earliest offset that a client may read, as stored
- * @param endOffset the offset after the last batch, exclusive
- * @param highWatermark the end of what readers may see, exclusive
- * @param firstOpenOffset where the first undecided transaction begins; the high watermark for none
- * @param indexIntervalBytes how dense the index is to be
+ * @param logStartOffset the checkpointed log start offset
+ * @param endOffset the offset after the last batch
+ * @param firstOpenOffset the start of the first open transaction, or else the high watermark
  */
 public record RandomLog(
     List<Segment> segments,
@@ -43,14 +39,13 @@ public record RandomLog(
   @SuppressWarnings("ArrayRecordComponent")
   public record Batch(byte[] bytes, String text) {}
 
-  /** Makes the oracle. */
   public BruteForce oracle() {
     long start = effectiveStartOffset();
     long lastStable = Math.max(start, Math.min(firstOpenOffset, highWatermark));
     return new BruteForce(records, start, highWatermark, lastStable);
   }
 
-  /** Returns the log start offset that holds: files below the first one are gone. */
+  /** Returns the log start offset, raised to the first segment's base offset. */
   public long effectiveStartOffset() {
     return Math.max(logStartOffset, segments.get(0).baseOffset());
   }

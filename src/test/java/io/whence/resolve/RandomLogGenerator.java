@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Makes up one log, with all that Kafka may leave in one. What it knows about a record comes from
- * what it meant to write, never from reading it. Thread safety: single-writer; one a log.
+ * Generates a log with every feature that Kafka can leave in one. The expected records come from
+ * the generator's input, never from reading the log. An instance generates one log.
  */
 public final class RandomLogGenerator {
   private static final long[] FIRST_OFFSETS = {0, 0, 0, 1, 1000, (1L << 31) - 3, 1L << 40};
@@ -40,7 +40,7 @@ public final class RandomLogGenerator {
   /** By producer: where its open transaction begins. */
   private final Map<Long, Long> openTransactions = new TreeMap<>();
 
-  /** By producer: the places of the records of its open transaction. */
+  /** The indexes of the records in each producer's open transaction. */
   private final Map<Long, List<Integer>> undecided = new TreeMap<>();
 
   private boolean transactional;
@@ -168,7 +168,7 @@ public final class RandomLogGenerator {
     long largestMs = -1;
     for (int i = 0; i < count; i++) {
       long nextMs = logAppendTime ? times.unrelated() : times.next();
-      // Of all negative times, a header can only have -1 for its base.
+      // The only negative base timestamp that a header can have is -1.
       long timestampMs = i == 0 ? Math.max(-1, nextMs) : nextMs;
       addRecord(batch, delta, timestampMs);
       long storedMs = logAppendTime ? appendTimeMs : timestampMs;
@@ -201,7 +201,7 @@ public final class RandomLogGenerator {
     text.append(offset).append(':').append(timestampMs).append(' ');
   }
 
-  /** Gives a batch all that must not matter. */
+  /** Randomizes the batch properties that must not affect results. */
   private void dress(BatchBuilder batch, StringBuilder text, long appendTimeMs, long largestMs) {
     if (random.nextInt(5) < 2) {
       CompressionCodec codec = CompressionCodec.values()[random.nextInt(5)];
@@ -258,7 +258,7 @@ public final class RandomLogGenerator {
 
   private void addOtherControl() {
     if (random.nextBoolean()) {
-      // A marker that compaction emptied says nothing any more.
+      // A marker that compaction has emptied no longer ends a transaction.
       long producer = openTransactions.containsKey(7L) ? 99 : 7;
       BatchBuilder batch =
           BatchBuilder.batch(nextOffset).producer(producer, 0).transactional().control();

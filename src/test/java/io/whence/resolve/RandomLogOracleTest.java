@@ -4,16 +4,16 @@ import io.whence.testkit.Tags;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares every kind of answer with a brute-force scan, over logs that were made up. */
+/** Compares every kind of query with a brute-force scan, on generated logs. */
 class RandomLogOracleTest {
   @Test
-  void randomLogs_everyQuestion_equalBruteForce() {
+  void randomLogs_everyQuery_equalsBruteForce() {
     check(500);
   }
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void manyRandomLogs_everyQuestion_equalBruteForce() {
+  void manyRandomLogs_everyQuery_equalsBruteForce() {
     check(2_000);
   }
 

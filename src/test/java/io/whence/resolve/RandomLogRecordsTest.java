@@ -15,7 +15,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads all records of logs that were made up, and what became of their transactions. */
+/** Reads all records of generated logs, with their transaction outcomes. */
 class RandomLogRecordsTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final int LOGS = 1000;
@@ -25,7 +25,7 @@ class RandomLogRecordsTest {
   private record Visited(long offset, OracleRecord.Kind kind) {}
 
   @Test
-  void randomLogs_readAll_visitsEveryRecordWithItsFate() {
+  void randomLogs_readAll_visitsEveryRecordWithItsTransactionOutcome() {
     System.out.println("RandomLogRecordsTest seed=" + SEED);
     for (int index = 0; index < LOGS; index++) {
       RandomLog log = new RandomLogGenerator(SEED * 31 + index).generate();

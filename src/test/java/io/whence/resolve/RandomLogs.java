@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * Makes up logs and has each of them checked. To see one log again: {@code
- * -Dwhence.oracle.seed=<seed> -Dwhence.oracle.log=<index>}; to see more of them: {@code
- * -Dwhence.oracle.logs=<count>}. Thread safety: single-writer; one a test.
+ * Generates and checks logs. Reproduce one with {@code -Dwhence.oracle.seed=<seed>
+ * -Dwhence.oracle.log=<index>}, or check more with {@code -Dwhence.oracle.logs=<count>}. An
+ * instance serves one test.
  */
 public final class RandomLogs {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
@@ -31,12 +31,12 @@ public final class RandomLogs {
   }
 
   /**
-   * Checks many logs, and fails with the first one that doesn't pass.
+   * Checks many logs and fails at the first mismatch.
    *
-   * @param test the name of the test, for the line with the seed
-   * @param usualCount how many logs, unless the system property says otherwise
-   * @param leastQuestions how many questions there must be for each log on average
-   * @param check the check; called by several threads
+   * @param test the test name, printed with the seed
+   * @param usualCount the number of logs, unless the system property overrides it
+   * @param leastQuestions the minimum average number of queries per log
+   * @param check called by several threads
    */
   public static void check(String test, int usualCount, int leastQuestions, Check check) {
     int count = Integer.getInteger("whence.oracle.logs", usualCount);
@@ -79,8 +79,8 @@ public final class RandomLogs {
   }
 
   private static TestLogs.Loaded load(RandomLog log, Path directory, long seed) {
-    // Every eighth is loaded as archives are; the others with block boundaries and ends of their
-    // own.
+    // Every eighth log is loaded as an archive. The others vary their block size and high
+    // watermark.
     boolean asArchive = log.highWatermark() == log.endOffset() && seed % 8 == 0;
     return asArchive
         ? TestLogs.loadArchive(directory, log.logStartOffset())
@@ -99,7 +99,7 @@ public final class RandomLogs {
   /** Checks one log. */
   @FunctionalInterface
   public interface Check {
-    /** Asks about a log, compares, and returns how many questions there were. */
+    /** Checks a log and returns the number of queries. */
     long check(RandomLog log, LogSnapshot snapshot, long seed);
   }
 }

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
 
-/** Asks a resolver and the oracle the same questions about one log. Single-writer. */
+/** Runs the same queries on a resolver and the oracle. Thread safety: single-writer. */
 final class RandomQueries {
   private static final int FEW = 12;
   private static final int WINDOWS = 8;
@@ -43,7 +43,7 @@ final class RandomQueries {
     this.random = new Random(~seed);
   }
 
-  /** Asks and compares; returns how many questions there were. */
+  /** Runs all queries and returns their number. */
   long askAll() {
     collectTargets();
     for (IsolationLevel isolation : IsolationLevel.values()) {
@@ -63,7 +63,7 @@ final class RandomQueries {
     for (int i = 0; i < count; i++) {
       long timeMs = times.length <= FEW ? times[i] : times[random.nextInt(times.length)];
       targets.add(timeMs);
-      // Wraps to the other end at the ends, which is as good a target as any.
+      // An overflow still gives a valid target.
       targets.add(timeMs - 1);
       targets.add(timeMs + 1);
     }
@@ -83,14 +83,14 @@ final class RandomQueries {
       Resolution start = ask(new Position.AtOrAfter(target), isolation);
       ask(new Position.AtOrBefore(target), isolation);
       ask(new Position.AllAfter(target), isolation);
-      // A later time never begins before an earlier one.
+      // A later time never resolves to an earlier offset.
       long to = start.outcome() == Outcome.FOUND ? start.offset() : start.bounds().endOffset();
       assertThat(to).as("order at %d", target).isGreaterThanOrEqualTo(from);
       from = to;
     }
   }
 
-  /** A time that a visible record has is always found, and never before that time. */
+  /** A visible record's timestamp is always found, and never resolves to an earlier record time. */
   private void askForTimesThatExist(IsolationLevel isolation) {
     List<OracleRecord> visible =
         oracle.visible(isolation).stream().filter(OracleRecord::isTimed).toList();
@@ -196,7 +196,7 @@ final class RandomQueries {
     }
   }
 
-  /** The records of a range, and those from an offset on, for any place of its ends. */
+  /** Checks record counts and unread summaries for arbitrary offset ranges. */
   private void askCounts(IsolationLevel isolation) {
     long first = Math.max(0, log.segments().get(0).baseOffset() - 2);
     int span = (int) Math.min(1 << 20, log.highWatermark() + 3 - first);

@@ -2,7 +2,7 @@ package io.whence.resolve;
 
 import java.util.Random;
 
-/** Makes up timestamps as one producer of a log would send them. Thread safety: single-writer. */
+/** Generates the timestamps of one producer. Thread safety: single-writer. */
 final class RandomTimes {
   private static final long[] STARTS = {
     0, 5, 1_000_000, 1_700_000_000_000L, 1L << 40, Long.MAX_VALUE / 2
@@ -47,7 +47,7 @@ final class RandomTimes {
     };
   }
 
-  /** Returns a time that no record of the log need have. */
+  /** Returns a timestamp that is independent of the records. */
   long unrelated() {
     return random.nextBoolean() ? outlier() : nowMs + random.nextInt(100 * stepMs);
   }

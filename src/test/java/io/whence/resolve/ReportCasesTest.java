@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What other projects' users reported about lookups, each as a rule of ours. */
+/** Regression tests for lookup problems that users of other projects have reported. */
 class ReportCasesTest extends WrittenLogFixture {
   private static final long DAY_MS = 86_400_000;
 
@@ -55,7 +55,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 4.
   @Test
-  void disorder_twoPositions_haveTwoAnswers() {
+  void disorderedLog_twoPositions_giveDifferentOffsets() {
     LogSnapshot log = load(log("0:500 1:100 2:600"));
 
     assertFound(resolve(log, new AtOrAfter(300)), 0, 500);
@@ -74,7 +74,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Reports 7 and 25.
   @Test
-  void atOrAfter_laterThanAll_isNothingWithTheEnd() {
+  void atOrAfter_laterThanAllRecords_isAfterEndWithTheEndOffset() {
     assertNothing(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
 
     LogSnapshot ten = load(log("0:0 1:1 2:2 3:3 4:4 5:5 6:6 7:7 8:8 9:9"));
@@ -83,7 +83,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 8.
   @Test
-  void atOrAfter_openTransaction_isHiddenFromReadersOfCommitted() {
+  void atOrAfter_openTransaction_isHiddenUnderReadCommitted() {
     byte[] undecided = BatchBuilder.batch(2).producer(7, 0).transactional().record(30).build();
     LogSnapshot log =
         load(empty().segment(0, BatchBuilder.batch(0).records(10, 20).build(), undecided));
@@ -94,7 +94,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 14.
   @Test
-  void emptyPartition_everyPosition_substitutesNothing() {
+  void emptyPartition_everyPosition_returnsNoSubstituteOffset() {
     LogSnapshot log = load(log("0:1 1:2 2:3 3:4 4:5 5:6 6:7").startingAt(7));
 
     assertNothing(resolve(log, new MaxTimestamp()), Outcome.EMPTY, 7);
@@ -107,7 +107,7 @@ class ReportCasesTest extends WrittenLogFixture {
   // Report 17.
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
-  void atOrAfter_trimmedInsideABatch_isCutByTheStart(CompressionCodec codec) {
+  void atOrAfter_logStartInsideABatch_setsStartCut(CompressionCodec codec) {
     WrittenLog written = empty().codec(codec).startingAt(5);
     LogSnapshot log =
         load(written.write("0:100 1:101 2:102 3:103 4:104 5:105 6:106 7:107 8:108 9:109"));
@@ -120,7 +120,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 22.
   @Test
-  void atOrAfter_betweenTwoSegments_isTheFirstOfTheLast() {
+  void atOrAfter_betweenTwoSegments_isTheLaterSegmentsFirstRecord() {
     assertFound(resolve(load(log("0:0 1:10 || 2:40 3:50")), new AtOrAfter(25)), 2, 40);
   }
 
@@ -148,7 +148,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 28.
   @Test
-  void atOrAfter_oneTimeForAll_isTheFirstWhateverTheSize() {
+  void atOrAfter_equalTimestamps_isTheFirstRecordAtAnyLogSize() {
     for (int size = 1; size <= 64; size++) {
       long[] times = new long[size];
       Arrays.fill(times, 700);
@@ -160,7 +160,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 31.
   @Test
-  void between_atOrAfterAndAtOrBefore_differ() {
+  void timeBetweenRecords_atOrAfterAndAtOrBefore_differ() {
     LogSnapshot log = load(log("0:10 1:20"));
 
     assertFound(resolve(log, new AtOrAfter(15)), 1, 20);
@@ -182,7 +182,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 38.
   @Test
-  void compactedStart_time_findsTheFirstThatIsLeft() {
+  void compactedLogStart_timeLookup_findsTheFirstRemainingRecord() {
     LogSnapshot log = load(empty().segment(0, BatchBuilder.batch(7).records(50, 60).build()));
 
     assertFound(resolve(log, new AtOrAfter(0)), 7, 50);
@@ -193,7 +193,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 40.
   @Test
-  void offset_compactedAway_isTheNextWithItsTime() {
+  void compactedOffset_resolvesToTheNextRecordAndItsTimestamp() {
     LogSnapshot log = load(log("0:1 1:2 2:3 3:4 4:5 | 7:50"));
 
     OffsetResolution answer = resolve(log, 5, READ_UNCOMMITTED);
@@ -206,7 +206,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 41.
   @Test
-  void atOrAfter_nowInAQuietPartition_isNoFailure() {
+  void atOrAfter_nowInAnIdlePartition_isNotAnError() {
     long now = ms("2026-08-01T00:00:00Z");
     LogSnapshot log = load(log("0:" + (now - 2 * DAY_MS)));
 
@@ -215,7 +215,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Reports 43 and 44.
   @Test
-  void onePartition_severalQuestions_haveTheirOwnAnswers() {
+  void onePartition_severalLookups_haveIndependentResults() {
     LogSnapshot log = load(log("0:10 1:20 2:30"));
 
     List<Long> offsets =
@@ -228,7 +228,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 50.
   @Test
-  void nothing_forThreeReasons_hasThreeNames() throws IOException {
+  void noMatch_threeCauses_haveDistinctOutcomes() throws IOException {
     assertNothing(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
     assertNothing(resolve(load(log("0:-1")), new AtOrAfter(11)), Outcome.NO_TIMESTAMP, 1);
     deleteFiles();
@@ -237,7 +237,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 65.
   @Test
-  void emptyPartition_bounds_areThereToFallBackOn() {
+  void emptyPartition_stillReportsItsBounds() {
     Resolution answer = resolve(load(log("0:1 1:2 2:3 3:4").startingAt(4)), new AtOrAfter(2));
 
     assertThat(answer.outcome()).isEqualTo(Outcome.EMPTY);
@@ -246,7 +246,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 98.
   @Test
-  void leaderEpoch_laterOnesSince_isThatOfTheRecord() {
+  void leaderEpoch_afterLaterEpochs_isTheRecordsOwn() {
     WrittenLog written =
         empty()
             .segment(
@@ -263,7 +263,7 @@ class ReportCasesTest extends WrittenLogFixture {
 
   // Report 176.
   @Test
-  void window_disorder_saysHowManyAreOutside() {
+  void window_disorderedLog_countsTheRecordsOutsideIt() {
     WindowResolution answer =
         resolve(load(log("0:5 1:10 | 2:99 3:11 | 4:30")), new TimeWindow(10, 12));
 

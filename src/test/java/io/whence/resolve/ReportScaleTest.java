@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What other projects' users reported about large, old and copied logs, as rules of ours. */
+/**
+ * Regression tests for problems with large, old and copied logs that users of other projects have
+ * reported.
+ */
 @Tag(Tags.SLOW)
 class ReportScaleTest extends WrittenLogFixture {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
@@ -48,7 +51,7 @@ class ReportScaleTest extends WrittenLogFixture {
 
   // Report 29.
   @Test
-  void fileTimes_touchedOrCopied_changeNoAnswer(@TempDir Path copy) throws IOException {
+  void changedFileTimes_doNotAffectResults(@TempDir Path copy) throws IOException {
     LogSnapshot log = load(log("0:10 1:20 | 2:-1 || 3:5 4:40 || 5:30"));
     List<Resolution> before = answers(log);
     Random random = new Random(29);
@@ -63,7 +66,7 @@ class ReportScaleTest extends WrittenLogFixture {
 
   // Report 34.
   @Test
-  void timeAndOffsetPath_randomLogs_meetAtTheSameRecord() {
+  void randomLogs_timeAndOffsetLookups_findTheSameRecord() {
     System.out.println("ReportScaleTest seed=" + SEED);
     for (int i = 0; i < 200; i++) {
       RandomLog random = new RandomLogGenerator(SEED + i).generate();

@@ -44,9 +44,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Readers ask memory and log while segments roll, expire and are trimmed, and while timelines are
- * dropped and loaded again: every answer equals brute force over what its snapshot shows. For
- * {@code -Dwhence.stress.seconds}, by default a few.
+ * Queries run while segments roll, expire and are trimmed, and while timelines are evicted and
+ * loaded. Every result must equal a brute-force scan of its snapshot. {@code
+ * -Dwhence.stress.seconds} sets the duration.
  */
 class TimelineStressTest {
   private static final long SECONDS = Long.getLong("whence.stress.seconds", 5);
@@ -66,10 +66,10 @@ class TimelineStressTest {
   private volatile boolean done;
 
   @Test
-  void answersUnderFire_equalBruteForce(@TempDir Path directory) throws Exception {
+  void resultsDuringConcurrentChanges_equalBruteForce(@TempDir Path directory) throws Exception {
     System.out.println("TimelineStressTest seed " + SEED + " seconds " + SECONDS);
     ExecutorService pool = Executors.newCachedThreadPool();
-    // Room for some of the segments only, so that others are dropped, and loaded after a trim.
+    // The budget fits only some segments, so that others are evicted and reloaded after a trim.
     Preload preload =
         new Preload(new PreloadOptions(9_000, PreloadOptions.Mode.ALL, 0), PreloadEvents.NOOP);
     EmbeddedOptions options =
@@ -120,7 +120,7 @@ class TimelineStressTest {
         trims.get());
   }
 
-  /** Does something again and again; a failure ends all. */
+  /** Repeats a step; a failure ends the test. */
   private Callable<Void> until(Step step) {
     return () -> {
       try {
@@ -134,7 +134,7 @@ class TimelineStressTest {
     };
   }
 
-  /** Does something from time to time; a failure ends all. */
+  /** Repeats a step periodically; a failure ends the test. */
   private void every(int ms, Step step) {
     Runnable once =
         () -> {
@@ -148,7 +148,6 @@ class TimelineStressTest {
     scheduler.scheduleWithFixedDelay(once, ms, ms, TimeUnit.MILLISECONDS);
   }
 
-  /** Something to do. */
   @FunctionalInterface
   private interface Step {
     void take() throws Exception;
@@ -164,7 +163,7 @@ class TimelineStressTest {
     List<SourceRecord> records = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       long ms = Clock.systemUTC().millis() - random.nextInt(1 << random.nextInt(12));
-      // Before it is appended: a reader may see the record before this returns.
+      // Store it first, because a reader may see the record before the append returns.
       timestamps.set((int) next + i, ms);
       records.add(new SourceRecord(ms, null, new byte[10], List.of()));
     }

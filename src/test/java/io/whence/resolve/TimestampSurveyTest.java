@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares what is found unusual with a look at every record, and how much that takes. */
+/** Compares the timestamp survey with a full scan, and checks how much it reads. */
 class TimestampSurveyTest {
   private static final long NOW_MS = 100;
 
@@ -81,7 +81,7 @@ class TimestampSurveyTest {
   }
 
   @Test
-  void usualTimestamps_readNothing() {
+  void orderedTimestamps_needNoFileRead() {
     try (var loaded = new WrittenLog(directory).write("0:10 1:20 | 2:20 || 3:40 | 4:90").load()) {
       TimestampSurvey survey =
           resolver.surveyTimestamps(

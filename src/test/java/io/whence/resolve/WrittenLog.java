@@ -20,7 +20,6 @@ public final class WrittenLog {
   private long logStartOffset;
   private long nextOffset;
 
-  /** Writes to a directory. */
   public WrittenLog(Path directory) {
     this.directory = directory;
   }
@@ -40,7 +39,7 @@ public final class WrittenLog {
     return this;
   }
 
-  /** Writes all segments; the first has base offset 0, an empty one that of the end. */
+  /** Writes all segments. The first has base offset 0, and an empty one starts at the log end. */
   public WrittenLog write(String notation) {
     String[] segments = notation.split("\\|\\|", -1);
     for (int i = 0; i < segments.length; i++) {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logs that a test writes, opened, and asked. */
+/** Writes, opens and queries small logs. */
 abstract class WrittenLogFixture {
   final LogResolver resolver = new LogResolver();
   private final List<TestLogs.Loaded> open = new ArrayList<>();

@@ -31,7 +31,7 @@ class SegmentTimelineTest {
   record Rec(long offset, long ms, TimestampType type, int epoch) {}
 
   @Test
-  void randomRecords_answersEqualAScan() {
+  void randomRecords_resultsEqualAScan() {
     System.out.println("SegmentTimelineTest seed " + SEED);
     Random random = new Random(SEED);
     for (int log = 0; log < LOGS; log++) {
@@ -315,7 +315,7 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void truncatedBytes_areRefused() {
+  void truncatedBytes_areRejected() {
     SegmentTimelineBuilder builder = new SegmentTimelineBuilder();
     builder.beginBatch(0, TimestampType.CREATE_TIME, 0);
     for (int i = 0; i < 1000; i++) {
@@ -331,7 +331,7 @@ class SegmentTimelineTest {
   }
 
   @Test
-  void memory_staysBelowTheGoals() {
+  void memory_staysWithinTheLimitOfEachShape() {
     Random random = new Random(SEED);
     assertThat(bytesPerRecord(i -> i)).isLessThan(1.1);
     long[] ms = new long[1];

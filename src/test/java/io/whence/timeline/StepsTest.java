@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Packed rows against an array of them. */
+/** Compares packed rows with a plain array. */
 class StepsTest {
   private static final int ROWS = 3_000;
 
@@ -17,29 +17,29 @@ class StepsTest {
   private final Random random = new Random(seed);
 
   @Test
-  void evenSteps_found() {
+  void evenlySpacedRows_areFound() {
     check(ascending(step -> 1));
     check(ascending(step -> 1_000));
   }
 
   @Test
-  void unevenSteps_found() {
+  void unevenlySpacedRows_areFound() {
     for (int i = 0; i < 20; i++) {
-      // From one row to the next a millisecond or thirty years: the guess is far off.
+      // Gaps range from a millisecond to thirty years, so interpolation is far off.
       check(ascending(step -> 1 + (random.nextInt(50) == 0 ? random.nextLong(1L << 40) : step)));
       check(ascending(step -> 1 + (long) Math.exp(random.nextDouble() * 20)));
     }
   }
 
   @Test
-  void quietBeginningOrEnd_found() {
+  void rowsWithAnIdleStartOrEnd_areFound() {
     check(ascending(row -> row < ROWS - 2 ? 1 : 1L << 41));
     check(ascending(row -> row > 2 ? 1 : 1L << 41));
     check(ascending(row -> row == ROWS / 2 ? 1L << 50 : 1));
   }
 
   @Test
-  void timesUpToTheLargest_found() {
+  void timestampsUpToTheLargestLong_areFound() {
     long[] times = new long[ROWS];
     for (int row = 0; row < ROWS; row++) {
       times[row] = Long.MAX_VALUE - ROWS + 1 + row;
@@ -55,7 +55,7 @@ class StepsTest {
   }
 
   @Test
-  void fewRows_found() {
+  void smallRowCounts_areSearchedCorrectly() {
     for (int rows = 0; rows <= 2 * Steps.FRAME_ROWS + 1; rows++) {
       check(Arrays.copyOf(ascending(step -> 1 + random.nextInt(3)), rows));
     }

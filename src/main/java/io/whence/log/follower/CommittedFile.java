@@ -16,20 +16,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The timeline of what readers of committed records see of a sealed segment, in the form of a
- * {@link TimelineFile}: {@code <base offset>.committed}. Invariant: counts only while the segment
- * and the aborted transactions in it are those that it was made of. Thread safety: thread-safe, it
- * has no state.
+ * Stores a sealed segment's read committed timeline as a {@link TimelineFile} named {@code <base
+ * offset>.committed}. Invariant: the file is used only while the segment and its aborted
+ * transactions are unchanged. Thread safety: stateless.
  */
 final class CommittedFile {
 
   private CommittedFile() {}
 
-  /**
-   * Writes what is seen of a segment, if that is known well enough to be told again.
-   *
-   * @param seen the segment with its timeline for readers of committed records
-   */
+  /** Writes a read committed view, if its timeline is loaded and its block index is stored. */
   static void write(LogSnapshot log, SegmentView seen) throws IOException {
     Optional<BlocksSummary> blocks = blocks(seen);
     Optional<SegmentTimeline> timeline = seen.timeline();
@@ -38,7 +33,7 @@ final class CommittedFile {
     }
   }
 
-  /** Reads what is seen of a segment, if it was written for the segment as it is. */
+  /** Reads a segment's read committed view, if the file matches the segment and is complete. */
   static Optional<SegmentView> read(LogSnapshot log, SegmentView all) {
     Optional<BlocksSummary> blocks = blocks(all);
     if (blocks.isEmpty()) {

@@ -21,22 +21,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timelines of what readers of committed records see of a followed log with transactions. Grows
- * with the last stable offset: only what was decided since is read again. Segments that hold
- * nothing but what they see are those of all readers. Thread safety: single-writer; the lock of the
- * log guards it.
+ * Maintains the read committed timelines of a replica with transactions. They grow with the last
+ * stable offset, so only newly stable records are read again. Segments without aborted or unstable
+ * records share their ordinary timeline. Thread safety: single-writer; guarded by the log's lock.
  */
 final class FollowedCommitted {
-  /** By base offset: segments all of which is decided, and of which they don't see some. */
-  private final Map<Long, SegmentView> hiding = new HashMap<>();
+  /** The views of stable segments that contain aborted records, by base offset. */
+  private final Map<Long, SegmentView> withAborts = new HashMap<>();
 
-  /** The segment in which the last stable offset lies. */
+  /** The segment that contains the last stable offset. */
   private @Nullable Growing growing;
 
-  /** Up to where timelines have what they see. */
-  private long decidedTo;
+  /** The offset up to which the timelines are built. */
+  private long builtTo;
 
-  /** A segment of which more and more is decided. */
+  /** A segment whose stable part is still growing. */
   private static final class Growing {
     private final long baseOffset;
     private SegmentTimelineBuilder timeline = new SegmentTimelineBuilder();
@@ -58,44 +57,36 @@ final class FollowedCommitted {
     }
   }
 
-  /**
-   * Begins with a log in which all see everything.
-   *
-   * @param log its last state before the first transaction
-   */
+  /** Starts from the last snapshot before the first transaction. */
   void begin(LogSnapshot log) {
     SegmentView last = log.segment(log.segmentCount() - 1);
     last.timeline()
         .ifPresent(
             timeline -> {
               growing = new Growing(last.index(), timeline);
-              decidedTo = log.highWatermark();
+              builtTo = log.highWatermark();
             });
   }
 
-  /**
-   * Reads what was decided since the last call.
-   *
-   * @return a search; null if not all that it needs can be read
-   */
+  /** Adds the records that became stable since the last call. Returns null if a read fails. */
   @Nullable TimelineSearch advance(LogSnapshot log) {
     try {
       cutHead(log);
-      readDecided(log);
+      readStable(log);
       return search(log);
     } catch (WhenceException e) {
-      // Some may have been added. What is read again later is all of the segment.
+      // The timeline may be partly updated, so the next call rebuilds the whole segment.
       growing = null;
-      decidedTo = 0;
-      return null; // Lookups find what is wrong, and tell of it.
+      builtTo = 0;
+      return null; // Lookups fall back to the log and report the failure.
     }
   }
 
   /**
-   * Returns what they see of a segment that takes the place of others, if that is not all and all
-   * of it is decided and can be read.
+   * Returns the read committed view of a compacted segment. It is empty if the segment has no
+   * aborted records, is not yet stable or is unreadable.
    *
-   * @param log the log before
+   * @param log the snapshot before the replacement
    */
   static Optional<SegmentView> seenOf(
       LogSnapshot log, SegmentView replacement, Cancellation cancellation) {
@@ -126,42 +117,41 @@ final class FollowedCommitted {
               index.withTimestamps(scan.figures()),
               Optional.of(scan.timeline().compacted())));
     } catch (WhenceException e) {
-      return Optional.empty(); // It is read again when it is needed.
+      return Optional.empty(); // It is rebuilt when needed.
     }
   }
 
   /**
-   * Goes on with a segment that has taken the place of others.
-   *
-   * @param seen what they see of it; if it is not known but needed, it is read
+   * Replaces segments with a compacted one. If {@code seen} is empty but needed, the next {@link
+   * #advance} builds it.
    */
   void replace(List<Long> oldBases, SegmentView by, Optional<SegmentView> seen) {
-    oldBases.forEach(hiding::remove);
+    oldBases.forEach(withAborts::remove);
     SegmentIndex index = by.index();
     boolean wasGrowing = growing != null && oldBases.contains(growing.baseOffset);
     if (seen.isPresent() && !wasGrowing) {
-      hiding.put(index.baseOffset(), seen.get());
-    } else if (decidedTo > index.baseOffset()) {
-      growing = null; // What it grew on was before this.
-      decidedTo = index.baseOffset();
+      withAborts.put(index.baseOffset(), seen.get());
+    } else if (builtTo > index.baseOffset()) {
+      growing = null; // It was built from the replaced segments.
+      builtTo = index.baseOffset();
     }
   }
 
-  /** Takes the index of a segment from where it is now, and stores what they see of it. */
+  /** Switches a view to the segment's stored block index, and writes its timeline. */
   void settled(LogSnapshot log, SegmentView all) {
     long base = all.index().baseOffset();
-    SegmentView known = hiding.get(base);
+    SegmentView known = withAborts.get(base);
     if (known != null) {
       SegmentIndex index = all.index().withTimestamps(known.index().timestamps());
       SegmentView seen = new SegmentView(all.file(), index, known.timeline());
-      hiding.put(base, seen);
+      withAborts.put(base, seen);
       store(log, seen);
     }
   }
 
-  private void readDecided(LogSnapshot log) {
+  private void readStable(LogSnapshot log) {
     long end = log.lastStableOffset();
-    for (int i = firstUndecided(log); i < log.segmentCount(); i++) {
+    for (int i = firstUnbuilt(log); i < log.segmentCount(); i++) {
       SegmentView view = log.segment(i);
       SegmentIndex index = view.index();
       if (index.baseOffset() >= end) {
@@ -169,37 +159,37 @@ final class FollowedCommitted {
       }
       boolean isWhole = i < log.segmentCount() - 1 && index.nextOffset() <= end;
       if (!isWhole) {
-        readDecided(log, view);
+        readStable(log, view);
       } else if (!isKnown(log, view)) {
-        readDecided(log, view);
+        readStable(log, view);
         finish(log, view);
       } else {
-        decidedTo = Math.max(decidedTo, index.nextOffset());
+        builtTo = Math.max(builtTo, index.nextOffset());
       }
     }
   }
 
-  /** Returns whether nothing of a segment that is wholly decided has to be read. */
+  /** Returns whether a stable segment needs no scan. */
   private boolean isKnown(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
     if (isGrowing(index)) {
       return false;
     }
-    if (!log.hidesSome(index) || hiding.containsKey(index.baseOffset())) {
+    if (!log.hidesSome(index) || withAborts.containsKey(index.baseOffset())) {
       return true;
     }
     Optional<SegmentView> stored = CommittedFile.read(log, view);
     if (stored.isPresent()) {
-      hiding.put(index.baseOffset(), stored.get());
+      withAborts.put(index.baseOffset(), stored.get());
       cutHead(log, index.baseOffset()); // The log start may have risen since it was stored.
     }
     return stored.isPresent();
   }
 
-  private int firstUndecided(LogSnapshot log) {
+  private int firstUnbuilt(LogSnapshot log) {
     int i = 0;
     while (i < log.segmentCount()
-        && log.segment(i).index().nextOffset() <= Math.max(decidedTo, log.logStartOffset())
+        && log.segment(i).index().nextOffset() <= Math.max(builtTo, log.logStartOffset())
         && !isGrowing(log.segment(i).index())) {
       i++;
     }
@@ -210,18 +200,18 @@ final class FollowedCommitted {
     return growing != null && growing.baseOffset == index.baseOffset();
   }
 
-  private void readDecided(LogSnapshot log, SegmentView view) {
+  private void readStable(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
     if (!isGrowing(index)) {
       enter(log, view);
     }
     Growing segment = growing;
     long to = Math.min(index.nextOffset(), log.lastStableOffset());
-    if (segment != null && to > decidedTo) {
+    if (segment != null && to > builtTo) {
       TimelineScan scan =
-          TimelineScan.of(log, IsolationLevel.READ_COMMITTED, decidedTo, to, segment.timeline);
+          TimelineScan.of(log, IsolationLevel.READ_COMMITTED, builtTo, to, segment.timeline);
       segment.figures = segment.figures.plus(scan.figures());
-      decidedTo = to;
+      builtTo = to;
     }
   }
 
@@ -230,10 +220,10 @@ final class FollowedCommitted {
     Optional<SegmentTimeline> timeline = view.timeline();
     if (timeline.isPresent() && !log.hidesSome(index)) {
       growing = new Growing(index, timeline.get());
-      decidedTo = index.nextOffset();
+      builtTo = index.nextOffset();
     } else {
       growing = new Growing(index.baseOffset());
-      decidedTo = Math.max(index.baseOffset(), log.logStartOffset());
+      builtTo = Math.max(index.baseOffset(), log.logStartOffset());
     }
   }
 
@@ -244,18 +234,18 @@ final class FollowedCommitted {
       growing = null;
       if (log.hidesSome(index)) {
         SegmentView seen = packed(segment.view(view));
-        hiding.put(index.baseOffset(), seen);
+        withAborts.put(index.baseOffset(), seen);
         store(log, seen);
       }
     }
-    decidedTo = Math.max(decidedTo, index.nextOffset());
+    builtTo = Math.max(builtTo, index.nextOffset());
   }
 
   private static void store(LogSnapshot log, SegmentView seen) {
     try {
       CommittedFile.write(log, seen);
     } catch (IOException e) {
-      // A full disk, perhaps: the next start reads the log for it.
+      // The disk may be full. The next startup rebuilds the timeline from the log.
     }
   }
 
@@ -280,14 +270,14 @@ final class FollowedCommitted {
     Growing segment = growing;
     return segment != null && segment.baseOffset == view.index().baseOffset()
         ? segment.view(view)
-        : hiding.getOrDefault(view.index().baseOffset(), view);
+        : withAborts.getOrDefault(view.index().baseOffset(), view);
   }
 
-  /** Lets the timeline begin where the log does of the segment that the log begins in. */
+  /** Trims the first segment's timeline to the log start. */
   private void cutHead(LogSnapshot log) {
     long start = log.logStartOffset();
     long firstBase = log.segment(0).index().baseOffset();
-    hiding.keySet().removeIf(base -> base < firstBase);
+    withAborts.keySet().removeIf(base -> base < firstBase);
     for (SegmentView view : log.views()) {
       if (view.index().nextOffset() > start) {
         cutHead(log, view.index().baseOffset());
@@ -297,22 +287,22 @@ final class FollowedCommitted {
   }
 
   private void cutHead(LogSnapshot log, long baseOffset) {
-    SegmentView own = hiding.get(baseOffset);
+    SegmentView own = withAborts.get(baseOffset);
     if (own != null) {
       own.timeline()
           .flatMap(timeline -> cut(log, timeline))
           .map(rest -> new SegmentView(own.file(), own.index(), Optional.of(rest.compacted())))
-          .ifPresent(view -> hiding.put(baseOffset, view)); // Older snapshots keep theirs.
+          .ifPresent(view -> withAborts.put(baseOffset, view)); // Older snapshots keep theirs.
     }
     Growing segment = growing;
     if (segment != null && segment.baseOffset == baseOffset) {
       cut(log, segment.timeline.build())
           .ifPresent(rest -> segment.timeline = new SegmentTimelineBuilder(rest));
-      decidedTo = Math.max(decidedTo, log.logStartOffset());
+      builtTo = Math.max(builtTo, log.logStartOffset());
     }
   }
 
-  /** Returns what the log start leaves of a timeline that begins below. */
+  /** Returns the trimmed timeline, or empty if it has no records below the log start. */
   private static Optional<SegmentTimeline> cut(LogSnapshot log, SegmentTimeline timeline) {
     long start = log.logStartOffset();
     TimelineHit first = new TimelineHit();

@@ -43,7 +43,7 @@ final class FollowedCompactor {
   private final Supplier<LogSnapshot> publisher;
 
   /** Counts calls of {@link #interrupt}. */
-  private volatile int cuts;
+  private volatile int interrupts;
 
   /** Supplies the log's contents; called with the lock held. */
   @FunctionalInterface
@@ -69,7 +69,7 @@ final class FollowedCompactor {
   /** Cancels the running pass, which then releases {@code rewriting}. */
   void interrupt() {
     synchronized (this) {
-      cuts++;
+      interrupts++;
     }
   }
 
@@ -85,7 +85,7 @@ final class FollowedCompactor {
 
   /** See {@link FollowedLog#keepOnly}. */
   OptionalLong keepOnly(LeaderRecords leader) throws IOException {
-    Cancellation cancellation = unlessCut(cuts);
+    Cancellation cancellation = untilInterrupted(interrupts);
     try {
       Pass pass;
       List<LogSegment> sealed;
@@ -102,7 +102,7 @@ final class FollowedCompactor {
               context.config(),
               keeper,
               cancellation,
-              segment -> areThere(pass, List.of(segment)),
+              segment -> isInLog(pass, List.of(segment)),
               group -> rewrite(pass, group)));
     } catch (CancellationException e) {
       return OptionalLong.empty();
@@ -115,16 +115,16 @@ final class FollowedCompactor {
     return offset < log.firstOffset() || leader.has(offset, record.timestampMs());
   }
 
-  private Cancellation unlessCut(int cutsBefore) {
+  private Cancellation untilInterrupted(int interruptsBefore) {
     return () -> {
-      if (cuts != cutsBefore) {
+      if (interrupts != interruptsBefore) {
         throw new CancellationException("the log was truncated");
       }
     };
   }
 
   /** Returns whether consecutive segments are still part of the log: its start may have risen. */
-  private boolean areThere(Pass pass, List<LogSegment> segments) {
+  private boolean isInLog(Pass pass, List<LogSegment> segments) {
     synchronized (lock) {
       return pass.contents().segments().contains(segments);
     }
@@ -134,18 +134,18 @@ final class FollowedCompactor {
     if (!pass.leader().isOfSameLog()) {
       throw new CancellationException("the leader's log was replaced");
     }
-    CompactionGroup left = left(pass, group);
+    CompactionGroup left = remaining(pass, group);
     while (left.isDue()) {
-      if (isReplaced(pass, left)) {
+      if (tryReplace(pass, left)) {
         return left.droppedCount();
       }
-      left = left(pass, left); // The start rose: less is left each time.
+      left = remaining(pass, left); // The log start rose, so each retry has fewer segments.
     }
     return 0;
   }
 
   /** Returns the part of a group that is still in the log. */
-  private CompactionGroup left(Pass pass, CompactionGroup group) {
+  private CompactionGroup remaining(Pass pass, CompactionGroup group) {
     CompactionGroup left = new CompactionGroup(context.config());
     synchronized (lock) {
       for (SegmentSurvey survey : group.surveys()) {
@@ -157,8 +157,8 @@ final class FollowedCompactor {
     return left;
   }
 
-  /** Replaces a group; returns whether it was still there to be replaced. */
-  private boolean isReplaced(Pass pass, CompactionGroup group) throws IOException {
+  /** Replaces a group; returns false if it is no longer part of the log. */
+  private boolean tryReplace(Pass pass, CompactionGroup group) throws IOException {
     synchronized (rewriting) {
       pass.cancellation().check();
       cleaner.requireFinished();
@@ -170,7 +170,7 @@ final class FollowedCompactor {
       try {
         cleaned = cleaner.write(group, pass.cancellation());
       } catch (IOException | WhenceException e) {
-        if (areThere(pass, group.segments())) {
+        if (isInLog(pass, group.segments())) {
           throw e;
         }
         return false; // A file of the group was closed meanwhile.

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * safety: single-writer; guarded by the log's lock.
  */
 final class FollowedContents {
-  private static final FollowedEnds NOTHING_TOLD = new FollowedEnds(0, 0, 0);
+  private static final FollowedEnds NO_ENDS = new FollowedEnds(0, 0, 0);
 
   private final LogContext context;
   private final FollowedSegments segments;
@@ -48,12 +48,12 @@ final class FollowedContents {
   /** Whether the state file is stale, and whether recovering from it would be incorrect. */
   private boolean stateChanged;
 
-  private boolean stateMisleads;
+  private boolean mustWriteState;
 
   /** The leader's offsets from the last two Fetch responses. */
-  private FollowedEnds toldLast = NOTHING_TOLD;
+  private FollowedEnds latestEnds = NO_ENDS;
 
-  private FollowedEnds toldBefore = NOTHING_TOLD;
+  private FollowedEnds previousEnds = NO_ENDS;
   private @Nullable LogSnapshot last;
 
   private FollowedContents(LogContext context, FollowedLoader.Loaded loaded, LeaderHead head)
@@ -126,12 +126,12 @@ final class FollowedContents {
 
   /** Appends fetched batches and applies the leader's offsets. */
   void take(ByteBuffer batches, FollowedEnds ends) throws IOException {
-    if (stateMisleads) {
+    if (mustWriteState) {
       writeState();
     }
     try {
       if (intake.take(batches, ends.highWatermark())) {
-        stateMisleads = true; // Damage would look like a gap.
+        mustWriteState = true; // Recovery would mistake the corrupt range for a gap.
         writeState();
       }
     } finally {
@@ -149,8 +149,8 @@ final class FollowedContents {
     }
     changed |= decided && endOrphans(ends);
     changed |= head.setStart(ends.logStartOffset());
-    toldBefore = toldLast;
-    toldLast = ends;
+    previousEnds = latestEnds;
+    latestEnds = ends;
     return changed;
   }
 
@@ -162,9 +162,9 @@ final class FollowedContents {
   private boolean endOrphans(FollowedEnds ends) {
     long highWatermark = ends.highWatermark();
     long stableOffset = ends.lastStableOffset();
-    for (FollowedEnds told : List.of(toldLast, toldBefore)) {
-      highWatermark = Math.max(highWatermark, told.highWatermark());
-      stableOffset = Math.min(stableOffset, told.lastStableOffset());
+    for (FollowedEnds earlier : List.of(latestEnds, previousEnds)) {
+      highWatermark = Math.max(highWatermark, earlier.highWatermark());
+      stableOffset = Math.min(stableOffset, earlier.lastStableOffset());
     }
     long endOffset = segments.endOffset();
     if (endOffset < highWatermark) {
@@ -198,7 +198,7 @@ final class FollowedContents {
 
   /** No followed offset is stable yet; below them, the leader's last stable offset applies. */
   private long undecidedFrom(@Nullable UnfollowedHead unfollowed) {
-    return unfollowed == null ? 0 : Math.min(toldLast.lastStableOffset(), unfollowed.endOffset());
+    return unfollowed == null ? 0 : Math.min(latestEnds.lastStableOffset(), unfollowed.endOffset());
   }
 
   /** Raises the log start offset, at most to the log end. */
@@ -240,7 +240,7 @@ final class FollowedContents {
       return Optional.empty();
     }
     FollowedState older = prefix.state();
-    long start = Math.max(older.logStartOffset(), toldLast.logStartOffset());
+    long start = Math.max(older.logStartOffset(), latestEnds.logStartOffset());
     FollowedState state =
         new FollowedState(
             start,
@@ -257,7 +257,7 @@ final class FollowedContents {
             older.logStartOffset());
     FollowedContents merged =
         new FollowedContents(context, new FollowedLoader.Loaded(all, state), head);
-    merged.note(toldLast);
+    merged.note(latestEnds);
     merged.raiseStart(start);
     merged.writeState();
     head.shrinkTo(start);
@@ -317,7 +317,7 @@ final class FollowedContents {
     long start = segments.logStartOffset();
     state(start, segments.firstBaseOffset(start)).write(context.directory());
     stateChanged = false;
-    stateMisleads = false;
+    mustWriteState = false;
   }
 
   /** Returns the state to store. Recovery cannot see transactions begun below {@code firstBase}. */
@@ -330,8 +330,8 @@ final class FollowedContents {
             decided,
             segments.poison(),
             unknown);
-    boolean seesAll = transactions.firstOpenOffset().orElse(firstBase) >= firstBase;
-    return seesAll ? state : state.undecided(firstBase);
+    boolean keepsOpenStarts = transactions.firstOpenOffset().orElse(firstBase) >= firstBase;
+    return keepsOpenStarts ? state : state.undecided(firstBase);
   }
 
   /** Moves a truncation offset inside a corrupt range back to the start of that range. */
@@ -378,7 +378,7 @@ final class FollowedContents {
   /** Flushes the active segment and the state file. */
   void seal() throws IOException {
     segments.active().seal();
-    if (stateChanged || stateMisleads) {
+    if (stateChanged || mustWriteState) {
       writeState();
     }
   }

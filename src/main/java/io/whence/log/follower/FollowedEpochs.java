@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where the leader epochs of a followed log begin. Invariant: an epoch is on disk before a batch of
- * it is written. Thread safety: single-writer.
+ * A replica's leader epoch checkpoint. Invariant: an epoch is durable before its first batch is
+ * written. Thread safety: single-writer.
  */
 final class FollowedEpochs {
   private final LeaderEpochCheckpoint file;
@@ -22,10 +22,9 @@ final class FollowedEpochs {
   }
 
   /**
-   * Reads what is on disk.
+   * Reads the checkpoint, ignoring epochs that start at or after {@code endOffset}.
    *
-   * @param endOffset what begins there or behind counts for nothing
-   * @throws CorruptFileException if the file does not have its form
+   * @throws CorruptFileException if the file is malformed
    */
   static FollowedEpochs read(Path directory, long endOffset) throws IOException {
     FollowedEpochs epochs = empty(directory);
@@ -35,7 +34,7 @@ final class FollowedEpochs {
     return epochs;
   }
 
-  /** Begins without epochs; what is on disk stays until one is added. */
+  /** Starts without epochs. The file is unchanged until one is added. */
   static FollowedEpochs empty(Path directory) {
     Path path = directory.resolve(LeaderEpochCheckpoint.FILE_NAME);
     return new FollowedEpochs(new LeaderEpochCheckpoint(path), LeaderEpochs.NONE);
@@ -48,7 +47,7 @@ final class FollowedEpochs {
         entries.isEmpty() ? FollowPosition.NO_EPOCH : entries.get(entries.size() - 1).epoch();
     if (epoch > last) {
       List<EpochEntry> grown = new ArrayList<>(entries);
-      // An epoch without a record, where a write failed.
+      // A failed write can leave an epoch without records.
       grown.removeIf(entry -> entry.startOffset() >= startOffset);
       grown.add(new EpochEntry(epoch, startOffset));
       file.write(grown);
@@ -86,10 +85,10 @@ final class FollowedEpochs {
   }
 
   /**
-   * Returns where the largest epoch ends that is not above one.
+   * Returns the end offset of the largest epoch up to the given one.
    *
-   * @param firstOffset is returned if all are above
-   * @param endOffset where the last one ends
+   * @param firstOffset the result if all epochs are larger
+   * @param endOffset the end of the last epoch
    */
   long endOffset(int epoch, long firstOffset, long endOffset) {
     List<EpochEntry> entries = all.entries();

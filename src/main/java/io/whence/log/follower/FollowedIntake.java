@@ -27,16 +27,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Takes fetched batches into the segments of a followed log: strips them and writes many at once.
- * Invariant: what was written before something fails is in the log, with its transactions and
- * epochs; nothing else is. Thread safety: single-writer; the lock of the log guards it.
+ * Strips fetched batches and appends them to a replica's segments in large writes. Invariant: after
+ * a failure, the log holds exactly the batches written before it, with their transactions and
+ * epochs. Thread safety: single-writer; guarded by the log's lock.
  */
 final class FollowedIntake {
-  /** So many bytes are written at once, about. */
-  private static final int PORTION_BYTES = 1 << 20;
+  /** The approximate size of one write. */
+  private static final int WRITE_BYTES = 1 << 20;
 
-  /** What a header may claim before its records were read. */
-  private static final int MOST_EXPECTED_RECORDS = 1 << 16;
+  /** Limits the capacity allocated for a header's unverified record count. */
+  private static final int MAX_PREALLOCATED_RECORDS = 1 << 16;
 
   private final LogContext context;
   private final FollowedSegments segments;
@@ -44,22 +44,18 @@ final class FollowedIntake {
   private final FollowedEpochs epochs;
   private int lastEpoch;
 
-  /** What is stripped but not written yet: where its bytes begin, and what it is. */
+  /** The position in the stripper's buffer of the first batch that is not yet written. */
   private int pendingStart;
 
   private final List<BatchStats> pending = new ArrayList<>();
   private int pendingEpoch;
 
-  /**
-   * What is used for one call, and shared by the logs of a thread.
-   *
-   * @param stripper has what is not written yet
-   */
-  private record Tools(
+  /** Per-thread buffers. The stripper holds the batches that are not yet written. */
+  private record Buffers(
       BatchStripper stripper, RecordBatch batch, BatchInspector inspector, RecordBatch stripped) {
-    private static final ThreadLocal<Tools> OF_THREAD = ThreadLocal.withInitial(Tools::new);
+    private static final ThreadLocal<Buffers> OF_THREAD = ThreadLocal.withInitial(Buffers::new);
 
-    Tools() {
+    Buffers() {
       this(
           new BatchStripper(RecordCursor.MAX_DECOMPRESSED_BYTES),
           new RecordBatch(),
@@ -68,11 +64,7 @@ final class FollowedIntake {
     }
   }
 
-  /**
-   * Takes batches behind the end of the segments.
-   *
-   * @param lastEpoch the leader epoch of the last batch; negative for none
-   */
+  /** {@code lastEpoch} is the leader epoch of the last stored batch, or negative for none. */
   FollowedIntake(
       LogContext context,
       FollowedSegments segments,
@@ -92,57 +84,57 @@ final class FollowedIntake {
   }
 
   /**
-   * Takes batches; the last may be a part of one, and is left then.
+   * Appends batches, ignoring a partial one at the end.
    *
-   * @param highWatermark the end of what the leader has, exclusive
-   * @return whether there was one that can't be read
-   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} where no next batch
-   *     can be told
+   * @return whether a batch was unreadable
+   * @throws WhenceException {@code UNSUPPORTED_FORMAT} or {@code DAMAGED_LOG} if the next batch
+   *     cannot be located
    */
   boolean take(ByteBuffer batches, long highWatermark) throws IOException {
-    Tools tools = Tools.OF_THREAD.get();
+    Buffers buffers = Buffers.OF_THREAD.get();
     ByteBuffer in = batches.slice();
     pendingStart = 0;
     pending.clear();
-    tools.stripper().clear();
+    buffers.stripper().clear();
     boolean poisoned = false;
     try {
       int at = 0;
       while (in.limit() - at >= BatchFormat.RECORDS) {
-        RecordBatch batch = tools.batch().wrap(in, at);
-        requireFrame(batch, tools);
+        RecordBatch batch = buffers.batch().wrap(in, at);
+        requireFrame(batch, buffers);
         if (batch.sizeInBytes() > in.limit() - at) {
           break;
         }
         at += (int) batch.sizeInBytes();
         long nextBase = baseOffset(in, at);
-        Optional<BatchFault> fault = take(batch, nextBase, tools);
+        Optional<BatchFault> fault = take(batch, nextBase, buffers);
         if (fault.isPresent()) {
-          write(tools, tools.stripper().sizeInBytes());
+          write(buffers, buffers.stripper().sizeInBytes());
           poisoned |= addPoison(batch, fault.get(), Math.min(nextBase, highWatermark));
         }
       }
-      write(tools, tools.stripper().sizeInBytes());
+      write(buffers, buffers.stripper().sizeInBytes());
       return poisoned;
     } finally {
       pending.clear();
     }
   }
 
-  /** Takes a batch; returns what is wrong if it can't be read. */
-  private Optional<BatchFault> take(RecordBatch batch, long nextBase, Tools tools)
+  /** Adds a batch, or returns why it is unreadable. */
+  private Optional<BatchFault> take(RecordBatch batch, long nextBase, Buffers buffers)
       throws IOException {
     Optional<BatchFault> fault =
         BatchValidator.fault(batch, batch.sizeInBytes(), FollowPosition.NO_EPOCH);
     if (fault.isEmpty() && batch.lastOffset() >= nextBase && batch.baseOffset() > endOffset()) {
-      // No checksum covers the base offset; of these two, the one that leaves a gap is wrong.
+      // No checksum covers the base offset. Of two overlapping batches, the one after a gap is
+      // corrupt.
       return Optional.of(
           new BatchFault("offsets below " + nextBase, "offsets up to " + batch.lastOffset()));
     }
-    // What ends below was fetched again, with the batches behind it.
+    // A batch that ends below the log end is a duplicate.
     if (fault.isEmpty() && batch.lastOffset() >= endOffset()) {
       try {
-        add(batch, tools);
+        add(batch, buffers);
       } catch (InvalidBatchException e) {
         return Optional.of(
             new BatchFault("records matching the header", String.valueOf(e.getMessage())));
@@ -151,17 +143,17 @@ final class FollowedIntake {
     return fault;
   }
 
-  /** The end of all that is written or going to be. */
+  /** Returns the log end offset, including pending batches. */
   private long endOffset() {
     return pending.isEmpty()
         ? segments.endOffset()
         : pending.get(pending.size() - 1).lastOffset() + 1;
   }
 
-  private void add(RecordBatch batch, Tools tools) throws IOException {
-    BatchStripper stripper = tools.stripper();
+  private void add(RecordBatch batch, Buffers buffers) throws IOException {
+    BatchStripper stripper = buffers.stripper();
     int start = stripper.sizeInBytes();
-    BatchStats stats = strip(batch, tools);
+    BatchStats stats = strip(batch, buffers);
     try {
       if (batch.partitionLeaderEpoch() >= 0) {
         epochs.add(batch.partitionLeaderEpoch(), stats.baseOffset());
@@ -169,12 +161,12 @@ final class FollowedIntake {
       PendingBatches before = new PendingBatches(start - pendingStart, pending.size());
       LogSegment active = segments.active();
       boolean isNew = active.isEmpty() && pending.isEmpty();
-      boolean isFar = stats.lastOffset() - active.baseOffset() > Integer.MAX_VALUE;
-      if (isFar || (!isNew && active.hasNoRoomFor(stats, context.config(), before))) {
-        write(tools, start);
+      boolean overflowsSegment = stats.lastOffset() - active.baseOffset() > Integer.MAX_VALUE;
+      if (overflowsSegment || (!isNew && active.hasNoRoomFor(stats, context.config(), before))) {
+        write(buffers, start);
         long end = segments.endOffset();
-        boolean isBehindGap = stats.lastOffset() - end > Integer.MAX_VALUE;
-        segments.roll(isBehindGap ? stats.baseOffset() : end);
+        boolean followsGap = stats.lastOffset() - end > Integer.MAX_VALUE;
+        segments.roll(followsGap ? stats.baseOffset() : end);
       }
     } catch (IOException | RuntimeException e) {
       stripper.cutTo(start);
@@ -182,25 +174,25 @@ final class FollowedIntake {
     }
     pending.add(stats);
     pendingEpoch = batch.partitionLeaderEpoch();
-    if (stripper.sizeInBytes() - pendingStart >= PORTION_BYTES) {
-      write(tools, stripper.sizeInBytes());
+    if (stripper.sizeInBytes() - pendingStart >= WRITE_BYTES) {
+      write(buffers, stripper.sizeInBytes());
       stripper.clear();
       pendingStart = 0;
     }
   }
 
-  private BatchStats strip(RecordBatch batch, Tools tools) {
-    BatchStripper stripper = tools.stripper();
+  private BatchStats strip(RecordBatch batch, Buffers buffers) {
+    BatchStripper stripper = buffers.stripper();
     int start = stripper.sizeInBytes();
     BatchStats.Timestamps timestamps =
         new BatchStats.Timestamps(
             batch.timestampType(),
             batch.partitionLeaderEpoch(),
-            Math.max(0, Math.min(batch.recordCount(), MOST_EXPECTED_RECORDS)));
-    TransactionEvent event = tools.inspector().eventOf(batch);
+            Math.max(0, Math.min(batch.recordCount(), MAX_PREALLOCATED_RECORDS)));
+    TransactionEvent event = buffers.inspector().eventOf(batch);
     RecordSink sink = batch.isControl() ? RecordSink.NOTHING : timestamps::add;
     stripper.strip(batch, endOffset(), sink);
-    RecordBatch stripped = stripper.wrap(tools.stripped(), start);
+    RecordBatch stripped = stripper.wrap(buffers.stripped(), start);
     if (event.kind() != TransactionEvent.Kind.NONE) {
       event = new TransactionEvent(event.kind(), event.producerId(), stripped.baseOffset());
     }
@@ -212,12 +204,12 @@ final class FollowedIntake {
         event);
   }
 
-  /** Writes what is pending; its bytes end at a position of the stripper. */
-  private void write(Tools tools, int endPosition) throws IOException {
+  /** Writes the pending batches, which end at a position in the stripper's buffer. */
+  private void write(Buffers buffers, int endPosition) throws IOException {
     if (pending.isEmpty()) {
       return;
     }
-    ByteBuffer bytes = tools.stripper().bytes().limit(endPosition).position(pendingStart);
+    ByteBuffer bytes = buffers.stripper().bytes().limit(endPosition).position(pendingStart);
     segments.append(bytes, pending);
     for (BatchStats batch : pending) {
       if (batch.transaction().kind() != TransactionEvent.Kind.NONE) {
@@ -229,7 +221,7 @@ final class FollowedIntake {
     pending.clear();
   }
 
-  /** Returns where the batch at a position begins; the largest long if there is none. */
+  /** Returns the base offset of the batch at a position, or the largest long if there is none. */
   private static long baseOffset(ByteBuffer batches, int position) {
     boolean isBatch =
         batches.limit() - position >= BatchFormat.RECORDS
@@ -238,10 +230,10 @@ final class FollowedIntake {
   }
 
   /**
-   * Goes on behind a batch that can't be read.
+   * Records an unreadable batch as a corrupt range, so that fetching continues after it.
    *
-   * @param limit no offset of the batch lies there or behind
-   * @return whether it has offsets that were not taken before
+   * @param limit all offsets of the batch are below this
+   * @return whether the batch had new offsets
    */
   private boolean addPoison(RecordBatch batch, BatchFault fault, long limit) throws IOException {
     long start = segments.endOffset();
@@ -253,7 +245,7 @@ final class FollowedIntake {
     if (epoch >= 0) {
       epochs.add(epoch, start);
     }
-    // The header may be what is damaged. If nothing else says so, each offset is tried.
+    // The header itself may be corrupt. If its range is implausible, skip one offset at a time.
     boolean isPlausible = isOrdered && batch.lastOffset() < limit;
     long end = isPlausible ? batch.lastOffset() + 1 : start + 1;
     Damage damage =
@@ -269,13 +261,13 @@ final class FollowedIntake {
     return true;
   }
 
-  /** Behind a batch whose length or version is wrong there is no telling where the next begins. */
-  private void requireFrame(RecordBatch batch, Tools tools) throws IOException {
+  /** After a batch with an invalid length or magic, the next one cannot be located. */
+  private void requireFrame(RecordBatch batch, Buffers buffers) throws IOException {
     boolean isOlder = batch.magic() == 0 || batch.magic() == 1;
     if (batch.magic() == BatchFormat.MAGIC_V2 && batch.sizeInBytes() >= BatchFormat.RECORDS) {
       return;
     }
-    write(tools, tools.stripper().sizeInBytes());
+    write(buffers, buffers.stripper().sizeInBytes());
     String expected = isOlder ? "magic 2" : "the header of a batch";
     String found = "magic " + batch.magic() + " and length " + batch.sizeInBytes();
     throw WhenceException.of(

@@ -100,7 +100,8 @@ final class FollowedLoader {
     TreeMap<Long, Path> logs =
         PartitionFiles.cleanAndListLogs(context.directory(), LEFTOVERS, context::warn);
     if (!known) {
-      // Damage would look like a gap, and undecided transactions like none.
+      // Without the state file, corrupt ranges would look like gaps and open transactions would be
+      // missed.
       dropAll(logs);
     }
     PartitionFiles.finishTrim(context.directory(), logs, state.logStartOffset());
@@ -185,7 +186,7 @@ final class FollowedLoader {
   }
 
   private LoadedSegment read(Path path, long baseOffset, long endOffset) throws IOException {
-    // A segment is not followed by another before all of it is on disk.
+    // A segment is fsynced before the next one is created.
     LoadedSegment.StoredOffsets stored =
         new LoadedSegment.StoredOffsets(Long.MAX_VALUE, state.logStartOffset());
     return LoadedSegment.load(path, baseOffset, endOffset, stored, context);

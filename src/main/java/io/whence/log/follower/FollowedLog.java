@@ -137,7 +137,7 @@ public final class FollowedLog {
    */
   public void proveHead(long endOffset, long belowMs) {
     synchronized (lock) {
-      // A backfill may have shortened the head since the caller looked.
+      // A backfill may have shortened the head since the caller read it.
       if (stopped == null && !broken && head.prove(Math.min(endOffset, firstOffset()), belowMs)) {
         publish();
       }

@@ -15,21 +15,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is known of a followed log that its segments don't say. Thread safety: immutable.
+ * The state of a replica that cannot be derived from its segments. Thread safety: immutable.
  *
  * <pre>
- *   start 40 12 90 1 -                      log start, followed from, end, whether all is decided
- *   poison 57 60 4 CRC-32C+0x1 CRC-32C+0x2  offsets [57, 60) can't be read; the epoch, or - for none
- *   unknown 61 70 - the+end none            offsets [61, 70) have a fate that can't be told
+ *   start 40 12 90 1 -                      log start, followed from, end, the {@code decided} flag
+ *   poison 57 60 4 CRC-32C+0x1 CRC-32C+0x2  offsets [57, 60) are unreadable; the epoch, or - for none
+ *   unknown 61 70 - the+end none            offsets [61, 70) have an unknown transaction outcome
  * </pre>
  *
  * @param logStartOffset the earliest offset that a client may read, inclusive
- * @param followedFrom what lies below was never seen
- * @param endOffset where the log ended when this held, exclusive
+ * @param followedFrom the first offset that was ever fetched
+ * @param endOffset the log end offset when this state was written
  * @param decided whether all transactions that began below {@code followedFrom} are known to be
- *     decided; holds only while the log has all up to that end
- * @param poison what can't be read, by offset
- * @param unknown what a reader of committed records can't be told
+ *     complete; valid only if the log still reaches {@code endOffset}
+ * @param poison the unreadable ranges, by offset
+ * @param unknown the ranges whose transaction outcome is unknown
  */
 record FollowedState(
     long logStartOffset,
@@ -38,7 +38,6 @@ record FollowedState(
     boolean decided,
     List<Poison> poison,
     List<Damage> unknown) {
-  /** The name of the file in the directory of a partition. */
   static final String FILE_NAME = "followed-checkpoint";
 
   private static final int FIELDS = 6;
@@ -47,30 +46,24 @@ record FollowedState(
   private static final String UNKNOWN = "unknown";
   private static final String NOTHING = "-";
 
-  /** Copies the lists. */
   FollowedState {
     poison = List.copyOf(poison);
     unknown = List.copyOf(unknown);
   }
 
-  /**
-   * A batch that can't be read.
-   *
-   * @param damage the offsets, and what is wrong
-   * @param leaderEpoch the leader epoch that its header says; negative for none
-   */
+  /** An unreadable batch. Its leader epoch comes from the header, and is negative for none. */
   record Poison(Damage damage, int leaderEpoch) {}
 
-  /** Makes the state of a log that begins at an offset, of which nothing was seen. */
+  /** Returns the state of a new, empty replica. */
   static FollowedState startingAt(long offset) {
     return new FollowedState(offset, offset, offset, false, List.of(), List.of());
   }
 
   /**
-   * Reads the file, if there is one.
+   * Reads the file if it exists.
    *
-   * @param log how messages name the log
-   * @throws CorruptFileException if the file does not have the form
+   * @param log the name of the log in error messages
+   * @throws CorruptFileException if the file is malformed
    */
   static Optional<FollowedState> read(Path directory, String log) throws IOException {
     AtomicFile file = new AtomicFile(directory.resolve(FILE_NAME));
@@ -104,10 +97,10 @@ record FollowedState(
   }
 
   /**
-   * Returns the same where some of the log is lost: a transaction whose end was seen may be open
-   * again.
+   * Returns the state after losing part of the log, when a completed transaction may be open again.
    *
-   * @param firstBase where the first segment begins: what began before, nobody sees
+   * @param firstBase the first segment's base offset; transactions that began below it are
+   *     invisible
    */
   FollowedState undecided(long firstBase) {
     return new FollowedState(
@@ -130,7 +123,7 @@ record FollowedState(
         : (int) line.number(3, Integer.MAX_VALUE);
   }
 
-  /** Replaces the file; on disk when this returns. */
+  /** Replaces the file durably. */
   void write(Path directory) throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -158,7 +151,7 @@ record FollowedState(
         encoded(damage.found()));
   }
 
-  /** Fields have no white space. */
+  /** Fields must not contain white space. */
   private static String encoded(String text) {
     return text.isEmpty() ? NOTHING : URLEncoder.encode(text, StandardCharsets.UTF_8);
   }

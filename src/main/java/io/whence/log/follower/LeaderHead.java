@@ -4,18 +4,18 @@ import io.whence.log.UnfollowedHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the part of a leader's log that lies before the one that follows it. Thread
- * safety: single-writer; the lock of the log guards it.
+ * Tracks the leader's offsets that precede a partial replica. Thread safety: single-writer; guarded
+ * by the log's lock.
  */
 final class LeaderHead {
   private static final long UNKNOWN = -1;
 
   private final String source;
 
-  /** Where the leader's log begins. */
+  /** The leader's log start offset. */
   private long startOffset = UNKNOWN;
 
-  /** Below this offset no record is at or after that time. */
+  /** No record below this offset is at or after {@link #provenMs}. */
   private long provenEnd;
 
   private long provenMs = Long.MAX_VALUE;
@@ -24,7 +24,7 @@ final class LeaderHead {
     this.source = source;
   }
 
-  /** Takes where the leader's log begins; returns whether that is new. */
+  /** Sets the leader's log start offset; returns whether it changed. */
   boolean setStart(long offset) {
     boolean isNew = offset != startOffset;
     startOffset = offset;
@@ -32,10 +32,10 @@ final class LeaderHead {
   }
 
   /**
-   * Takes that no record below an offset is at or after a time. What reaches further counts, and of
-   * two that reach as far the lower time.
+   * Records that no record below an offset is at or after a time. A proof with a higher offset
+   * wins, and at equal offsets the earlier time.
    *
-   * @return whether that is new
+   * @return whether the proof changed
    */
   boolean prove(long endOffset, long belowMs) {
     boolean isNew = endOffset > provenEnd || (endOffset == provenEnd && belowMs < provenMs);
@@ -51,18 +51,18 @@ final class LeaderHead {
     provenEnd = Math.min(provenEnd, endOffset);
   }
 
-  /** Drops what was proven: what lies before may be another history now. */
+  /** Discards the proof, because the earlier offsets may now belong to another history. */
   void forgetProof() {
     provenEnd = 0;
     provenMs = Long.MAX_VALUE;
   }
 
-  /** Returns the head of a log that is followed from an offset on; null if it has none. */
+  /** Returns the leader's offsets below the replica's first one, or null if there are none. */
   @Nullable UnfollowedHead before(long firstOffset) {
     if (startOffset == UNKNOWN || startOffset >= firstOffset) {
       return null;
     }
-    // As long as the log is not begun anew, records below stay as they are or are removed.
+    // Until the replica restarts, earlier records can only be removed, so the proof stays valid.
     long belowMs = firstOffset <= provenEnd ? provenMs : Long.MAX_VALUE;
     return new UnfollowedHead(source, startOffset, firstOffset, belowMs);
   }

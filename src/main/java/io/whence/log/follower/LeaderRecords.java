@@ -3,23 +3,21 @@ package io.whence.log.follower;
 import java.io.IOException;
 
 /**
- * Which records a leader still has of a log that is followed, told by somebody who reads them from
- * there. What any of the methods throws ends what they are asked for. Thread safety: single-writer.
+ * Reports which of a replica's records the leader still has. An exception from either method ends
+ * the compaction pass. Thread safety: single-writer.
  */
 public interface LeaderRecords {
   /**
-   * Returns whether the leader has a record. Offsets ascend from call to call.
-   *
-   * @param offset its offset
-   * @param timestampMs its timestamp where it was fetched, in epoch milliseconds
+   * Returns whether the leader has a record with this offset and timestamp. Offsets ascend from
+   * call to call.
    */
   boolean has(long offset, long timestampMs);
 
   /**
-   * Returns whether all that was told is of the log that is followed, and not of another one in its
-   * place. Asked before records go for what was told.
+   * Returns whether the results so far came from the replicated log, and not from one that replaced
+   * it. Called before any record is removed.
    *
-   * @throws IOException if that can't be told
+   * @throws IOException if that cannot be determined
    */
   boolean isOfSameLog() throws IOException;
 }

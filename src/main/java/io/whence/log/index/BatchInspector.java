@@ -4,14 +4,14 @@ import io.whence.record.ControlMarker;
 import io.whence.record.RecordBatch;
 import io.whence.record.RecordCursor;
 
-/** Reads batches for what an index keeps of them. Thread safety: single-writer. */
+/** Extracts the indexed properties of batches. Thread safety: single-writer. */
 public final class BatchInspector {
   private final RecordCursor records = new RecordCursor(RecordCursor.MAX_DECOMPRESSED_BYTES);
 
   /**
-   * Reads a batch.
+   * Decodes a batch's records.
    *
-   * @throws io.whence.record.InvalidBatchException if its records are not as the header says
+   * @throws io.whence.record.InvalidBatchException if they do not match the header
    */
   public BatchStats statsOf(RecordBatch batch) {
     BatchStats.Timestamps timestamps =
@@ -39,7 +39,7 @@ public final class BatchInspector {
     }
   }
 
-  /** Returns the part that a batch plays in a transaction; looks at no records but a marker. */
+  /** Returns a batch's transaction event. Decodes only control records. */
   public TransactionEvent eventOf(RecordBatch batch) {
     if (!batch.isTransactional()) {
       return TransactionEvent.NONE;

@@ -3,8 +3,8 @@ package io.whence.log.index;
 import io.whence.model.TimestampType;
 
 /**
- * What an index keeps of one batch. Data records are those of batches that are not control batches;
- * timed ones have a timestamp of 0 or above. Thread safety: immutable.
+ * The indexed properties of a batch. Data records are those outside control batches; timed ones
+ * have a timestamp of 0 or above. Thread safety: immutable.
  *
  * @param baseOffset smallest offset that the batch may hold
  * @param lastOffset largest offset that the batch may hold, inclusive
@@ -15,7 +15,7 @@ import io.whence.model.TimestampType;
  * @param timedCount how many of them have a timestamp
  * @param minMs the smallest timestamp of the timed ones; above {@code maxMs} when there are none
  * @param maxMs the largest timestamp of the timed ones
- * @param disorderMs the furthest that a timed record lies before an earlier one of the batch
+ * @param disorderMs the most by which a timestamp trails an earlier record's in the batch
  * @param records the data records
  */
 public record BatchStats(
@@ -31,7 +31,7 @@ public record BatchStats(
     long disorderMs,
     BatchRecords records) {
 
-  /** Collects what {@link BatchStats} says of the timestamps, record by record. Single-writer. */
+  /** Accumulates the timestamps of a batch's records. Thread safety: single-writer. */
   public static final class Timestamps {
     private final BatchRecords records;
     private int recordCount;

@@ -12,14 +12,14 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32;
 
 /**
- * A window on a .log file that moves from batch to batch. Memory follows the size of batches that
- * were shown to be whole, never what damaged bytes claim. Thread safety: single-writer.
+ * A sliding buffer over the batches of a .log file. It grows only for a batch whose checksum is
+ * valid, so a corrupt length cannot exhaust the heap. Thread safety: single-writer.
  */
 public final class BatchWindow {
   private static final int WINDOW_BYTES = 1 << 20;
 
-  // Messages of formats 0 and 1 have offset, length and magic where batches have them, the CRC in
-  // place of the leader epoch, and at least attributes and two lengths behind.
+  // Formats 0 and 1 have the offset, length and magic at the same positions as a batch, and the CRC
+  // in place of the leader epoch. At least the attributes and two lengths follow.
   private static final int OLDER_CRC = BatchFormat.PARTITION_LEADER_EPOCH;
   private static final int OLDER_HEADER_BYTES =
       BatchFormat.MAGIC + 2 * Byte.BYTES + 2 * Integer.BYTES;
@@ -42,19 +42,14 @@ public final class BatchWindow {
     return size;
   }
 
-  /** Returns the batch that the last successful move went to. */
+  /** Returns the batch of the last successful move. */
   public RecordBatch batch() {
     return batch;
   }
 
-  /**
-   * Moves to the batch at a position.
-   *
-   * @param previousLastOffset the last offset before it
-   * @return what is wrong there; the batch is whole and checked if nothing is
-   */
+  /** Moves to the batch at a position and validates it. Returns its fault, if any. */
   public Optional<BatchFault> moveTo(long position, long previousLastOffset) {
-    show(position, Math.min(BatchFormat.RECORDS, size - position));
+    load(position, Math.min(BatchFormat.RECORDS, size - position));
     batch.wrap(buffer, (int) (position - start));
     Optional<BatchFault> fault =
         BatchValidator.headerFault(batch, size - position, previousLastOffset);
@@ -70,19 +65,14 @@ public final class BatchWindow {
           new BatchFault(
               "a batch of " + bytes + " bytes with a valid CRC-32C", "a checksum mismatch"));
     }
-    show(position, bytes);
+    load(position, bytes);
     batch.wrap(buffer, (int) (position - start));
     return BatchValidator.fault(batch, size - position, previousLastOffset);
   }
 
-  /**
-   * Moves to the next whole batch behind bytes that are none.
-   *
-   * @return its position, or -1 if there is none
-   */
+  /** Moves to the next valid batch after corrupt bytes. Returns its position, or -1 for none. */
   long findBatchAfter(long position, long previousLastOffset) {
-    // Where the damaged batch says it ends comes first: its payload may hold batches of another
-    // log.
+    // Try the declared end first, because the payload may contain batches of another log.
     long declaredEnd = declaredEnd(position);
     if (declaredEnd > position
         && declaredEnd < size
@@ -90,7 +80,7 @@ public final class BatchWindow {
       return declaredEnd;
     }
     for (long at = position + 1; at + BatchFormat.RECORDS <= size; at++) {
-      show(at, BatchFormat.RECORDS);
+      load(at, BatchFormat.RECORDS);
       if (buffer.get((int) (at - start) + BatchFormat.MAGIC) == BatchFormat.MAGIC_V2
           && moveTo(at, previousLastOffset).isEmpty()) {
         return at;
@@ -100,14 +90,14 @@ public final class BatchWindow {
   }
 
   /**
-   * Returns the magic of the format before version 2, if a whole message of it lies at a position;
-   * its checksum tells it from damage.
+   * Returns the magic of a format 0 or 1 message at a position. Its checksum distinguishes it from
+   * corruption.
    */
   OptionalInt olderMagic(long position) {
     if (size - position < OLDER_HEADER_BYTES) {
       return OptionalInt.empty();
     }
-    show(position, OLDER_HEADER_BYTES);
+    load(position, OLDER_HEADER_BYTES);
     int at = (int) (position - start);
     int magic = buffer.get(at + BatchFormat.MAGIC);
     int crc = buffer.getInt(at + OLDER_CRC);
@@ -125,17 +115,14 @@ public final class BatchWindow {
 
   /** Reads the header of a message that {@link #olderMagic} has validated. */
   OlderMessage olderMessage(long position) {
-    show(position, OLDER_HEADER_BYTES);
+    load(position, OLDER_HEADER_BYTES);
     int at = (int) (position - start);
     return new OlderMessage(
         buffer.getLong(at),
         position + BatchFormat.UNCOUNTED_BYTES + buffer.getInt(at + BatchFormat.LENGTH));
   }
 
-  /**
-   * Returns the base offset of the whole batch at a position, if there is one. Leaves the window
-   * there.
-   */
+  /** Moves to a position and returns the base offset of the valid batch there, if any. */
   OptionalLong peekBaseOffset(long position, long previousLastOffset) {
     return position < size && moveTo(position, previousLastOffset).isEmpty()
         ? OptionalLong.of(batch.baseOffset())
@@ -146,7 +133,7 @@ public final class BatchWindow {
     if (size - position < BatchFormat.RECORDS) {
       return -1;
     }
-    show(position, BatchFormat.RECORDS);
+    load(position, BatchFormat.RECORDS);
     return position + batch.wrap(buffer, (int) (position - start)).sizeInBytes();
   }
 
@@ -165,8 +152,8 @@ public final class BatchWindow {
     return crc == file.crc32c(position + BatchFormat.ATTRIBUTES, bytes - BatchFormat.ATTRIBUTES);
   }
 
-  /** Makes sure that the window holds some bytes. */
-  private void show(long position, long bytes) {
+  /** Loads a byte range into the buffer if necessary. */
+  private void load(long position, long bytes) {
     if (position >= start && position + bytes <= start + length) {
       return;
     }

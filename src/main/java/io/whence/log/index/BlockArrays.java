@@ -1,15 +1,15 @@
 package io.whence.log.index;
 
 /**
- * The columns of a block index, one entry a block. An entry is never changed once a published
- * {@link BlockIndex} counts it as closed; full columns are replaced by larger copies. Thread
+ * The columns of a block index, with one entry per block. An entry never changes once a published
+ * {@link BlockIndex} counts it as closed. Full columns are replaced by larger copies. Thread
  * safety: single-writer.
  */
 final class BlockArrays {
   /** How many blocks share one entry of the group columns. */
   static final int GROUP_SIZE = 64;
 
-  /** What the objects take besides their entries, about. */
+  /** The approximate overhead of the arrays. */
   private static final int OBJECT_BYTES = 512;
 
   /** Byte position in the .log of the first batch of the block. */
@@ -64,14 +64,14 @@ final class BlockArrays {
     return positions.length;
   }
 
-  /** Returns how much memory they take, about. */
+  /** Estimates the memory size. */
   long sizeInBytes() {
     return OBJECT_BYTES
         + (long) capacity() * (6 * Integer.BYTES + 3 * Long.BYTES + 1)
         + (long) groupMinMs.length * 2 * Long.BYTES;
   }
 
-  /** Returns a copy with room for {@code capacity} blocks, not fewer than now. */
+  /** Returns a copy with a capacity that is at least the current one. */
   BlockArrays copyOf(int capacity) {
     BlockArrays copy = new BlockArrays(capacity);
     int count = capacity();

@@ -3,28 +3,28 @@ package io.whence.log.index;
 import io.whence.model.TimeWindow;
 
 /**
- * The blocks of one segment: runs of whole batches, each begun where Kafka would add an index
- * entry. For every block it has the exact smallest and largest timestamp of the data records in it,
- * so that a search reads only blocks that can hold the answer. Thread safety: immutable.
+ * The blocks of a segment. A block is a run of whole batches that starts where Kafka would add an
+ * index entry. Each has the exact timestamp range of its data records, so a search reads only
+ * blocks that can hold the result. Thread safety: immutable.
  *
- * <p>Blocks are numbered from 0. The last one is open: it may grow in a later index, so its figures
- * are held here and not in the shared columns.
+ * <p>The last block is open. It may grow in a later index, so its summary is stored here and not in
+ * the shared columns.
  */
 public final class BlockIndex implements BlockSource {
-  /** That of an empty segment. */
+  /** The index of an empty segment. */
   public static final BlockIndex NONE = new BlockIndex(new BlockArrays(0), 0, OpenBlock.NEW);
 
   /** No block. Returned by searches, never stored. */
   public static final int NO_BLOCK = -1;
 
-  /** In place of {@link #relativeFirstLastOffset}: the block is bytes that can't be read. */
+  /** The {@link #relativeFirstLastOffset} of a block of unreadable bytes. */
   static final int NOT_A_BATCH = -1;
 
   private final BlockArrays columns;
   private final int blockCount;
   private final OpenBlock open;
 
-  /** The figures of the last block. */
+  /** The summary of the last block. */
   record OpenBlock(long minMs, long maxMs, int recordCount, int timedCount, boolean transactional) {
     static final OpenBlock NEW = new OpenBlock(Long.MAX_VALUE, Long.MIN_VALUE, 0, 0, false);
 
@@ -48,7 +48,7 @@ public final class BlockIndex implements BlockSource {
     return open;
   }
 
-  /** Returns a copy of the columns with room for {@code capacity} blocks. */
+  /** Copies the columns, with a capacity of at least {@code capacity} blocks. */
   BlockArrays copyColumns(int capacity) {
     return columns.copyOf(Math.max(capacity, columns.capacity()));
   }
@@ -73,7 +73,7 @@ public final class BlockIndex implements BlockSource {
     return true;
   }
 
-  /** Returns how much memory it takes, about. */
+  /** Estimates the memory size. */
   long sizeInBytes() {
     return columns.sizeInBytes();
   }

@@ -6,15 +6,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocks of segments that were asked for last, of all logs of the process. Invariant: what it
- * holds never takes more than its bound; what is larger than all of it is read for each asker.
- * Thread safety: thread-safe; its lock is never held while files are read.
+ * A process-wide LRU cache of block indexes. Invariant: its size never exceeds the limit, so a
+ * larger index is read on every use. Thread safety: thread-safe; no file is read under its lock.
  */
 public final class BlockIndexCache {
   private final Object lock = new Object();
   private final long maxBytes;
 
-  /** By the time of the last use, oldest first. */
+  /** In access order, least recent first. */
   @GuardedBy("lock")
   private final LinkedHashMap<StoredBlocks, BlockIndex> held = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -29,14 +28,14 @@ public final class BlockIndexCache {
     this.maxBytes = maxBytes;
   }
 
-  /** Returns how many bytes of memory the blocks take that it holds. */
+  /** Returns the memory size of the cached indexes. */
   public long heldBytes() {
     synchronized (lock) {
       return heldBytes;
     }
   }
 
-  /** Returns blocks, and reads them if need be. Of those who ask meanwhile, one reads. */
+  /** Returns a block index, loading it on a miss. Concurrent misses share one load. */
   BlockIndex get(StoredBlocks stored) {
     BlockIndex known = find(stored);
     if (known != null) {

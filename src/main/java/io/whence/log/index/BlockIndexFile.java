@@ -12,9 +12,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The file in which a segment index outlives the process: {@code <base offset>.blockindex}. It is
- * only ever a copy of what the .log says, so one that is missing, stale, of another version or
- * damaged is the same as none: the log is read again (I6). Thread safety: thread-safe.
+ * Stores a segment's index in {@code <base offset>.blockindex}. The file is derived from the log,
+ * so one that is missing, stale, corrupt or of another version is ignored and rebuilt (I6). Thread
+ * safety: thread-safe.
  *
  * <pre>
  * int32  magic "WHBI"            int64  fingerprint of the .log file
@@ -39,40 +39,27 @@ public final class BlockIndexFile {
   private final Path path;
   private final Key key;
 
-  /** Names a file; touches none. */
   public BlockIndexFile(Path path, Key key) {
     this.path = path;
     this.key = key;
   }
 
-  /** Names the file of a segment that this server owns. */
+  /** Returns the file of an embedded or replica segment. */
   public static BlockIndexFile ofOwn(Path directory, long baseOffset, int indexIntervalBytes) {
     Path path = SegmentNames.path(directory, baseOffset, SUFFIX);
     return new BlockIndexFile(path, Key.ofOwn(directory, baseOffset, indexIntervalBytes));
   }
 
-  /**
-   * What an index is of and how it is made.
-   *
-   * @param fingerprint tells the .log file from another one
-   * @param indexIntervalBytes how much of it is a block
-   */
+  /** Identifies the log file and the block size that an index was built for. */
   public record Key(long fingerprint, int indexIntervalBytes) {
-    /**
-     * Returns the key of a segment of our own: another partition may have one of the same shape.
-     */
+    /** Includes the partition, because another one may have a segment of the same shape. */
     static Key ofOwn(Path directory, long baseOffset, int indexIntervalBytes) {
       Path partition = directory.toAbsolutePath().getFileName();
       return new Key(31 * baseOffset + String.valueOf(partition).hashCode(), indexIntervalBytes);
     }
   }
 
-  /**
-   * What a file says.
-   *
-   * @param index the index with its blocks
-   * @param crc tells the file from all others
-   */
+  /** A decoded index, and the checksum that identifies its file. */
   public record Contents(SegmentIndex index, int crc) {}
 
   public Path path() {
@@ -83,14 +70,14 @@ public final class BlockIndexFile {
     return key;
   }
 
-  /** Writes an index; on disk when this returns. Returns its checksum. */
+  /** Writes an index durably and returns its checksum. */
   public int write(SegmentIndex index) throws IOException {
     byte[] bytes = encode(index, key);
     new AtomicFile(path).write(bytes);
     return crcOf(bytes);
   }
 
-  /** Returns what a file with an index says. The same index gives the same bytes. */
+  /** Encodes an index deterministically. */
   static byte[] encode(SegmentIndex index, Key key) {
     BlockIndex blocks = index.blocks().load();
     ByteBuffer out =
@@ -113,7 +100,7 @@ public final class BlockIndexFile {
     return ByteBuffer.wrap(encoded).getInt(encoded.length - Integer.BYTES);
   }
 
-  /** Returns whether the file is there and as large as it was; says nothing of what is in it. */
+  /** Returns whether the file exists with the expected size, without validating its contents. */
   public boolean hasSizeFor(TimelineFile.Summary summary) {
     long expected =
         HEADER_BYTES
@@ -127,13 +114,13 @@ public final class BlockIndexFile {
     }
   }
 
-  /** Reads an index, if the file is there, whole, of this version and about this .log file. */
+  /** Reads the index if the file is valid, has this version and matches the log. */
   public Optional<Contents> read() {
     byte[] bytes;
     try {
       bytes = Files.readAllBytes(path);
     } catch (IOException e) {
-      return Optional.empty(); // Not there, or not to be read: the log says the same.
+      return Optional.empty(); // A missing or unreadable file is rebuilt from the log.
     }
     int end = bytes.length - Integer.BYTES;
     if (end < HEADER_BYTES || crcOf(bytes) != IndexBytes.crcOf(bytes, 0, end)) {
@@ -149,7 +136,7 @@ public final class BlockIndexFile {
     try {
       return Optional.of(new Contents(getIndex(in), crcOf(bytes)));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      // A right checksum over a wrong layout: written by something else. As good as no file.
+      // A valid checksum over an invalid layout counts as a missing file.
       return Optional.empty();
     }
   }

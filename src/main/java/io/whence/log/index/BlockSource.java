@@ -1,20 +1,19 @@
 package io.whence.log.index;
 
 /**
- * The blocks of a segment, in memory or in a file. Thread safety: thread-safe; what it gives never
- * changes.
+ * Provides a segment's immutable block index, from memory or a file. Thread safety: thread-safe.
  */
 public sealed interface BlockSource permits BlockIndex, StoredBlocks {
   /**
-   * Returns the blocks; may read files, so never on an event loop.
+   * Returns the block index. It may read files, so an event loop must not call it.
    *
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code STORAGE_ERROR} if they
-   *     are no longer to be had as they were
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} or {@code STORAGE_ERROR} if the
+   *     original index can neither be read nor rebuilt
    */
   BlockIndex load();
 
   int blockCount();
 
-  /** Returns whether every byte that they cover belongs to a batch that can be read. No file. */
+  /** Returns whether all indexed bytes belong to readable batches. Reads no file. */
   boolean isWhole();
 }

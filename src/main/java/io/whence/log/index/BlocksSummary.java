@@ -3,14 +3,13 @@ package io.whence.log.index;
 import java.nio.ByteBuffer;
 
 /**
- * What is known of the blocks of a segment without its block index file. Thread safety: immutable.
+ * Identifies a segment's block index without loading it. The fields about the last block are
+ * undefined if there is none. Thread safety: immutable.
  *
- * @param crc the checksum of that file: tells it from all others
- * @param count how many blocks there are
- * @param lastPosition the byte position of the last one; meaningless without blocks, as what
- *     follows
- * @param lastRelativeBase the base offset of its first batch, relative to that of the segment
- * @param lastRelativeEnd the last offset of that batch, relative and inclusive
+ * @param crc the checksum of the block index file
+ * @param lastPosition the byte position of the last block
+ * @param lastRelativeBase the relative base offset of that block's first batch
+ * @param lastRelativeEnd the relative last offset of that batch, inclusive
  */
 public record BlocksSummary(
     int crc, int count, int lastPosition, int lastRelativeBase, int lastRelativeEnd) {

@@ -15,12 +15,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The index files of a segment that is no longer appended to. One that is missing or is not the
- * very one that was written makes the .log be read again, and is replaced; if that says something
- * else than it did, the caller fails (I6). Thread safety: thread-safe.
+ * The index files of a sealed segment. A missing or mismatched file is rebuilt from the log. If the
+ * log no longer matches the segment's summary, the read fails (I6). Thread safety: thread-safe.
  */
 public final class IndexFiles {
-  /** What a timeline of unknown size is taken to need, in bytes a record and in all. */
+  /** Estimates the size of an unknown timeline, together with {@link #GUESSED_BYTES}. */
   private static final int GUESSED_RECORD_BYTES = 2;
 
   private static final int GUESSED_BYTES = 1024;
@@ -40,7 +39,7 @@ public final class IndexFiles {
   @GuardedBy("lock")
   private Path timelinePath;
 
-  /** The segment is no longer part of the log: the places of its files may be those of another. */
+  /** The segment has left the log, so its file names may belong to another segment. */
   @GuardedBy("lock")
   private boolean ended;
 
@@ -53,7 +52,7 @@ public final class IndexFiles {
   private volatile boolean upgradeFailed;
   private volatile boolean hasTimelineFile;
   private volatile boolean timelineUnreadable;
-  private volatile long pausedUntilLook;
+  private volatile long pausedUntilPass;
 
   private IndexFiles(
       SegmentFile log,
@@ -76,12 +75,7 @@ public final class IndexFiles {
     return GUESSED_BYTES + GUESSED_RECORD_BYTES * summary.timestamps().recordCount();
   }
 
-  /**
-   * Takes over files of which only the one with the blocks is sure to be there.
-   *
-   * @param log the .log file
-   * @param whole what is known of all of it
-   */
+  /** Creates the files of a segment whose timeline file may be missing. */
   public static IndexFiles withBlocks(
       SegmentFile log,
       SegmentIndex whole,
@@ -106,23 +100,22 @@ public final class IndexFiles {
         .withTimeline(stored.memoryBytes(), stored.lookupBytes());
   }
 
-  /** Returns where the timeline is that belongs to a block index file. */
+  /** Returns the path of the timeline that accompanies a block index file. */
   public static Path timelinePath(Path blockIndexPath) {
     String name = String.valueOf(blockIndexPath.getFileName());
     return blockIndexPath.resolveSibling(name.replace(BlockIndexFile.SUFFIX, TimelineFile.SUFFIX));
   }
 
-  /** Returns the index with its blocks in these files. */
+  /** Returns the segment index, which loads its blocks from these files. */
   public SegmentIndex index() {
     return summary.withBlocks(new StoredBlocks(this, blocks.count(), memory.blocks()));
   }
 
-  /** Returns what tells these blocks from all others. */
   public BlocksSummary blocks() {
     return blocks;
   }
 
-  /** Returns how much memory the timeline takes, or would take; a guess where nothing says. */
+  /** Returns the memory size of the stored timeline, or an estimate. */
   public long timelineMemoryBytes() {
     return timelineMemoryBytes;
   }
@@ -148,14 +141,12 @@ public final class IndexFiles {
     upgradeFailed = true;
   }
 
-  /**
-   * Returns whether the timeline is in its file, as far as is known; else the log has to be read.
-   */
+  /** Returns whether the timeline file is known to exist. Otherwise, loading needs a log scan. */
   public boolean hasTimelineFile() {
     return hasTimelineFile;
   }
 
-  /** Returns whether the timeline can't be read, as the log is damaged, say: not tried again. */
+  /** Returns whether loading has failed permanently, for example because the log is corrupt. */
   public boolean isTimelineUnreadable() {
     return timelineUnreadable;
   }
@@ -164,13 +155,13 @@ public final class IndexFiles {
     timelineUnreadable = true;
   }
 
-  /** Says that reading the timeline failed, but may succeed some looks later. */
-  public void pauseTimeline(long untilLook) {
-    pausedUntilLook = untilLook;
+  /** Suspends loading until a later preload pass, after a transient failure. */
+  public void pauseTimeline(long untilPass) {
+    pausedUntilPass = untilPass;
   }
 
-  public boolean isPaused(long look) {
-    return look < pausedUntilLook;
+  public boolean isPaused(long pass) {
+    return pass < pausedUntilPass;
   }
 
   BlockIndex readBlocks() {
@@ -229,7 +220,7 @@ public final class IndexFiles {
         .flatMap(TimelineFile.Contents::timeline);
   }
 
-  /** One of a part of the records belongs to one log start; which is it now is not known here. */
+  /** A trimmed timeline is valid for one log start only, and the current one is unknown here. */
   private boolean isWhole(TimelineFile.Summary found) {
     return found.timelineStart() <= summary.baseOffset();
   }
@@ -296,15 +287,14 @@ public final class IndexFiles {
           hasTimelineFile = true;
         }
       } catch (IOException e) {
-        // A full disk, perhaps: the log says the same, and is read again.
+        // The disk may be full. The next load scans the log again.
       }
     }
   }
 
   /**
-   * Puts the files aside, since another segment may need their names; a start deletes them.
-   *
-   * @param deletedLog the name that the .log has got
+   * Renames the files like the deleted log, because another segment may need their names. Startup
+   * deletes any leftovers.
    */
   public void putAside(Path deletedLog) throws IOException {
     String name = String.valueOf(deletedLog.getFileName());
@@ -328,7 +318,7 @@ public final class IndexFiles {
     return to;
   }
 
-  /** Writes no more. */
+  /** Prevents further writes. */
   public void end() {
     synchronized (lock) {
       ended = true;

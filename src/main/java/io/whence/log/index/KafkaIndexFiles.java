@@ -12,9 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Kafka's two index files of a segment, made from our own index. We never read them to answer
- * anything (nothing in them tells a right entry from a wrong one); Kafka and its tools do. Thread
- * safety: thread-safe.
+ * Writes Kafka's two index files of a segment, for Kafka and its tools. Whence never uses them for
+ * lookups, because they have no checksums. Thread safety: thread-safe.
  *
  * <pre>
  * .index      8 bytes an entry:  int32 last offset of a batch, relative; int32 position of the batch
@@ -31,11 +30,7 @@ public final class KafkaIndexFiles {
 
   private KafkaIndexFiles() {}
 
-  /**
-   * Writes the files that are missing or not as they should be.
-   *
-   * @return which files existed with other contents
-   */
+  /** Writes the files that are missing or incorrect, and returns the incorrect ones. */
   public static List<Path> repair(Path directory, SegmentIndex index) throws IOException {
     List<Path> wrong = new ArrayList<>();
     repair(
@@ -56,7 +51,7 @@ public final class KafkaIndexFiles {
       }
       wrong.add(path);
     } catch (NoSuchFileException e) {
-      // Written below, as after a crash.
+      // A crash can leave the file missing.
     }
     new AtomicFile(path).write(expected);
   }

@@ -1,16 +1,11 @@
 package io.whence.log.index;
 
-/**
- * The memory that all logs of the process share. Thread safety: immutable.
- *
- * @param blocks holds the blocks of segments that are no longer appended to
- * @param timelines limits their timelines
- */
+/** The block index cache and timeline budget that all logs share. Thread safety: immutable. */
 public record LogMemory(BlockIndexCache blocks, TimelineBudget timelines) {
-  /** What a process takes that says nothing else, in bytes. */
+  /** The default size of the block index cache. */
   public static final long USUAL_BLOCK_BYTES = 64L << 20;
 
-  /** Returns memory of the usual size that nobody else shares. */
+  /** Returns a new cache of the default size with an unlimited timeline budget. */
   public static LogMemory usual() {
     return new LogMemory(new BlockIndexCache(USUAL_BLOCK_BYTES), TimelineBudget.UNLIMITED);
   }

@@ -4,18 +4,15 @@ import io.whence.model.OffsetRange;
 import java.util.List;
 
 /**
- * What is known of the contents of a segment without its .log file. Thread safety: immutable.
+ * Summarizes and indexes a segment. Thread safety: immutable.
  *
- * @param baseOffset the smallest offset that the segment may hold
- * @param nextOffset the offset after its last batch, exclusive; the base offset when it is empty
- * @param sizeBytes how many bytes of the .log file it covers
- * @param blocks the blocks; those of a segment that is no longer appended to are mostly in a file
- * @param timestamps the timestamps of its data records
- * @param transactions data and markers of transactions, by offset: the first data batch of a
- *     producer since its last marker, and each marker
- * @param headerMaxMs the largest header timestamp; negative for none
- * @param headerMaxOffset the last offset of the first batch that reached it
- * @param firstBatchMaxMs the largest header timestamp of the first batch; negative for none
+ * @param nextOffset the offset after its last batch; the base offset if it is empty
+ * @param sizeBytes the indexed length of the .log file
+ * @param blocks the block index, which for a sealed segment is usually in a file
+ * @param transactions each transaction's first data batch and marker, by offset
+ * @param headerMaxMs the largest timestamp in a batch header; negative for none
+ * @param headerMaxOffset the last offset of the first batch with that timestamp
+ * @param firstBatchMaxMs the largest timestamp in the first batch's header; negative for none
  */
 public record SegmentIndex(
     long baseOffset,
@@ -28,7 +25,7 @@ public record SegmentIndex(
     long headerMaxOffset,
     long firstBatchMaxMs) {
 
-  /** Returns whether every byte that it covers belongs to a batch that can be read. */
+  /** Returns whether all indexed bytes belong to readable batches. */
   public boolean isWhole() {
     return blocks.isWhole();
   }
@@ -37,7 +34,7 @@ public record SegmentIndex(
     return new OffsetRange(baseOffset, nextOffset);
   }
 
-  /** Returns the same with the timestamps of a part of its records. */
+  /** Returns a copy that summarizes only some records, such as the committed ones. */
   public SegmentIndex withTimestamps(TimestampHealth some) {
     return new SegmentIndex(
         baseOffset,
@@ -77,7 +74,7 @@ public record SegmentIndex(
         firstBatchMaxMs);
   }
 
-  /** Returns whether it can be about the same bytes as another one. */
+  /** Returns whether both indexes can describe the same bytes. */
   public boolean isAbout(SegmentIndex other) {
     return baseOffset == other.baseOffset
         && nextOffset == other.nextOffset

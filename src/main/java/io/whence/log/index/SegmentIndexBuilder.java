@@ -35,7 +35,7 @@ public final class SegmentIndexBuilder {
   private long headerMaxOffset;
   private long firstBatchMaxMs = -1;
 
-  /** Empty when what came before was not read. */
+  /** Empty if the earlier records were not read. */
   private Optional<SegmentTimelineBuilder> timeline = Optional.of(new SegmentTimelineBuilder());
 
   public SegmentIndexBuilder(long baseOffset, int indexIntervalBytes) {
@@ -45,11 +45,7 @@ public final class SegmentIndexBuilder {
     this.headerMaxOffset = baseOffset;
   }
 
-  /**
-   * Goes on where an index ended.
-   *
-   * @param timeline that of the records that it covers, if known
-   */
+  /** Continues an index. {@code timeline} covers the same records, if it is known. */
   public static SegmentIndexBuilder resume(
       SegmentIndex index, Optional<SegmentTimeline> timeline, int indexIntervalBytes) {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(index.baseOffset(), indexIntervalBytes);
@@ -96,7 +92,7 @@ public final class SegmentIndexBuilder {
     return Math.max(0, blockCount - 1);
   }
 
-  /** Returns how many entries Kafka's time index has, the closing one not counted. */
+  /** Counts the entries of Kafka's time index, excluding the closing one. */
   public int timeEntryCount() {
     return timeEntryCount;
   }
@@ -105,7 +101,7 @@ public final class SegmentIndexBuilder {
     return firstBatchMaxMs;
   }
 
-  /** Passes over bytes that hold no batch that can be read; they become a block without records. */
+  /** Skips unreadable bytes, which become a block without records. */
   void skip(int bytes, long newNextOffset) {
     beginBlock(nextOffset, BlockIndex.NOT_A_BATCH);
     sizeBytes += bytes;
@@ -139,12 +135,12 @@ public final class SegmentIndexBuilder {
     return timeline.map(SegmentTimelineBuilder::build);
   }
 
-  /** Goes on with another timeline of the same records, or of those that are left of them. */
+  /** Replaces the timeline with an equivalent or trimmed one. */
   public void setTimeline(SegmentTimeline records) {
     timeline = Optional.of(new SegmentTimelineBuilder(records));
   }
 
-  /** Holds the timeline no longer: somebody else does. */
+  /** Releases the timeline after the segment's view has taken it over. */
   public void forgetTimeline() {
     timeline = Optional.empty();
   }

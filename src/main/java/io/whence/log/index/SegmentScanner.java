@@ -13,27 +13,23 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/**
- * Reads a .log file from front to back and indexes every batch that can be read. Thread safety:
- * single-writer.
- */
+/** Scans a .log file and indexes every readable batch. Thread safety: single-writer. */
 public final class SegmentScanner {
-  /** What to do at bytes that are not a batch. */
+  /** How to handle bytes that are not a valid batch. */
   public enum OnFault {
-    /** End there, as Kafka's recovery does. */
+    /** Stop, as Kafka's recovery does. */
     STOP,
-    /** Look for the next batch behind them. */
+    /** Continue at the next valid batch. */
     SKIP
   }
 
   /**
-   * What was found.
+   * The result of a scan.
    *
-   * @param index the batches that can be read
-   * @param timeline their records, if those before the scan are known
-   * @param damages what lies between batches that can be read
-   * @param tail the fault after the last batch that can be read, if the file goes on behind it; its
-   *     range is empty and begins at the next offset of the index
+   * @param timeline empty if the scan resumed without the timeline of the earlier records
+   * @param damages the corrupt ranges between readable batches
+   * @param tail the fault after the last readable batch, if more bytes follow it; its range is
+   *     empty and starts at the index's next offset
    */
   public record Result(
       SegmentIndex index,
@@ -50,10 +46,10 @@ public final class SegmentScanner {
   private final BatchInspector inspector = new BatchInspector();
 
   /**
-   * Prepares a scan that goes on where the builder ends.
+   * Prepares a scan from the builder's position.
    *
-   * @param size where the scan ends, in bytes
-   * @param nextSegment the base offset of the segment behind, if there is one
+   * @param size the byte position at which to stop
+   * @param nextSegment the base offset of the next segment, if any
    */
   public SegmentScanner(
       SegmentFile file,
@@ -111,8 +107,8 @@ public final class SegmentScanner {
         || batch.baseOffset() == builder.nextOffset()) {
       return fault;
     }
-    // No checksum covers a base offset. One that is too high leaves a gap before the batch, as
-    // compaction does, but also hides the batches behind it.
+    // No checksum covers a base offset. One that is too high looks like a compaction gap, but also
+    // overlaps the following batches.
     long baseOffset = batch.baseOffset();
     long lastOffset = batch.lastOffset();
     long end = position + batch.sizeInBytes();
@@ -163,8 +159,7 @@ public final class SegmentScanner {
     try {
       builder.add(inspector.statsOf(batch));
     } catch (InvalidBatchException e) {
-      // The checksum is right, so the bytes are those that were written; Kafka keeps such a batch
-      // too.
+      // The checksum is valid, so the batch was written this way. Kafka keeps such a batch too.
       BatchFault fault =
           new BatchFault("records matching the header", String.valueOf(e.getMessage()));
       damages.add(damage(fault, batch.nextOffset()));

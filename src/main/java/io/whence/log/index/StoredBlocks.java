@@ -3,11 +3,11 @@ package io.whence.log.index;
 import java.io.IOException;
 
 /**
- * The blocks of a segment that is no longer appended to, in its index files or in the cache. Thread
- * safety: thread-safe.
+ * The block index of a sealed segment, loaded from its file through the cache. Thread safety:
+ * thread-safe.
  */
 public final class StoredBlocks implements BlockSource {
-  /** Held while they are read: of those who need them at a time, one does it. */
+  /** Held during a load, so that concurrent readers share it. */
   private final Object reading = new Object();
 
   private final IndexFiles files;
@@ -32,7 +32,7 @@ public final class StoredBlocks implements BlockSource {
 
   @Override
   public boolean isWhole() {
-    return true; // Others have no files.
+    return true; // Corrupt segments have no index files.
   }
 
   public IndexFiles files() {
@@ -47,7 +47,7 @@ public final class StoredBlocks implements BlockSource {
     return files.readBlocks();
   }
 
-  /** Deletes the files; nobody needs the blocks any more. */
+  /** Deletes the index files once no reader needs them. */
   public void delete() throws IOException {
     cache.forget(this);
     files.delete();

@@ -51,19 +51,18 @@ public final class TimelineFile {
   private static final int FIXED_BYTES =
       11 * Integer.BYTES + 3 * Long.BYTES + IndexBytes.FIGURES_BYTES;
 
-  /** What one read asks for: most files of small segments, the summary of nearly all. */
+  /** The first read covers nearly every summary, and most files of small segments. */
   private static final int FIRST_READ_BYTES = 16 << 10;
 
   private final Path path;
   private final BlockIndexFile.Key key;
 
-  /** Names a file; touches none. */
   public TimelineFile(Path path, BlockIndexFile.Key key) {
     this.path = path;
     this.key = key;
   }
 
-  /** Names the file of a segment that this server owns. */
+  /** Returns the file of an embedded or replica segment. */
   public static TimelineFile ofOwn(Path directory, long baseOffset, int indexIntervalBytes) {
     Path path = SegmentNames.path(directory, baseOffset, SUFFIX);
     return new TimelineFile(
@@ -101,18 +100,13 @@ public final class TimelineFile {
   /** The timeline is empty if it was not requested or is corrupt. */
   public record Contents(Summary summary, Optional<SegmentTimeline> timeline) {}
 
-  /** Whether to read the timeline too. */
+  /** Decides from the summary whether to read the timeline too. */
   @FunctionalInterface
   public interface Choice {
     boolean isWanted(Summary summary);
   }
 
-  /**
-   * Writes a segment; on disk when this returns.
-   *
-   * @param blocks the summary of its blocks
-   * @param timelineStart from where on the timeline has all records
-   */
+  /** Writes the file durably. The timeline has all records from {@code timelineStart} on. */
   public void write(
       SegmentIndex index, BlocksSummary blocks, SegmentTimeline timeline, long timelineStart)
       throws IOException {
@@ -179,7 +173,7 @@ public final class TimelineFile {
           ? upgraded
           : Optional.of(new Contents(summary.get(), timeline(file, in, summary.get(), choice)));
     } catch (IOException e) {
-      return Optional.empty(); // Not there, or not to be read: the log says the same.
+      return Optional.empty(); // A missing or unreadable file is rebuilt from the log.
     }
   }
 
@@ -221,7 +215,7 @@ public final class TimelineFile {
       in.position(summaryBytes);
       return Optional.of(fields(version, fields));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      // A right checksum over a wrong layout: written by something else. As good as no file.
+      // A valid checksum over an invalid layout counts as a missing file.
       return Optional.empty();
     }
   }
@@ -247,9 +241,8 @@ public final class TimelineFile {
   }
 
   /**
-   * Reads the timeline, if it is wanted.
-   *
-   * @param in what was read of the file already, at the end of the summary
+   * Reads the timeline if requested. {@code in} holds the bytes read so far, positioned after the
+   * summary.
    */
   private static Optional<SegmentTimeline> timeline(
       FileChannel file, ByteBuffer in, Summary summary, Choice choice) throws IOException {
@@ -273,7 +266,7 @@ public final class TimelineFile {
     return rest.hasRemaining() ? Optional.empty() : decode(rest.flip(), summary);
   }
 
-  /** Tells whether a timeline can be that of the records that the figures are of. */
+  /** Returns whether a timeline is consistent with the segment's summary. */
   private static boolean isOfRecords(SegmentTimeline timeline, Summary summary) {
     SegmentIndex index = summary.index();
     TimestampHealth figures = index.timestamps();
@@ -323,7 +316,7 @@ public final class TimelineFile {
           .filter(timeline -> isOfRecords(timeline, summary))
           .map(timeline -> withProvenHoles(timeline, summary));
     } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException e) {
-      return Optional.empty(); // As above.
+      return Optional.empty(); // An invalid layout counts as a missing timeline.
     }
   }
 }

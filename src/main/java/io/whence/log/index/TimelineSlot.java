@@ -5,14 +5,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the timeline of a segment is, while it is in memory. Dropped and loaded again while readers
- * go on: one that got it keeps it. Thread safety: thread-safe.
+ * Holds a segment's timeline while it is loaded. Eviction does not affect a reader that already has
+ * the timeline. Thread safety: thread-safe.
  */
 public final class TimelineSlot {
   private volatile @Nullable SegmentTimeline timeline;
   private volatile boolean wanted;
 
-  /** A log start that the timeline can't be cut at, since the log is damaged there. */
+  /** A log start to which the timeline cannot be trimmed, because the log is corrupt there. */
   private volatile long uncuttableOffset = -1;
 
   public TimelineSlot(Optional<SegmentTimeline> timeline) {
@@ -28,7 +28,7 @@ public final class TimelineSlot {
     return loaded == null ? 0 : loaded.sizeInBytes();
   }
 
-  /** Notes that somebody missed it. */
+  /** Records a miss, so that the lazy preload mode loads the timeline. */
   public void want() {
     if (!wanted) {
       wanted = true;
@@ -47,7 +47,7 @@ public final class TimelineSlot {
     return wanted;
   }
 
-  /** Lets go of it. Returns whether it was there. */
+  /** Evicts the timeline and returns whether it was loaded. */
   public boolean drop() {
     boolean was = timeline != null;
     timeline = null;

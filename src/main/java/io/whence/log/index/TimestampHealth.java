@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  * @param withoutTimestampCount how many of them have no timestamp
  * @param minMs the smallest timestamp; above {@code maxMs} when no record has one
  * @param maxMs the largest timestamp
- * @param maxDisorderMs the furthest that a record lies before an earlier one of its segment
+ * @param maxDisorderMs the most by which a timestamp trails an earlier record's in its segment
  */
 public record TimestampHealth(
     long recordCount, long withoutTimestampCount, long minMs, long maxMs, long maxDisorderMs) {

@@ -1,19 +1,18 @@
 package io.whence.log.index;
 
 /**
- * The part that a batch plays in a transaction of its producer. Thread safety: immutable.
+ * A batch's role in its producer's transaction. Thread safety: immutable.
  *
- * @param kind what the batch is
- * @param producerId the producer; meaningless for {@link Kind#NONE}
- * @param offset the base offset of the batch; meaningless for {@link Kind#NONE}
+ * @param producerId undefined for {@link Kind#NONE}
+ * @param offset the batch's base offset; undefined for {@link Kind#NONE}
  */
 public record TransactionEvent(Kind kind, long producerId, long offset) {
-  /** A batch outside transactions, or a control batch that ends none. */
+  /** A non-transactional batch, or a control batch that is not a transaction marker. */
   public static final TransactionEvent NONE = new TransactionEvent(Kind.NONE, 0, 0);
 
-  /** What a batch is to a transaction. The order is that of the numbers in a block index file. */
+  /** Index files store the ordinals, so the order must not change. */
   public enum Kind {
-    /** Nothing. */
+    /** Not part of a transaction. */
     NONE,
     /** Data of the transaction that the next marker of the same producer ends. */
     DATA,

@@ -6,15 +6,15 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * The events of transactions of a segment, by offset. Those of a segment that grows share what they
- * have in common. Thread safety: immutable.
+ * A segment's transaction events in offset order. Successive versions share one array. Thread
+ * safety: immutable.
  */
 final class TransactionEvents extends AbstractList<TransactionEvent> implements RandomAccess {
   static final TransactionEvents NONE = new TransactionEvents(new TransactionEvent[0], 0);
 
   private static final int INITIAL_CAPACITY = 8;
 
-  /** What lies behind the count may belong to one that grew from this one, and is never read. */
+  /** Elements from {@code count} on may belong to a newer version and are never read. */
   private final TransactionEvent[] events;
 
   private final int count;
@@ -24,7 +24,7 @@ final class TransactionEvents extends AbstractList<TransactionEvent> implements 
     this.count = count;
   }
 
-  /** Returns these and one more. Only to the last one that was made so may another be added. */
+  /** Returns a version with one more event. Only the newest version may be extended. */
   TransactionEvents plus(TransactionEvent event) {
     TransactionEvent[] grown =
         count < events.length

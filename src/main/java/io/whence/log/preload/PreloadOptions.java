@@ -1,27 +1,24 @@
 package io.whence.log.preload;
 
 /**
- * How timelines are held in memory. Thread safety: immutable.
+ * Configures the preload. Thread safety: immutable.
  *
- * @param memoryBytes how much memory they may take, those of active segments included, which are
- *     always held
- * @param mode which are loaded
- * @param recentMs in mode {@code RECENT}: how far from the newest record of all segments the newest
- *     of a segment may lie, in milliseconds, for a start to wait for it
+ * @param memoryBytes the budget, including the active segments, which are always loaded
+ * @param recentMs in mode {@code RECENT}, startup waits for segments whose newest record is this
+ *     close to the newest of all
  */
 public record PreloadOptions(long memoryBytes, Mode mode, long recentMs) {
 
   /** Which timelines are loaded. */
   public enum Mode {
-    /** All, newest first, and a start waits for them. */
+    /** All, newest first, before startup completes. */
     ALL,
-    /** All, newest first, and a start waits for recent ones. */
+    /** All, newest first; startup waits only for the recent ones. */
     RECENT,
-    /** Those that lookups ask for. */
+    /** Only those that a lookup has missed. */
     LAZY
   }
 
-  /** Rejects what can't be. */
   public PreloadOptions {
     if (memoryBytes < 0 || recentMs < 0) {
       throw new IllegalArgumentException(

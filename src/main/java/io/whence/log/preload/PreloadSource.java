@@ -11,12 +11,9 @@ public interface PreloadSource {
   List<Log> preloadedLogs();
 
   /**
-   * A log.
+   * A partition's log.
    *
-   * @param partition the partition
-   * @param snapshot the log
-   * @param headLoaded is to be called when a timeline was loaded: if it is that of the segment that
-   *     the log begins in the middle of, it is made to begin there
+   * @param headLoaded run after each load; trims the first timeline to the log start
    */
   record Log(TopicPartition partition, LogSnapshot snapshot, Runnable headLoaded) {}
 }

@@ -22,9 +22,7 @@ import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A log that follows is cut, begun anew or trimmed while what its leader has removed goes from it.
- */
+/** A replica is truncated, restarted or trimmed during a compaction pass. */
 class FollowedCompactionRacesTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final LongPredicate THIRDS = offset -> offset % 3 == 0;
@@ -36,13 +34,13 @@ class FollowedCompactionRacesTest {
   }
 
   @Test
-  void cutOrBegunAnewMeanwhile_passIsDropped() throws IOException {
+  void concurrentTruncationOrRestart_cancelsThePass() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 80, new Random(SEED));
       Map<IsolationLevel, List<Long>> before = contents(follower);
       long end = follower.position();
 
-      // What is asked about first is in a segment of which nothing was replaced yet.
+      // The first queried record is in a segment that has not been replaced yet.
       assertThat(keep(follower, offset -> cut(follower, end - 1))).isEmpty();
       assertThat(follower.offsets(READ_UNCOMMITTED))
           .isEqualTo(
@@ -63,7 +61,7 @@ class FollowedCompactionRacesTest {
   }
 
   @Test
-  void startRaisedMeanwhile_whatIsLeftIsCleaned() throws IOException {
+  void logStartRaisedDuringThePass_remainingSegmentsAreCompacted() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 400; offset += 4) {
         follower.append(batch(offset, 1, 2, 3, 4));
@@ -80,7 +78,7 @@ class FollowedCompactionRacesTest {
   }
 
   @Test
-  void startRaisedMeanwhile_andFilesDeleted_restIsCleanedInTheSamePass() throws IOException {
+  void segmentsDeletedDuringThePass_restIsCompactedInTheSamePass() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 400; offset += 4) {
         follower.append(batch(offset, 1, 2, 3, 4));
@@ -96,7 +94,7 @@ class FollowedCompactionRacesTest {
   }
 
   @Test
-  void startRaisedWhileWritten_andFilesDeleted_restIsCleanedInTheSamePass() throws IOException {
+  void segmentsDeletedDuringTheRewrite_restIsCompactedInTheSamePass() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 400; offset += 4) {
         follower.append(batch(offset, 1, 2, 3, 4));
@@ -104,7 +102,7 @@ class FollowedCompactionRacesTest {
       AtomicBoolean raised = new AtomicBoolean();
       follower.disk.beforeForce =
           () -> {
-            // What replaces the first group is written, and not in its place yet.
+            // The first group's replacement is written, but not yet swapped in.
             if (has(path(), "cleaned") && !raised.getAndSet(true)) {
               raiseAndDelete(follower, 202);
             }

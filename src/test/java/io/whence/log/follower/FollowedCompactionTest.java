@@ -26,7 +26,7 @@ import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the cleaner of a leader has removed goes from the log that follows it, and nothing else. */
+/** A replica removes exactly the records that its leader has compacted. */
 class FollowedCompactionTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final LongPredicate THIRDS = offset -> offset % 3 == 0;
@@ -51,7 +51,7 @@ class FollowedCompactionTest {
         .build();
   }
 
-  /** Appends batches of all kinds, all of them decided. */
+  /** Appends batches of all kinds, leaving no transaction open. */
   static void appendRandom(Follower follower, int count, Random random) throws IOException {
     for (int i = 0; i < count; i++) {
       long offset = follower.position() + random.nextInt(2);
@@ -97,7 +97,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void removed_alsoFromTheNewestSegment_andAfterRestart() throws IOException {
+  void compactedRecords_areRemovedFromAllSegmentsDurably() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 100, new Random(SEED));
       Map<IsolationLevel, List<Long>> before = contents(follower);
@@ -127,7 +127,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void nothingRemoved_filesStay() throws IOException {
+  void nothingCompacted_filesAreUnchanged() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 60, new Random(SEED));
       keep(follower, offset -> true);
@@ -142,7 +142,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void anotherLogInItsPlace_nothingRemoved() throws IOException {
+  void leaderLogReplaced_removesNothing() throws IOException {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3));
 
@@ -153,7 +153,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void leaderThatDoesNotSayWhetherItIsTheSameLog_fails_andNothingIsRemoved() throws IOException {
+  void unconfirmedLogIdentity_failsAndRemovesNothing() throws IOException {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3));
       LeaderRecords silent =
@@ -179,7 +179,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void fullDisk_logStaysAsItWas() throws IOException {
+  void fullDisk_leavesTheLogUnchanged() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 80, new Random(SEED));
       keep(follower, offset -> true);
@@ -197,7 +197,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void unfinishedSwap_forbidsMore_untilTheLogBeginsAnew() throws IOException {
+  void unfinishedSwap_blocksCompactionUntilTheLogRestarts() throws IOException {
     try (Follower follower = Follower.open(path(), 0)) {
       follower.append(batch(0, 1, 2, 3, 4));
       Path inTheWay = SegmentNames.path(path(), 0, SegmentNames.LOG).resolve("x");
@@ -220,7 +220,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void closed_refused() throws IOException {
+  void closedLog_rejectsCompaction() throws IOException {
     Follower follower = Follower.open(path(), 0);
     follower.close();
 
@@ -230,7 +230,7 @@ class FollowedCompactionTest {
   }
 
   @Test
-  void committedTimelines_notReadAgainByTheNextStart() throws IOException {
+  void committedTimelines_areNotRebuiltAtTheNextStartup() throws IOException {
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 20_000)) {
       for (long offset = 0; offset < 22_000; offset += 11) {
         follower.append(
@@ -259,7 +259,7 @@ class FollowedCompactionTest {
     long position;
     try (Follower follower = Follower.open(path(), 0, "segment.bytes", 1024)) {
       appendRandom(follower, 90, new Random(SEED));
-      follower.reopen(); // So that what is known of its transactions is on disk.
+      follower.reopen(); // Persists the transaction state.
       before = contents(follower);
       position = follower.position();
       follower.disk.beforeForce = this::copy;
@@ -277,7 +277,7 @@ class FollowedCompactionTest {
   }
 
   private void copy() {
-    // With the name of the directory, which index files are of.
+    // Index files are keyed by the directory name, so the copy keeps it.
     Path copy = given.resolve("copy-" + copies.size()).resolve(path().getFileName());
     Directories.copy(path(), copy);
     copies.add(copy);

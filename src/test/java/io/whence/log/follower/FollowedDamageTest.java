@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a leader has that can't be read, and transactions whose end can't be told. */
+/** Unreadable batches from the leader, and transactions with an unknown outcome. */
 class FollowedDamageTest {
   @TempDir private Path directory;
 
@@ -62,7 +62,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void poisonBatch_damageOverItsOffsets_goesOnBehind() throws IOException {
+  void unreadableBatch_isMarkedCorruptAndFetchingContinues() throws IOException {
     byte[] poison = flipped(batch(2, 3, 4), BatchFormat.RECORDS + 3);
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2), poison, batch(4, 5));
@@ -83,7 +83,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void poisonAtTheEnd_positionAndEpochBehindIt_alsoAfterRestart() throws IOException {
+  void unreadableLastBatch_advancesPositionAndEpochDurably() throws IOException {
     byte[] poison = BatchBuilder.batch(2).leaderEpoch(3).records(3, 4).build();
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       follower.append(batch(0, 1, 2), flipped(poison, BatchFormat.RECORDS + 2));
@@ -103,7 +103,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void rightChecksumOverWrongRecords_damage() throws IOException {
+  void invalidRecordsWithValidChecksum_areMarkedCorrupt() throws IOException {
     byte[] wrong = batch(1, 2, 3);
     wrong[BatchFormat.RECORDS] = 127;
     ByteBuffer bytes = ByteBuffer.wrap(wrong);
@@ -117,7 +117,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void wrongOffsetsInHeader_damageUpToTheNextBatch() throws IOException {
+  void invalidHeaderOffsets_areMarkedCorruptUpToTheNextBatch() throws IOException {
     byte[] far = flipped(batch(1, 2, 3), 1);
     byte[] backwards = batch(4, 5, 6);
     ByteBuffer.wrap(backwards).putInt(BatchFormat.LAST_OFFSET_DELTA, -9);
@@ -131,7 +131,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void startInTheMiddle_nothingCommittedBeforeTheLeaderSaysSo() throws IOException {
+  void partialReplica_hasNoStableOffsetsUntilTheLeaderConfirms() throws IOException {
     try (Follower follower = Follower.open(directory, 10)) {
       follower.appendWith(4, batch(10, 1, 2));
 
@@ -149,7 +149,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void staleLastStableOffset_markersCount() throws IOException {
+  void staleLastStableOffset_markersStillCompleteTransactions() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.appendWith(0, transactional(0, 7, 1, 2));
       follower.appendWith(0, BatchBuilder.commit(2, 7, 1, 3));
@@ -162,13 +162,13 @@ class FollowedDamageTest {
   }
 
   @Test
-  void markerThatWasRemoved_fateUnknown_othersGoOn() throws IOException {
+  void compactedMarker_makesOnlyItsOutcomeUnknown() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.appendWith(0, transactional(0, 7, 1, 2));
       follower.appendWith(0, batch(2, 3));
       assertThat(follower.log().snapshot().lastStableOffset()).isZero();
 
-      // The marker at 3 was compacted away; the leader says that all is decided.
+      // The marker at 3 was compacted away, and the leader reports all offsets as stable.
       follower.appendWith(5, batch(4, 5));
       follower.log().confirm(new FollowedEnds(0, 5, 5));
       assertThat(follower.log().snapshot().lastStableOffset()).isZero();
@@ -185,7 +185,7 @@ class FollowedDamageTest {
   }
 
   @Test
-  void damagedMarker_fateUnknownWhenTheProducerGoesOn() throws IOException {
+  void corruptMarker_makesTheOutcomeUnknownAtTheProducersNextMarker() throws IOException {
     byte[] marker = flipped(BatchBuilder.commit(2, 7, 0, 3), BatchFormat.RECORDS + 2);
     try (Follower follower = Follower.open(directory, 0)) {
       follower.appendWith(0, transactional(0, 7, 1, 2), marker);

@@ -47,7 +47,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void batches_appended_positionAndEpochFollow() throws IOException {
+  void append_advancesPositionAndEpoch() throws IOException {
     try (Follower follower = Follower.open(directory, 3)) {
       assertThat(follower.log().position())
           .isEqualTo(new FollowPosition(3, FollowPosition.NO_EPOCH));
@@ -62,7 +62,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void firstBatchBeginsBelow_recordsBelowLeftOut() throws IOException {
+  void batchSpanningTheFetchPosition_dropsEarlierRecords() throws IOException {
     try (Follower follower = Follower.open(directory, 5)) {
       follower.append(batch(3, 10, 20, 30, 40));
 
@@ -72,7 +72,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void appendAfterClose_refused() throws IOException {
+  void appendAfterClose_isRejected() throws IOException {
     Follower follower = Follower.open(directory, 0);
     follower.close();
 
@@ -82,7 +82,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void smallSegments_sealedAsKafkaHasThem_andReadAsArchive() throws IOException {
+  void sealedSegments_haveKafkasLayoutAndOpenAsAnArchive() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       List<Long> expected = new ArrayList<>();
       for (long offset = 0; offset < 300; offset += 3) {
@@ -108,7 +108,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void closedAndOpened_readsLittleOfTheLog() throws IOException {
+  void reopening_doesNotRescanTheLog() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 100_000)) {
       for (int offset = 0; offset < 30_000; offset += 10) {
         follower.append(batch(offset, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10));
@@ -126,7 +126,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void abortedTransactions_closedAndOpened_readLittleOfTheLog() throws IOException {
+  void reopeningWithAbortedTransactions_doesNotRescanSealedSegments() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 20_000)) {
       for (int offset = 0; offset < 22_000; offset += 11) {
         byte[] marker =
@@ -156,7 +156,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void gapBeyondRelativeOffsets_beginsSegmentThere() throws IOException {
+  void gapThatOverflowsRelativeOffsets_rollsTheSegment() throws IOException {
     long far = 1L << 40;
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(far, 1)).append(batch(far + 1, 2)).append(batch(3 * far, 3));
@@ -168,7 +168,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void truncated_oldSnapshotStaysAsItWas() throws IOException {
+  void truncation_leavesOlderSnapshotsUnchanged() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       List<Long> all = new ArrayList<>();
       for (long offset = 0; offset < 200; offset += 2) {
@@ -195,7 +195,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void truncationThatFails_readAgainFromDisk() throws IOException {
+  void failedTruncation_reloadsTheLogFromDisk() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2), batch(2, 3), batch(3, 4));
       Path copy = directory.resolve("00000000000000000000.log.cleaned");
@@ -213,7 +213,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void fullDisk_positionStays_goesOnWhenThereIsRoom() throws IOException {
+  void fullDisk_keepsThePositionAndResumesWhenSpaceIsFreed() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2));
       follower.disk.failWrite(FaultyDisk.FULL);
@@ -227,7 +227,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void olderFormat_refused_whatCameBeforeStays() throws IOException {
+  void olderMessageFormat_isRejectedAndEarlierBatchesRemain() throws IOException {
     byte[] older = batch(1, 2);
     older[16] = 1;
     try (Follower follower = Follower.open(directory, 0)) {
@@ -242,7 +242,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void leaderEpochs_endOfEach() throws IOException {
+  void endOffset_isReportedForEachLeaderEpoch() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(
           BatchBuilder.batch(0).leaderEpoch(2).records(1, 2, 3).build(),
@@ -264,7 +264,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void watch_toldWhenItsTimeComes_andAgainAfterTruncation() throws IOException {
+  void watch_isNotifiedAtItsTimestampAndAgainAfterTruncation() throws IOException {
     List<String> told = new ArrayList<>();
     try (Follower follower = Follower.open(directory, 0)) {
       follower.log().watch(100, () -> told.add("told"));
@@ -281,7 +281,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void watchOfCommitted_toldWhenDecided() throws IOException {
+  void readCommittedWatch_isNotifiedWhenTheTransactionCompletes() throws IOException {
     List<Long> told = new ArrayList<>();
     try (Follower follower = Follower.open(directory, 0)) {
       FollowedLog log = follower.log();
@@ -293,7 +293,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void watch_toldWhenDecidedByTheLeader_andWhenAbandoned() throws IOException {
+  void watch_isNotifiedWhenOffsetsBecomeStableAndWhenTheLogIsAbandoned() throws IOException {
     List<Long> told = new ArrayList<>();
     Follower follower = Follower.open(directory, 5);
     FollowedLog log = follower.log();
@@ -312,7 +312,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void raisedAboveTheEnd_goesOnEmptyThere() throws IOException {
+  void logStartRaisedAboveTheEnd_restartsEmptyThere() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2));
 
@@ -328,7 +328,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void headLoadedAgain_isCutWhereTheLogBegins() throws IOException {
+  void reloadedFirstTimeline_isTrimmedToTheLogStart() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 100; offset++) {
         follower.append(batch(offset, 1_000 - offset));
@@ -351,7 +351,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void missingSegmentInTheMiddle_cutThere() throws IOException {
+  void missingMiddleSegment_truncatesTheLogThere() throws IOException {
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
       for (long offset = 0; offset < 100; offset++) {
         follower.append(batch(offset, offset));
@@ -370,7 +370,7 @@ class FollowedLogTest {
   }
 
   @Test
-  void lostState_followedFromTheBeginning() throws IOException {
+  void lostCheckpoint_refetchesFromTheStart() throws IOException {
     try (Follower follower = Follower.open(directory, 0)) {
       follower.append(batch(0, 1, 2)).log().close();
       Files.write(directory.resolve(FollowedState.FILE_NAME), ByteBuffer.allocate(9).array());

@@ -18,7 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A followed log under test, with a disk in the hands of the test. Single-writer. */
+/** A replica on a fault-injecting disk. Thread safety: single-writer. */
 public final class Follower implements AutoCloseable {
   static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
@@ -41,7 +41,7 @@ public final class Follower implements AutoCloseable {
     this.log = load();
   }
 
-  /** Opens a log with settings as names and values in turn. */
+  /** Opens a log; the settings alternate between names and values. */
   public static Follower open(Path directory, long startOffset, Object... settings) {
     Map<String, String> config = new HashMap<>();
     for (int i = 0; i < settings.length; i += 2) {
@@ -77,12 +77,12 @@ public final class Follower implements AutoCloseable {
     return log;
   }
 
-  /** Appends batches of a leader that has nothing more, and no open transaction. */
+  /** Appends batches that reach the leader's high watermark and last stable offset. */
   public Follower append(byte[]... batches) throws IOException {
     return appendWith(Long.MAX_VALUE, batches);
   }
 
-  /** Appends batches of a leader that has nothing more. */
+  /** Appends batches that reach the leader's high watermark. */
   Follower appendWith(long lastStableOffset, byte[]... batches) throws IOException {
     log.append(
         joined(batches), new FollowedEnds(log.firstOffset(), endOf(batches), lastStableOffset));
@@ -106,7 +106,6 @@ public final class Follower implements AutoCloseable {
     return bytes.flip();
   }
 
-  /** Closes and opens again. */
   Follower reopen() throws IOException {
     log.close();
     log = load();
@@ -117,7 +116,7 @@ public final class Follower implements AutoCloseable {
     return log.position().nextOffset();
   }
 
-  /** Returns the offsets of all records that readers of an isolation level see. */
+  /** Returns the offsets of the records that are visible at an isolation level. */
   public List<Long> offsets(IsolationLevel isolation) {
     return offsets(log.snapshot(), isolation);
   }

@@ -39,7 +39,7 @@ class BlockIndexCacheTest {
   }
 
   @Test
-  void get_manySegmentsAtRandom_staysWithinTheBoundAndIsRight() {
+  void randomAccess_staysWithinTheLimitAndReturnsCorrectIndexes() {
     long seed = System.nanoTime();
     System.out.println("BlockIndexCacheTest seed=" + seed);
     Random random = new Random(seed);
@@ -63,7 +63,7 @@ class BlockIndexCacheTest {
   }
 
   @Test
-  void get_again_isTheSameUntilOthersAreUsedMore() {
+  void cachedIndex_isReusedUntilItIsLeastRecentlyUsed() {
     BlockIndexCache cache = new BlockIndexCache(2500);
     try (OwnedLog owned = open(cache)) {
       List<StoredBlocks> all = stored(owned);
@@ -78,7 +78,7 @@ class BlockIndexCacheTest {
   }
 
   @Test
-  void get_oneByManyThreads_readsItOnce() throws Exception {
+  void concurrentMisses_loadTheIndexOnce() throws Exception {
     BlockIndexCache cache = new BlockIndexCache(1 << 20);
     int threads = 8;
     ExecutorService pool = Executors.newFixedThreadPool(threads);
@@ -113,7 +113,7 @@ class BlockIndexCacheTest {
   }
 
   @Test
-  void cache_ofNegativeSize_isRefused() {
+  void negativeLimit_isRejected() {
     assertThatThrownBy(() -> new BlockIndexCache(-1)).hasMessageContaining("-1");
   }
 }

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Kafka's index files as we derive them, against Kafka's rule and the files of a broker. */
+/** Compares the generated Kafka index files with Kafka's indexing rule and a broker's files. */
 class KafkaIndexFilesTest {
   private static Path fixture = Path.of("");
 
   @TempDir Path directory;
 
-  /** Kafka's rule, batch by batch, as it is written down for its own segments. */
+  /** A reference implementation of Kafka's indexing rule. */
   private static final class KafkaRule {
     private final long baseOffset;
     private final int intervalBytes;
@@ -122,7 +122,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void entries_oneBatch_areOnlyTheClosingOne() throws IOException {
+  void singleBatch_hasOnlyTheClosingEntry() throws IOException {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(40, 0);
     builder.add(batch(40, 49, 100, 490));
 
@@ -131,7 +131,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void entries_nothingOrNoTimestamp_areNone() throws IOException {
+  void segmentWithoutTimestamps_hasNoEntries() throws IOException {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(0, 0);
     assertThat(timeEntries(builder.build())).isEmpty();
     builder.add(batch(0, 0, 100, -1));
@@ -169,7 +169,8 @@ class KafkaIndexFilesTest {
     "orders.i64-0, 509, 64",
     "orders_i100000-0, 0, 100000",
   })
-  void files_ofABroker_areOurs(String dir, long baseOffset, int intervalBytes) throws IOException {
+  void generatedFiles_equalTheBrokers(String dir, long baseOffset, int intervalBytes)
+      throws IOException {
     Path partition = fixture.resolve(dir);
     SegmentIndex index = scan(partition, baseOffset, intervalBytes);
 
@@ -180,7 +181,7 @@ class KafkaIndexFilesTest {
   }
 
   @Test
-  void repair_missingWrongAndRight_writesTheFirstTwoAndNamesTheWrong() throws IOException {
+  void repair_rewritesMissingAndIncorrectFilesAndReportsTheIncorrect() throws IOException {
     SegmentIndexBuilder builder = new SegmentIndexBuilder(5, 1);
     for (int i = 5; i < 9; i++) {
       builder.add(batch(i, i, 70, i));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Builders and the indexes they hand out, against lists that are searched one by one. */
+/** Compares built indexes with a linear search. */
 class SegmentIndexBuilderTest {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
   private static final long BASE = 1000;
@@ -50,7 +50,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void searches_aroundGroupBoundaries_equalOneByOne() {
+  void searchesAroundGroupBoundaries_equalALinearScan() {
     Random random = random();
     for (int count : COUNTS) {
       for (int round = 0; round < 20; round++) {
@@ -94,7 +94,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void resume_anywhere_equalsGoingOn() {
+  void resumeAtAnyBatch_equalsAnUninterruptedBuild() {
     Random random = random();
     for (int cut : COUNTS) {
       for (int interval : new int[] {0, 150, 700}) {
@@ -113,7 +113,7 @@ class SegmentIndexBuilderTest {
   }
 
   @Test
-  void resume_behindSkippedBytes_beginsABlockAsGoingOnDoes() {
+  void resumeAfterSkippedBytes_startsANewBlock() {
     SegmentIndexBuilder whole = new SegmentIndexBuilder(BASE, 4096);
     whole.add(batch(whole, 2, 5, 6));
     whole.skip(50, BASE + 4);
@@ -255,7 +255,7 @@ class SegmentIndexBuilderTest {
         .orElse(BlockIndex.NO_BLOCK);
   }
 
-  /** Returns all that an index says, to be compared. */
+  /** Returns the contents of an index in comparable form. */
   private static List<Object> contents(SegmentIndex index) {
     List<Object> all = new ArrayList<>();
     all.add(List.of(index.baseOffset(), index.nextOffset(), index.sizeBytes()));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StoredBlocksTest {
   @TempDir Path directory;
 
-  /** Opens a log of several segments of several blocks, none of which stay in memory. */
+  /** Opens a log of several multi-block segments whose block indexes are never cached. */
   private OwnedLog open() {
     OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 2048, "index.interval.bytes", 100);
     Random random = new Random(5);
@@ -55,7 +55,7 @@ class StoredBlocksTest {
   }
 
   @Test
-  void answers_fileDamagedUnderTheServer_areExactAndTheFileIsReplaced() throws IOException {
+  void indexCorruptedWhileOpen_isRebuiltAndResultsAreExact() throws IOException {
     try (OwnedLog owned = open()) {
       Path file = owned.file(0, ".blockindex");
       byte[] right = Files.readAllBytes(file);
@@ -88,7 +88,7 @@ class StoredBlocksTest {
   }
 
   @Test
-  void load_neitherFileNorLogAsTheyWere_fails() throws IOException {
+  void load_indexAndLogBothChanged_fails() throws IOException {
     try (OwnedLog owned = open()) {
       Path log = owned.file(0, ".log");
       byte[] bytes = Files.readAllBytes(log);
@@ -106,7 +106,7 @@ class StoredBlocksTest {
   }
 
   @Test
-  void load_anotherWholeLogInItsPlace_fails(@TempDir Path elsewhere) throws IOException {
+  void load_logReplacedByAnotherValidOne_fails(@TempDir Path elsewhere) throws IOException {
     try (OwnedLog owned = open();
         OwnedLog other = OwnedLog.open(elsewhere, "segment.bytes", 2048)) {
       while (other.baseOffsets().size() < 2) {
@@ -124,7 +124,7 @@ class StoredBlocksTest {
   }
 
   @Test
-  void oldSnapshot_segmentsTrimmed_answersUntilTheFilesGo() throws IOException {
+  void oldSnapshot_afterATrim_isReadableUntilItsFilesAreDeleted() throws IOException {
     try (OwnedLog owned = open()) {
       LogSnapshot before = owned.snapshot();
       List<OracleRecord> records = List.copyOf(owned.records);
@@ -144,7 +144,7 @@ class StoredBlocksTest {
   }
 
   @Test
-  void oldSnapshot_segmentsCompacted_neverGetsTheBlocksOfWhatReplacedThem() throws IOException {
+  void oldSnapshot_afterCompaction_neverLoadsTheNewSegmentsIndex() throws IOException {
     try (OwnedLog owned = open()) {
       LogSnapshot before = owned.snapshot();
       List<OracleRecord> records = List.copyOf(owned.records);
@@ -155,7 +155,7 @@ class StoredBlocksTest {
       assertThat(removed).isPositive();
       assertThat(owned.file(0, ".blockindex")).exists();
       OwnedLog.assertExact(before, records);
-      // Not even when its own file is gone, and without touching that of the other.
+      // This holds even if its own file is deleted, and the replacement's file stays unchanged.
       byte[] ofReplacement = Files.readAllBytes(owned.file(0, ".blockindex"));
       for (Path aside : names(".deleted")) {
         if (aside.toString().contains(".blockindex")) {

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TimelineFileTest {
   @TempDir Path directory;
 
-  /** Opens a log of several segments whose files no crash can have harmed. */
+  /** Opens a log of several segments, all below the recovery point. */
   private OwnedLog open() {
     OwnedLog owned = OwnedLog.open(directory, "segment.bytes", 2048, "index.interval.bytes", 100);
     Random random = new Random(5);
@@ -63,7 +63,7 @@ class TimelineFileTest {
   }
 
   @Test
-  void file_damagedInAnyWay_neverChangesAnAnswer() throws IOException {
+  void corruptFile_neverChangesAResult() throws IOException {
     try (OwnedLog owned = open()) {
       Path file = owned.file(0, ".timeline");
       byte[] right = Files.readAllBytes(file);
@@ -179,7 +179,7 @@ class TimelineFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"older", "missing", "damaged"})
-  void activeSegment_timelineBehindItsBlocks_isCaughtUp(String kind) throws IOException {
+  void activeSegment_timelineOlderThanItsBlockIndex_isCaughtUp(String kind) throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory, "index.interval.bytes", 100)) {
       owned.checkpointBytes = 500;
       owned.load();
@@ -209,7 +209,7 @@ class TimelineFileTest {
   }
 
   @Test
-  void activeSegment_damagedWhereOnlyTheTimelineIsMissing_isReported() throws IOException {
+  void activeSegment_corruptionFoundWhileRebuildingTheTimeline_isReported() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       for (int i = 0; i < 20; i++) {
         owned.append(1000 + i);
@@ -227,7 +227,7 @@ class TimelineFileTest {
   }
 
   @Test
-  void sealedSegment_blockIndexMissing_isReadAgain() throws IOException {
+  void sealedSegment_missingBlockIndex_isRebuilt() throws IOException {
     try (OwnedLog owned = open()) {
       owned.close();
       Files.delete(owned.file(0, ".blockindex"));
@@ -239,7 +239,7 @@ class TimelineFileTest {
   }
 
   @Test
-  void files_ofOtherSegmentsAndLogs_areNotTaken(@TempDir Path elsewhere) throws IOException {
+  void indexFilesOfAnotherLog_areIgnored(@TempDir Path elsewhere) throws IOException {
     try (OwnedLog owned = open();
         OwnedLog other =
             OwnedLog.open(elsewhere, "segment.bytes", 2048, "index.interval.bytes", 100)) {
@@ -260,7 +260,7 @@ class TimelineFileTest {
   }
 
   @Test
-  void activeSegment_logStartLostInACrash_isAnsweredFromTheStart() throws IOException {
+  void activeSegment_trimLostInACrash_servesTheRestoredRecords() throws IOException {
     try (OwnedLog owned = OwnedLog.open(directory)) {
       owned.append(9, 1, 5);
       owned.append(3, 7);
@@ -279,7 +279,7 @@ class TimelineFileTest {
   }
 
   @Test
-  void file_withTheTimelineOfOtherRecords_isNotTaken() throws IOException {
+  void timelineOfAnotherSegment_isIgnored() throws IOException {
     try (OwnedLog owned = open()) {
       SegmentView view = owned.snapshot().views().get(0);
       byte[] right = bytesOf(view.timeline().orElseThrow());

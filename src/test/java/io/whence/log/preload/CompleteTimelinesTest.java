@@ -83,9 +83,9 @@ class CompleteTimelinesTest extends PreloadFixture {
     assertThat(preload.warning().orElseThrow())
         .startsWith("3 of 5 segments across all sources are in memory only for timestamp lookups");
     log.assertExact();
-    heard.clear();
+    events.clear();
     preload.look(NOW_MS);
-    assertThat(heard).as("a stable plan loads nothing").isEmpty();
+    assertThat(events).as("a stable plan loads nothing").isEmpty();
 
     log.trim(log.baseOffsets().get(2) + 700);
     log.assertExact();
@@ -174,7 +174,7 @@ class CompleteTimelinesTest extends PreloadFixture {
     preload.look(NOW_MS);
     preload.look(NOW_MS);
 
-    assertThat(heard).containsOnlyOnce("failed 0 DAMAGED_LOG");
+    assertThat(events).containsOnlyOnce("failed 0 DAMAGED_LOG");
     assertThat(timelines(log))
         .extracting(SegmentTimeline::isComplete)
         .containsExactly(false, true, true, true, true);

@@ -18,41 +18,41 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logs, and a preload of them. Thread safety: single-writer. */
+/** Creates logs and preloads them. Thread safety: single-writer. */
 abstract class PreloadFixture {
-  /** No record is after it, whatever its year. */
+  /** Later than every record. */
   static final long NOW_MS = Long.MAX_VALUE;
 
   @TempDir Path directory;
 
-  final List<String> heard = Collections.synchronizedList(new ArrayList<>());
+  final List<String> events = Collections.synchronizedList(new ArrayList<>());
   final List<OwnedLog> logs = new ArrayList<>();
 
-  /** Writes down what it is told. */
+  /** Records the preload events. */
   final class Listener implements PreloadEvents {
     @Override
     public void progressed(String source, int loaded, int wanted, long bytes) {
-      heard.add("progressed " + source + " " + loaded + "/" + wanted);
+      events.add("progressed " + source + " " + loaded + "/" + wanted);
     }
 
     @Override
     public void loaded(TopicPartition partition, long baseOffset) {
-      heard.add("loaded " + baseOffset);
+      events.add("loaded " + baseOffset);
     }
 
     @Override
     public void dropped(TopicPartition partition, long baseOffset) {
-      heard.add("dropped " + baseOffset);
+      events.add("dropped " + baseOffset);
     }
 
     @Override
     public void failed(TopicPartition partition, long baseOffset, WhenceException failure) {
-      heard.add("failed " + baseOffset + " " + failure.reason());
+      events.add("failed " + baseOffset + " " + failure.reason());
     }
 
     @Override
     public void rebuilt(Path log) {
-      heard.add("rebuilt " + log.getFileName());
+      events.add("rebuilt " + log.getFileName());
     }
   }
 
@@ -72,7 +72,7 @@ abstract class PreloadFixture {
     };
   }
 
-  /** Makes a log of segments with ascending times, closed as before a start. */
+  /** Creates and closes a log whose segments have ascending timestamps. */
   OwnedLog closedLog(String name, int segments, long firstMs) {
     OwnedLog owned = OwnedLog.open(directory.resolve(name), "segment.bytes", 1024);
     for (int i = 0; owned.baseOffsets().size() < segments; i++) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class PreloadTest extends PreloadFixture {
   @Test
-  void start_withRoomForAll_loadsAllAndTellsHowFarItIs() throws InterruptedException {
+  void start_largeBudget_loadsAllAndReportsProgress() throws InterruptedException {
     OwnedLog log = closedLog("a", 30, 1000);
 
     Preload preload = open(all(1 << 20));
@@ -39,14 +39,14 @@ class PreloadTest extends PreloadFixture {
     assertThat(status.unloadedCount()).isZero();
     assertThat(status.loadedBytes()).isEqualTo(bytesInMemory(logs));
     assertThat(preload.warning()).isEmpty();
-    assertThat(heard).contains("progressed s 29/29").hasSizeLessThan(40);
+    assertThat(events).contains("progressed s 29/29").hasSizeLessThan(40);
     log.disk.resetReadBytes();
     log.assertExact();
     closeAll();
   }
 
   @Test
-  void start_withLittleRoom_loadsTheNewestOfAllLogs() throws InterruptedException {
+  void start_smallBudget_loadsTheNewestSegmentsAcrossLogs() throws InterruptedException {
     OwnedLog older = closedLog("a", 10, 1000);
     OwnedLog newer = closedLog("b", 10, 1_000_000);
     open(all(1 << 20));
@@ -69,7 +69,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void look_roomTakenAndGivenBack_dropsTheOldestAndLoadsThemAgain() throws InterruptedException {
+  void memoryPressure_evictsTheOldestAndReloadsThemLater() throws InterruptedException {
     OwnedLog log = closedLog("a", 10, 1000);
     open(all(1 << 20));
     long needed = bytesInMemory(logs);
@@ -84,7 +84,7 @@ class PreloadTest extends PreloadFixture {
     while (preload.look(NOW_MS)) {}
 
     assertThat(loadedBases(log)).doesNotContain(0L).containsAll(log.baseOffsets().subList(8, 14));
-    assertThat(heard).contains("dropped 0");
+    assertThat(events).contains("dropped 0");
     assertThat(bytesInMemory(logs)).isLessThanOrEqualTo(needed);
     log.assertExact();
 
@@ -116,7 +116,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void recent_startWaitsForThoseAlone() throws InterruptedException {
+  void recentMode_startupWaitsOnlyForRecentSegments() throws InterruptedException {
     OwnedLog old = closedLog("a", 5, 1000);
     OwnedLog recent = closedLog("b", 5, Duration.ofDays(3).toMillis());
 
@@ -125,7 +125,7 @@ class PreloadTest extends PreloadFixture {
             new PreloadOptions(1 << 20, PreloadOptions.Mode.RECENT, Duration.ofDays(1).toMillis()));
 
     assertThat(loadedBases(recent)).hasSize(5);
-    assertThat(loadedBases(old)).as("but the active one").hasSize(1);
+    assertThat(loadedBases(old)).as("only the active segment").hasSize(1);
     assertThat(preload.status().settled()).isTrue();
     while (preload.look(NOW_MS)) {}
     assertThat(loadedBases(old)).hasSize(5);
@@ -133,7 +133,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void recent_timestampAfterTheClock_isNotWhatIsRecent() throws InterruptedException {
+  void recentMode_futureTimestamp_doesNotMakeOtherSegmentsOld() throws InterruptedException {
     long nowMs = Duration.ofDays(3).toMillis() + 1_000;
     OwnedLog recent = closedLog("b", 5, Duration.ofDays(3).toMillis());
     OwnedLog future = closedLog("f", 3, Duration.ofDays(30_000).toMillis());
@@ -148,7 +148,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void reserved_countsAndLeavesLessRoom() throws InterruptedException {
+  void reservedMemory_countsAgainstTheBudget() throws InterruptedException {
     OwnedLog log = closedLog("a", 6, 1000);
     Preload preload = open(all(1 << 20));
     long all = preload.status().loadedBytes();
@@ -163,7 +163,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void start_timelinesMissingAndLogDamaged_isPartialAndGoesOnBehind()
+  void missingTimelines_areRebuiltAfterStartupUnlessTheLogIsCorrupt()
       throws IOException, InterruptedException {
     OwnedLog log = closedLog("a", 6, 1000);
     List<Long> bases = log.snapshot().segments().stream().map(SegmentInfo::baseOffset).toList();
@@ -175,11 +175,13 @@ class PreloadTest extends PreloadFixture {
 
     Preload preload = open(all(1 << 20));
 
-    assertThat(preload.status().unloadedCount()).as("nobody waits for a scan").isEqualTo(2);
+    assertThat(preload.status().unloadedCount())
+        .as("startup does not wait for a scan")
+        .isEqualTo(2);
     assertThat(preload.warning()).isPresent();
     preload.look(NOW_MS);
     preload.look(NOW_MS);
-    assertThat(heard)
+    assertThat(events)
         .contains("rebuilt " + log.file(bases.get(1), ".log").getFileName())
         .contains("loaded " + bases.get(1))
         .containsOnlyOnce("failed " + bases.get(2) + " DAMAGED_LOG");
@@ -190,13 +192,13 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void load_diskFailsForAWhile_isTriedAgain() throws IOException, InterruptedException {
+  void load_transientDiskFailure_isRetried() throws IOException, InterruptedException {
     OwnedLog log = closedLog("a", 3, 1000);
     Files.delete(log.file(0, ".timeline"));
     Preload preload = open(all(1 << 20));
     log.disk.failsReads = true;
     preload.look(NOW_MS);
-    assertThat(heard).contains("failed 0 STORAGE_ERROR");
+    assertThat(events).contains("failed 0 STORAGE_ERROR");
     log.disk.failsReads = false;
     preload.look(NOW_MS);
     assertThat(loadedBases(log)).as("after a pause").doesNotContain(0L);
@@ -235,8 +237,8 @@ class PreloadTest extends PreloadFixture {
         log.assertExact();
       }
     }
-    assertThat(heard).anyMatch(event -> event.startsWith("dropped"));
-    assertThat(heard).anyMatch(event -> event.startsWith("loaded"));
+    assertThat(events).anyMatch(event -> event.startsWith("dropped"));
+    assertThat(events).anyMatch(event -> event.startsWith("loaded"));
     for (OwnedLog log : logs) {
       log.reopen().assertExact();
     }
@@ -263,7 +265,7 @@ class PreloadTest extends PreloadFixture {
     return random.longs(1 + random.nextInt(30), 0, 1_000_000).toArray();
   }
 
-  /** Whatever is in memory is as new as whatever is not, but for sizes at the cut. */
+  /** No unloaded segment may be newer than a loaded one. */
   private void assertNewestFirst() {
     long newestUnloaded =
         sealed()
@@ -285,7 +287,7 @@ class PreloadTest extends PreloadFixture {
   }
 
   @Test
-  void answers_whileTimelinesComeAndGo_areExact() throws Exception {
+  void results_duringEvictionsAndLoads_areExact() throws Exception {
     OwnedLog log = closedLog("a", 20, 1000);
     open(all(1 << 20));
     List<SegmentView> views = log.snapshot().views();
@@ -322,7 +324,7 @@ class PreloadTest extends PreloadFixture {
 
   @Test
   @Tag(Tags.ENDURANCE)
-  void start_1010Segments_readsNoLogButTheHeadersAndTheActiveOne() throws InterruptedException {
+  void start_1010Segments_readsOnlyHeadersAndTheActiveSegment() throws InterruptedException {
     OwnedLog log = closedLog("a", 1010, 1000);
 
     log.disk.resetReadBytes();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class PreloadedHeadTest extends PreloadFixture {
-  /** Looks up the first record at or after each time, which memory alone must answer. */
+  /** Requires that every {@code at_or_after} lookup is served from memory. */
   private static void assertAnsweredFromMemory(OwnedLog log) {
     long start = log.snapshot().logStartOffset();
     TimelineSearch search = log.snapshot().timelines(IsolationLevel.READ_UNCOMMITTED);
@@ -38,7 +38,7 @@ class PreloadedHeadTest extends PreloadFixture {
   }
 
   @Test
-  void head_trimmedBetweenPlanAndLoad_isCutAllTheSame() throws InterruptedException {
+  void logTrimmedBetweenPlanAndLoad_timelineIsTrimmedToo() throws InterruptedException {
     OwnedLog log = closedLog("a", 4, 1000);
     open(new PreloadOptions(1 << 20, PreloadOptions.Mode.LAZY, 0));
     assertThat(loadedBases(log)).hasSize(1);
@@ -55,7 +55,7 @@ class PreloadedHeadTest extends PreloadFixture {
           @Override
           public List<Log> preloadedLogs() {
             List<Log> seen = source().preloadedLogs();
-            // The second time is that of the plan.
+            // The second call is the one that builds the plan.
             if (trimmed[0]) {
               log.trim(2);
             }
@@ -72,7 +72,7 @@ class PreloadedHeadTest extends PreloadFixture {
   }
 
   @Test
-  void head_compacted_isCutAgain() throws IOException, InterruptedException {
+  void compactedFirstSegment_timelineIsTrimmedAgain() throws IOException, InterruptedException {
     OwnedLog log = closedLog("a", 4, 1000);
     open(all(1 << 20));
     log.trim(2);
@@ -87,8 +87,7 @@ class PreloadedHeadTest extends PreloadFixture {
   }
 
   @Test
-  void head_futureTimestampBelowTheStart_isCutInActiveAndSealedSegments()
-      throws InterruptedException {
+  void deletedFutureTimestamp_isTrimmedFromActiveAndSealedTimelines() throws InterruptedException {
     OwnedLog owned = OwnedLog.open(directory.resolve("a"), "segment.bytes", 1 << 17);
     logs.add(owned);
     Preload preload = open(all(1 << 20));
@@ -109,7 +108,7 @@ class PreloadedHeadTest extends PreloadFixture {
   }
 
   @Test
-  void head_longWhileActive_isCutAtOnceAndWhenSealed() throws InterruptedException {
+  void largeActiveTimeline_isTrimmedImmediatelyAndAfterSealing() throws InterruptedException {
     OwnedLog owned = OwnedLog.open(directory.resolve("a"), "segment.bytes", 1 << 20);
     logs.add(owned);
     Preload preload = open(all(1 << 20));
