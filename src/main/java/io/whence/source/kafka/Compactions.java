@@ -1,12 +1,13 @@
 package io.whence.source.kafka;
 
+import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.Bandwidth;
+import io.whence.kafka.Deadline;
 import io.whence.kafka.protocol.lookup.LeaderClient;
 import io.whence.source.kafka.replica.FollowedPartition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 
 /**
@@ -21,12 +22,15 @@ final class Compactions implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(500);
 
   private final String source;
+  private final Supplier<List<FollowedPartition>> replicas;
   private final KafkaEvents events;
   private final LeaderClient leaders;
   private final CleaningReads reads;
   private final CleaningPolicies policies;
   private final CompactionChecks checks;
-  private final List<Thread> threads;
+  private final Duration tick;
+  private final BackgroundTask policyTask;
+  private final BackgroundTask checkTask;
 
   Compactions(
       String source,
@@ -35,6 +39,7 @@ final class Compactions implements AutoCloseable {
       KafkaOptions options,
       Bandwidth bandwidth) {
     this.source = source;
+    this.replicas = replicas;
     this.events = options.resources().events();
     Duration interval = options.timing().compactionCheck();
     Duration refresh = options.timing().refresh();
@@ -59,17 +64,9 @@ final class Compactions implements AutoCloseable {
             reads,
             interval,
             (partition, count) -> events.removed(source, partition, count));
-    Duration tick = min(interval, TICK);
-    this.threads =
-        List.of(
-            options
-                .resources()
-                .threads()
-                .newThread(() -> repeat(tick, () -> policies.poll(replicas.get()))),
-            options
-                .resources()
-                .threads()
-                .newThread(() -> repeat(tick, () -> checks.run(replicas.get()))));
+    this.tick = min(interval, TICK);
+    this.policyTask = new BackgroundTask(options.resources().threads(), this::pollPolicies);
+    this.checkTask = new BackgroundTask(options.resources().threads(), this::runChecks);
   }
 
   private static Duration min(Duration one, Duration other) {
@@ -77,29 +74,28 @@ final class Compactions implements AutoCloseable {
   }
 
   void start() {
-    threads.forEach(Thread::start);
+    policyTask.start();
+    checkTask.start();
   }
 
-  private interface Step {
-    void run() throws InterruptedException;
+  private void pollPolicies() throws InterruptedException {
+    repeat(policyTask, () -> policies.poll(replicas.get()));
   }
 
-  private void repeat(Duration tick, Step step) {
-    try {
-      while (true) {
-        try {
-          step.run();
-        } catch (RuntimeException e) {
-          reads.cancellation().check();
+  private void runChecks() throws InterruptedException {
+    repeat(checkTask, () -> checks.run(replicas.get()));
+  }
+
+  private void repeat(BackgroundTask task, BackgroundTask.Body step) throws InterruptedException {
+    do {
+      try {
+        step.run();
+      } catch (RuntimeException e) {
+        if (!task.isStopped()) {
           events.taskFailed(source, e);
         }
-        reads.sleep(Math.max(1, tick.toMillis()));
       }
-    } catch (CancellationException e) {
-      // The source is closing.
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    } while (task.pause(tick));
   }
 
   List<String> warnings() {
@@ -110,14 +106,12 @@ final class Compactions implements AutoCloseable {
 
   @Override
   public void close() {
+    policyTask.stop();
+    checkTask.stop();
     reads.stop();
     leaders.close();
-    try {
-      for (Thread thread : threads) {
-        thread.join(CLOSE_LIMIT.toMillis());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Deadline deadline = Deadline.in(CLOSE_LIMIT);
+    checkTask.awaitStop(deadline);
+    policyTask.awaitStop(deadline);
   }
 }

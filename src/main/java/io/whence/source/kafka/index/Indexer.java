@@ -1,6 +1,7 @@
 package io.whence.source.kafka.index;
 
 import io.whence.kafka.protocol.fetch.FetchedBounds;
+import io.whence.kafka.BackgroundTask;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.model.TopicId;
@@ -20,9 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -31,8 +30,7 @@ import java.util.function.Consumer;
  * and applies index retention. Thread-safe; one background thread does all I/O.
  */
 public final class Indexer {
-  private static final long INTERVAL_MS = 500;
-  private static final long CLOSE_TIMEOUT_MS = 5_000;
+  private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final int CHECKS_PER_RETENTION = 8;
 
   private final IndexDemand demand;
@@ -40,15 +38,12 @@ public final class Indexer {
   private final Backfills backfills;
   private final Runnable onOpened;
   private final Consumer<RuntimeException> onFailure;
-  private final Thread thread;
-  private final Semaphore wakeUps = new Semaphore(0);
+  private final BackgroundTask task;
   private final PendingWatches watches = new PendingWatches();
   private final Map<FollowedPartition, DownloadMeter> catchUps = new ConcurrentHashMap<>();
 
   /** The retention cutoff last applied to each partition. */
   private final Map<FollowedPartition, Long> cutoffs = new HashMap<>();
-
-  private volatile boolean closed;
 
   /** The topics of a source. */
   public interface Topics {
@@ -77,17 +72,17 @@ public final class Indexer {
     this.backfills = backfills;
     this.onOpened = onOpened;
     this.onFailure = onFailure;
-    this.thread = threads.newThread(this::run);
+    this.task = new BackgroundTask(threads, this::run);
   }
 
   public void start() {
-    thread.start();
+    task.start();
   }
 
   /** Records a query; see {@link io.whence.source.LogSource#requestIndex}. */
   public void request(FollowedTopic topic, long fromMs) {
     if (demand.request(topic, fromMs)) {
-      wakeUps.release();
+      task.wakeUp();
     }
   }
 
@@ -102,16 +97,11 @@ public final class Indexer {
         : topic.partition(partition).log().watch(targetMs, listener);
   }
 
-  private void run() {
+  private void run() throws InterruptedException {
     try {
-      while (!closed) {
+      do {
         attempt(this::update);
-        if (wakeUps.tryAcquire(INTERVAL_MS, TimeUnit.MILLISECONDS)) {
-          wakeUps.drainPermits();
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      } while (task.pause(INTERVAL));
     } finally {
       attempt(backfills::close);
     }
@@ -134,11 +124,11 @@ public final class Indexer {
             new DownloadMeter(partition.log().snapshot().highWatermark(), System.nanoTime()));
       }
     }
-    backfills.update(partitions, wakeUps::release, () -> closed);
+    backfills.update(partitions, task::wakeUp, task::isStopped);
   }
 
   private void open(String name) throws IOException {
-    topics.index(name, () -> closed);
+    topics.index(name, task::isStopped);
     onOpened.run();
     Optional<FollowedTopic> topic = topics.find(name).filter(FollowedTopic::isIndexed);
     if (topic.isPresent()) {
@@ -149,7 +139,7 @@ public final class Indexer {
   private void expire(FollowedPartition partition, Duration retention) {
     long cutoffMs = demand.cutoffMs();
     long elapsedMs = cutoffMs - cutoffs.getOrDefault(partition, 0L);
-    if (!closed
+    if (!task.isStopped()
         && elapsedMs >= retention.toMillis() / CHECKS_PER_RETENTION
         && !backfills.isActive(partition)) {
       cutoffs.put(partition, cutoffMs);
@@ -176,7 +166,7 @@ public final class Indexer {
     } catch (IOException e) {
       onFailure.accept(new UncheckedIOException(e));
     } catch (RuntimeException e) {
-      if (!closed) {
+      if (!task.isStopped()) {
         onFailure.accept(e);
       }
     }
@@ -226,17 +216,11 @@ public final class Indexer {
 
   /** Begins to shut down without waiting. */
   public void stop() {
-    closed = true;
-    wakeUps.release();
+    task.stop();
   }
 
   /** Waits briefly after {@link #stop}; returns whether all file access has ended. */
   public boolean awaitStop() {
-    try {
-      thread.join(CLOSE_TIMEOUT_MS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    return !thread.isAlive();
+    return task.awaitStop();
   }
 }
