@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the visible records of a {@link RemoteLog}. ListOffsets is trusted only to say where a
+ * Searches the visible records of a {@link RemoteLog}. ListOffsets is trusted only to determine where a
  * scan can start; every returned record was fetched. Methods throw {@link ResponsePending}. Thread
  * safety: one thread at a time.
  */

@@ -175,7 +175,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void eachPartition_failsAlone() {
+  void failingPartitions_doNotAffectOthers() {
     broker.timeout = Duration.ofMillis(50);
     broker.failing.put(0, ErrorReason.NOT_AUTHORIZED);
     broker.failing.put(1, ErrorReason.STALE_TOPIC);
@@ -206,7 +206,7 @@ class RemoteReadsTest {
   }
 
   @Test
-  void tooManyTimesInOnePartition_failAlone() {
+  void tooManyTimestampsInOnePartition_failOnlyTheExcessLookups() {
     var offsets = manyTimes(300, Cancellation.NONE);
 
     assertThat(offsets.apply(250)).isEqualTo(250);

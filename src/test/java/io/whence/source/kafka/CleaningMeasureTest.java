@@ -19,36 +19,36 @@ class CleaningMeasureTest {
   }
 
   @Test
-  void grownByWhatWasFetched_nothingRemoved() {
+  void sizeGrewByTheFetchedBytes_provesNoRemoval() {
     assertThat(BEFORE.provesNothingRemovedSince(BEFORE)).isTrue();
     assertThat(measure(1, 1_300, 14, 800, 14).provesNothingRemovedSince(BEFORE)).isTrue();
   }
 
   @Test
-  void grownByLess_perhapsRemoved() {
+  void sizeGrewByLessThanTheFetchedBytes_provesNothing() {
     assertThat(measure(1, 1_299, 14, 800, 14).provesNothingRemovedSince(BEFORE)).isFalse();
     assertThat(measure(1, 900, 10, 500, 10).provesNothingRemovedSince(BEFORE)).isFalse();
   }
 
   @Test
-  void moreIsThereThanWasFetched_proofNeedsAll() {
+  void replicaBehindTheLeader_provesNothing() {
     // 300 bytes more were written and 300 removed.
     assertThat(measure(1, 1_300, 14, 800, 17).provesNothingRemovedSince(BEFORE)).isFalse();
   }
 
   @Test
-  void fetchedTooLateForTheMeasureBefore_perhapsRemoved() {
-    // 100 of the bytes were there before, but not fetched yet.
+  void replicaBehindAtTheEarlierMeasurement_provesNothing() {
+    // The earlier size included 100 bytes that had not been fetched yet.
     assertThat(measure(1, 1_200, 14, 800, 14).provesNothingRemovedSince(BEFORE)).isFalse();
   }
 
   @Test
-  void anotherLeader_orNothingTold_perhapsRemoved() {
-    CleaningMeasure untold = new CleaningMeasure(Optional.empty(), BEFORE.fetched(), 10);
+  void leaderChangedOrSizeUnknown_provesNothing() {
+    CleaningMeasure noSize = new CleaningMeasure(Optional.empty(), BEFORE.fetched(), 10);
 
     assertThat(measure(2, 1_000, 10, 500, 10).provesNothingRemovedSince(BEFORE)).isFalse();
-    assertThat(untold.provesNothingRemovedSince(BEFORE)).isFalse();
-    assertThat(BEFORE.provesNothingRemovedSince(untold)).isFalse();
+    assertThat(noSize.provesNothingRemovedSince(BEFORE)).isFalse();
+    assertThat(BEFORE.provesNothingRemovedSince(noSize)).isFalse();
     assertThat(BEFORE.provesNothingRemovedSince(null)).isFalse();
   }
 

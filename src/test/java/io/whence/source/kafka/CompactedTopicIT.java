@@ -35,21 +35,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real broker compacts what was followed: answers are those of what it has left. */
+/** Compares replicas with brute force over the records that a real log cleaner has left. */
 @Tag(Tags.ENDURANCE)
 class CompactedTopicIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int QUESTIONS = 60;
+  private static final int QUERIES = 60;
   private static final int PARTITIONS = 2;
   private static final String TOPIC = "states";
 
   @TempDir private Path directory;
   private final long seed = System.nanoTime();
   private final Random random = new Random(seed);
-  private final SnapshotQueries questions = new SnapshotQueries(seed, random);
+  private final SnapshotQueries queries = new SnapshotQueries(seed, random);
   private KafkaBroker broker;
   private Admin admin;
-  private KafkaSourceRig cluster;
+  private KafkaSourceRig rig;
 
   @BeforeEach
   void start() throws Exception {
@@ -61,14 +61,14 @@ class CompactedTopicIT {
                 "log.cleaner.backoff.ms", "100",
                 "log.cleaner.min.cleanable.ratio", "0.01"));
     admin = broker.admin();
-    cluster = KafkaSourceRig.open(directory, broker.bootstrapServers());
+    rig = KafkaSourceRig.open(directory, broker.bootstrapServers());
   }
 
   @AfterEach
   void stop() throws Exception {
     System.out.println(
-        "CompactedTopicIT seed " + seed + ", " + questions.count() + " answers checked");
-    cluster.close();
+        "CompactedTopicIT seed " + seed + ", " + queries.count() + " results checked");
+    rig.close();
     admin.close();
     broker.close();
   }
@@ -85,12 +85,12 @@ class CompactedTopicIT {
   }
 
   @Test
-  void cleanedAfterItWasFollowed_answersEqualBruteForce() throws Exception {
+  void compactedAfterReplication_resultsEqualBruteForce() throws Exception {
     create("compact");
     try (KafkaTraffic traffic = traffic()) {
       for (int round = 0; round < 3; round++) {
         burst(traffic, 4);
-        awaitCleaning(traffic, followed());
+        awaitCleaning(traffic, replicated());
         checkAll();
         Runnable end = traffic.open();
         checkAll();
@@ -98,34 +98,34 @@ class CompactedTopicIT {
         checkAll();
       }
     }
-    assertThat(questions.count()).isGreaterThan(2_000);
+    assertThat(queries.count()).isGreaterThan(2_000);
   }
 
   @Test
-  void cleanedWhileTheServerIsAway_answersEqualBruteForce() throws Exception {
+  void compactedWhileStopped_resultsEqualBruteForce() throws Exception {
     create("compact");
     try (KafkaTraffic traffic = traffic()) {
       burst(traffic, 6);
       checkAll();
-      List<Set<Long>> followed = followed();
-      cluster.close();
-      awaitCleaning(traffic, followed);
-      cluster = KafkaSourceRig.open(directory, broker.bootstrapServers());
+      List<Set<Long>> replicated = replicated();
+      rig.close();
+      awaitCleaning(traffic, replicated);
+      rig = KafkaSourceRig.open(directory, broker.bootstrapServers());
       checkAll();
     }
   }
 
   @Test
-  void compactedOnlyLater_andNoLonger_answersEqualBruteForce() throws Exception {
+  void compactionEnabledAndThenDisabled_resultsEqualBruteForce() throws Exception {
     create("delete");
     try (KafkaTraffic traffic = traffic()) {
       burst(traffic, 6);
       checkAll();
       setPolicy("compact,delete");
-      awaitCleaning(traffic, followed());
+      awaitCleaning(traffic, replicated());
       checkAll();
       burst(traffic, 4);
-      awaitCleaning(traffic, followed());
+      awaitCleaning(traffic, replicated());
       setPolicy("delete");
       checkAll();
     }
@@ -149,52 +149,52 @@ class CompactedTopicIT {
     }
   }
 
-  /** Until at least half of the given records are gone, however many came since. */
+  /** Keeps writing until the cleaner has removed at least half of the given offsets. */
   private void awaitCleaning(KafkaTraffic traffic, List<Set<Long>> before) {
     long allowed = before.stream().mapToLong(Set::size).sum() / 2;
     await()
         .atMost(LIMIT)
-        // A file that was listed may be cleaned away before it is read.
+        // The cleaner can delete a listed file before it is read.
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .until(
             () -> {
-              // The newest segment is never cleaned: it needs new ones behind.
+              // The active segment is never cleaned, so new records must roll it.
               traffic.burst();
-              return leftOf(before) <= allowed;
+              return remaining(before) <= allowed;
             });
   }
 
   private LogSnapshot snapshot(int partition) {
-    return cluster.source().snapshot(new TopicPartition(TOPIC, partition));
+    return rig.source().snapshot(new TopicPartition(TOPIC, partition));
   }
 
   private BruteForce oracle(int partition) {
     return BrokerComparison.oracle(broker, admin, new TopicPartition(TOPIC, partition));
   }
 
-  /** How many of these the broker still has. */
-  private long leftOf(List<Set<Long>> offsets) {
+  /** Counts the given offsets that the broker still has. */
+  private long remaining(List<Set<Long>> offsets) {
     long left = 0;
     for (int i = 0; i < PARTITIONS; i++) {
       Set<Long> before = offsets.get(i);
       left +=
-          seen(oracle(i), IsolationLevel.READ_UNCOMMITTED).stream()
+          visibleOffsets(oracle(i), IsolationLevel.READ_UNCOMMITTED).stream()
               .filter(before::contains)
               .count();
     }
     return left;
   }
 
-  /** The offsets of the records that are followed, of each partition. */
-  private List<Set<Long>> followed() {
+  /** Returns the offsets in each partition's replica. */
+  private List<Set<Long>> replicated() {
     List<Set<Long>> offsets = new ArrayList<>();
     for (int i = 0; i < PARTITIONS; i++) {
-      offsets.add(Set.copyOf(seen(snapshot(i), IsolationLevel.READ_UNCOMMITTED)));
+      offsets.add(Set.copyOf(visibleOffsets(snapshot(i), IsolationLevel.READ_UNCOMMITTED)));
     }
     return offsets;
   }
 
-  private static List<Long> seen(BruteForce oracle, IsolationLevel isolation) {
+  private static List<Long> visibleOffsets(BruteForce oracle, IsolationLevel isolation) {
     LogBounds bounds = oracle.bounds(isolation);
     return oracle.records().stream()
         .filter(r -> r.offset() >= bounds.logStartOffset() && r.offset() < bounds.endOffset())
@@ -204,7 +204,7 @@ class CompactedTopicIT {
         .toList();
   }
 
-  private static List<Long> seen(LogSnapshot log, IsolationLevel isolation) {
+  private static List<Long> visibleOffsets(LogSnapshot log, IsolationLevel isolation) {
     return log
         .read(log.logStartOffset(), Integer.MAX_VALUE, Long.MAX_VALUE, isolation, Cancellation.NONE)
         .stream()
@@ -215,34 +215,34 @@ class CompactedTopicIT {
   private void checkAll() {
     for (int i = 0; i < PARTITIONS; i++) {
       int partition = i;
-      Quiet quiet =
+      Stable stable =
           await()
               .atMost(LIMIT)
               .ignoreExceptions()
-              .until(() -> quiet(partition), Optional::isPresent)
+              .until(() -> stable(partition), Optional::isPresent)
               .orElseThrow();
       for (IsolationLevel isolation : IsolationLevel.values()) {
-        assertThat(quiet.log().timelines(isolation)).as("%s in memory", isolation).isNotNull();
+        assertThat(stable.log().timelines(isolation)).as("%s in memory", isolation).isNotNull();
       }
-      questions.ask(quiet.log(), quiet.oracle(), QUESTIONS);
+      queries.ask(stable.log(), stable.oracle(), QUERIES);
     }
   }
 
-  /** What both have while nothing changes: cleaning goes on for some time, and is then followed. */
-  private record Quiet(LogSnapshot log, BruteForce oracle) {}
+  /** A replica that equals the broker's log, taken while the cleaner was idle. */
+  private record Stable(LogSnapshot log, BruteForce oracle) {}
 
-  private Optional<Quiet> quiet(int partition) {
+  private Optional<Stable> stable(int partition) {
     BruteForce before = oracle(partition);
     LogSnapshot log = snapshot(partition);
     BruteForce after = oracle(partition);
-    boolean isQuiet = before.records().equals(after.records()) && isLike(log, after);
-    return isQuiet ? Optional.of(new Quiet(log, after)) : Optional.empty();
+    boolean isStable = before.records().equals(after.records()) && hasSameRecords(log, after);
+    return isStable ? Optional.of(new Stable(log, after)) : Optional.empty();
   }
 
-  private static boolean isLike(LogSnapshot log, BruteForce oracle) {
+  private static boolean hasSameRecords(LogSnapshot log, BruteForce oracle) {
     for (IsolationLevel isolation : IsolationLevel.values()) {
       if (!log.bounds(isolation).equals(oracle.bounds(isolation))
-          || !seen(log, isolation).equals(seen(oracle, isolation))) {
+          || !visibleOffsets(log, isolation).equals(visibleOffsets(oracle, isolation))) {
         return false;
       }
     }

@@ -42,7 +42,7 @@ public final class BackfillPlanner {
   private final Map<FollowedPartition, Check> checks = new ConcurrentHashMap<>();
   private final Map<FollowedPartition, Retry> retries = new ConcurrentHashMap<>();
 
-  private record Goal(long requestedMs, int cuts) {}
+  private record Goal(long requestedMs, int truncations) {}
 
   private enum Result {
     PLANNED,
@@ -222,7 +222,7 @@ public final class BackfillPlanner {
   }
 
   private OptionalLong proven(Lookup lookup) {
-    if (lookup.goal().cuts() == lookup.partition().cuts()) {
+    if (lookup.goal().truncations() == lookup.partition().cuts()) {
       lookup.partition().log().proveHead(lookup.head().endOffset(), lookup.fromMs());
     }
     return finished(lookup.partition(), lookup.goal(), Result.REACHED);

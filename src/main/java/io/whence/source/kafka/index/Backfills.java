@@ -39,8 +39,8 @@ public final class Backfills {
   private @Nullable ReplicaFetcher fetcher;
 
   /**
-   * {@code fetchers} starts the backfill fetcher on first use; {@code replicaFetchers} fetch the
-   * replicas.
+   * {@code fetchers} starts the backfill fetcher on first use; {@code replicaFetchers} fetch new
+   * records.
    */
   public Backfills(
       BackfillPlanner planner,
