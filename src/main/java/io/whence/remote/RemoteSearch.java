@@ -15,9 +15,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the visible records of a {@link RemoteLog}. ListOffsets is trusted only to determine where a
- * scan can start; every returned record was fetched. Methods throw {@link ResponsePending}. Thread
- * safety: one thread at a time.
+ * Searches the visible records of a {@link RemoteLog}. ListOffsets is trusted only to determine
+ * where a scan can start; every returned record was fetched. Methods throw {@link ResponsePending}.
+ * Thread safety: one thread at a time.
  */
 public final class RemoteSearch {
   /** The error metadata key that marks an incomplete scan. */

@@ -35,6 +35,13 @@ import java.util.function.Function;
  * budgets.
  */
 public final class ViewOracle {
+  /** Keeps lookups from extending an on-demand index, whose range the tests control. */
+  private static final PeerViews WITHOUT_INDEXING =
+      new PeerViews() {
+        @Override
+        public void requestIndex(LogSource source, String topic, long fromMs) {}
+      };
+
   public int exact;
   public int bounded;
 
@@ -68,7 +75,7 @@ public final class ViewOracle {
         Cancellation.NONE,
         wait -> {
           return PartitionLookups.onCachedMetadata(
-                  source, new LookupOptions(isolation, limits, PeerViews.NONE, wait))
+                  source, new LookupOptions(isolation, limits, WITHOUT_INDEXING, wait))
               .run(
                   partitions,
                   FreshnessRule.<TopicPartition, T>always(),

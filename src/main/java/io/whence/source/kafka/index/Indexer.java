@@ -1,7 +1,7 @@
 package io.whence.source.kafka.index;
 
-import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.kafka.BackgroundTask;
+import io.whence.kafka.protocol.fetch.FetchedBounds;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.model.TopicId;
