@@ -258,6 +258,18 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
 
+    <!-- Decodes Schema Registry records. Commons Compress serves only Avro's container files. -->
+    <dependency>
+      <groupId>org.apache.avro</groupId>
+      <artifactId>avro</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.commons</groupId>
+          <artifactId>commons-compress</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+
     <!-- Kafka's OAUTHBEARER login needs these two without declaring them. jose4j also verifies clients' JWTs. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

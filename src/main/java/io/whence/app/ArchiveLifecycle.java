@@ -4,6 +4,7 @@ import io.whence.app.config.WhenceConfig;
 import io.whence.app.threads.NamedThreads;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.local.ArchivedGroupOffsets;
+import io.whence.decode.RecordDecoder;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.source.LogSource;
@@ -11,6 +12,7 @@ import io.whence.source.archive.ArchiveOptions;
 import io.whence.source.archive.ArchiveSource;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -82,6 +84,11 @@ final class ArchiveLifecycle implements SourceLifecycle {
     }
     groups = new ArchivedGroupOffsets(source);
     return source;
+  }
+
+  @Override
+  public Optional<RecordDecoder> decoder() throws Exception {
+    return Registries.decoder("whence.archive." + name, config.schemaRegistry(), Map.of());
   }
 
   @Override

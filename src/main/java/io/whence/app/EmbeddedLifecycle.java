@@ -7,6 +7,7 @@ import io.whence.app.threads.PeriodicThread;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.local.EmbeddedGroupOffsets;
 import io.whence.commit.local.GroupOptions;
+import io.whence.decode.RecordDecoder;
 import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.ops.GroupMetrics;
@@ -15,6 +16,7 @@ import io.whence.source.embedded.EmbeddedOptions;
 import io.whence.source.embedded.EmbeddedSource;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -102,6 +104,11 @@ final class EmbeddedLifecycle implements SourceLifecycle {
         settings.maxRequests(),
         settings.metadataMaxChars(),
         (int) settings.segmentBytes().asLongValue());
+  }
+
+  @Override
+  public Optional<RecordDecoder> decoder() throws Exception {
+    return Registries.decoder("whence.embedded", config.embedded().schemaRegistry(), Map.of());
   }
 
   @Override

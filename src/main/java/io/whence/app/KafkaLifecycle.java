@@ -12,6 +12,8 @@ import io.whence.commit.kafka.KafkaGroupOptions;
 import io.whence.commit.kafka.cluster.SharingOptions;
 import io.whence.commit.lag.LagReader;
 import io.whence.commit.lag.LagSurvey;
+import io.whence.decode.RecordDecoder;
+import io.whence.decode.RegistrySettings;
 import io.whence.kafka.ClientProperties;
 import io.whence.kafka.ClientSecurity;
 import io.whence.ops.KafkaMetrics;
@@ -59,6 +61,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private final KafkaOptions.Resources resources;
   private final ScheduledExecutorService scheduler;
   private final ExecutorService committer;
+  private Map<String, Object> configuredClient = Map.of();
   private @Nullable KafkaSource source;
   private @Nullable KafkaGroupOffsets groups;
   private @Nullable LagPoller lagLooks;
@@ -192,6 +195,11 @@ final class KafkaLifecycle implements SourceLifecycle {
   }
 
   @Override
+  public Optional<RecordDecoder> decoder() throws Exception {
+    return Registries.decoder(setting(), config.schemaRegistry(), configuredClient);
+  }
+
+  @Override
   public Optional<GroupOffsets> groupOffsets() {
     return Optional.ofNullable(groups);
   }
@@ -205,6 +213,8 @@ final class KafkaLifecycle implements SourceLifecycle {
       client.putAll(ClientProperties.read(config.clientProperties().get()));
     }
     client.putAll(config.client());
+    configuredClient = Map.copyOf(client);
+    client.keySet().removeIf(RegistrySettings::isKey);
     ClientSecurity.normalize(
         client, warning -> LOG.warnf("Kafka client settings: %s: source=%s", warning, name));
     if (client.remove("isolation.level") != null) {

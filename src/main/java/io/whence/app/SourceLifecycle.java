@@ -1,6 +1,7 @@
 package io.whence.app;
 
 import io.whence.commit.GroupOffsets;
+import io.whence.decode.RecordDecoder;
 import io.whence.source.LogSource;
 import java.util.Optional;
 
@@ -22,6 +23,11 @@ public interface SourceLifecycle extends AutoCloseable {
    * before it.
    */
   default Optional<GroupOffsets> groupOffsets() {
+    return Optional.empty();
+  }
+
+  /** Creates the decoder of the opened source; nothing if it has no Schema Registry. */
+  default Optional<RecordDecoder> decoder() throws Exception {
     return Optional.empty();
   }
 

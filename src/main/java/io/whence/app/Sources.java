@@ -2,6 +2,7 @@ package io.whence.app;
 
 import io.whence.app.threads.NamedThreads;
 import io.whence.commit.GroupOffsets;
+import io.whence.decode.RecordDecoder;
 import io.whence.log.FoundDamage;
 import io.whence.log.preload.PreloadSource;
 import io.whence.model.ErrorReason;
@@ -84,12 +85,14 @@ class Sources implements SourceStates {
     names = planned.stream().map(SourceLifecycle::name).toList();
     List<LogSource> logs = new ArrayList<>();
     Map<String, GroupOffsets> groups = new TreeMap<>();
+    Map<String, RecordDecoder> decoders = new TreeMap<>();
     for (SourceLifecycle lifecycle : planned) {
       opened.push(lifecycle);
       logs.add(open(lifecycle));
       lifecycle.groupOffsets().ifPresent(offsets -> groups.put(lifecycle.name(), offsets));
+      lifecycle.decoder().ifPresent(decoder -> decoders.put(lifecycle.name(), decoder));
     }
-    sources = new OpenSources(new SourceCatalog(logs), groups);
+    sources = new OpenSources(new SourceCatalog(logs), groups, decoders);
     preloading.start(logs);
     preloaded = true;
   }

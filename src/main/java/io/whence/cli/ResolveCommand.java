@@ -117,7 +117,7 @@ final class ResolveCommand implements Callable<Integer> {
         response.getResultsList().forEach(offsets::add);
         offsets.print(output, tally);
       }
-      case table -> {
+      default -> {
         ResolveTable table = new ResolveTable(output, display);
         response
             .getResultsList()

@@ -1,6 +1,8 @@
 package io.whence.cli;
 
 import io.whence.cli.export.ExportCommand;
+import io.whence.cli.export.ReadCommand;
+import io.whence.cli.export.ReplayCommand;
 import io.whence.cli.group.CommitCommand;
 import io.whence.cli.group.GroupsCommand;
 import io.whence.cli.group.LagCommand;
@@ -42,6 +44,7 @@ import picocli.CommandLine.Spec;
       WindowCommand.class,
       HistogramCommand.class,
       ExportCommand.class,
+      ReplayCommand.class,
       OffsetTimeCommand.class,
       WatchCommand.class,
       TopicsCommand.class,

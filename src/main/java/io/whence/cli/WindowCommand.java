@@ -92,7 +92,7 @@ final class WindowCommand implements Callable<Integer> {
         response.getResultsList().forEach(offsets::add);
         offsets.print(output, tally);
       }
-      case table -> {
+      default -> {
         WindowTable table = new WindowTable(output, display);
         response
             .getResultsList()

@@ -26,6 +26,14 @@ public interface SourceWriter {
   /** Deletes a topic and its records, provided that it has the expected ID. */
   TopicInfo deleteTopic(String topic, Optional<TopicId> expected);
 
+  /**
+   * Checks that a topic accepts appends, and returns the settings that govern them and that {@link
+   * TopicInfo#config} lacks. This may wait for brokers.
+   */
+  default Map<String, String> appendSettings(String topic) {
+    return Map.of();
+  }
+
   /** Appends one batch atomically, without blocking. Batches of a partition keep their order. */
   CompletionStage<OffsetRange> append(TopicPartition partition, AppendBatch batch);
 

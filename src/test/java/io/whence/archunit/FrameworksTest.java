@@ -24,6 +24,7 @@ class FrameworksTest {
   private static final String OPS = "io.whence.ops..";
   private static final String LAUNCH = "io.whence.launch";
   private static final String CLI = "io.whence.cli..";
+  private static final String DECODE = "io.whence.decode";
   private static final String RECORD = "io.whence.record..";
   private static final String SOURCE_KAFKA = "io.whence.source.kafka..";
   private static final String KAFKA_CLIENTS = "io.whence.kafka..";
@@ -70,7 +71,7 @@ class FrameworksTest {
   static final ArchRule protobuf_isKnownOnlyToServiceAndTheEdges =
       noClasses()
           .that()
-          .resideOutsideOfPackages(GENERATED, APP, GRPC, HTTP, CLI, "io.whence.service..")
+          .resideOutsideOfPackages(GENERATED, APP, GRPC, HTTP, CLI, DECODE, "io.whence.service..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("com.google.protobuf..");
@@ -111,7 +112,7 @@ class FrameworksTest {
   static final ArchRule kafkaClients_isUsedOnlyByRecordAndTheKafkaPackages =
       noClasses()
           .that()
-          .resideOutsideOfPackages(RECORD, KAFKA_CLIENTS, SOURCE_KAFKA, COMMIT_KAFKA)
+          .resideOutsideOfPackages(RECORD, DECODE, KAFKA_CLIENTS, SOURCE_KAFKA, COMMIT_KAFKA)
           .should()
           .dependOnClassesThat()
           .resideInAPackage(KAFKA);

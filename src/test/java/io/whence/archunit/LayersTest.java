@@ -34,6 +34,7 @@ class LayersTest {
       text:
       time:
       record: model
+      decode: record
       timeline: model
       log.file: model
       log.index: log.file record timeline
@@ -76,7 +77,7 @@ class LayersTest {
       auth: model
       service.access: auth commit.format
       service.peer: lookup v1.peer
-      service.call: service.access service.peer
+      service.call: service.access service.peer decode
       service.encoding:
       service.request: service.call service.encoding resolve
       service.routing: service.request
@@ -100,7 +101,7 @@ class LayersTest {
       cli.options: cli.serverless cli.output time
       cli.csv: cli.output text
       cli.group: cli.options cli.csv
-      cli.export: cli.options
+      cli.export: cli.options cli.csv
       cli.histogram: cli.options cli.csv
       cli.policy: cli.output auth
       cli: cli.export cli.group cli.histogram cli.policy

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Replays each target's seeds, and its findings in src/test/resources/fuzz, without Jazzer. */
 class FuzzRegressionTest {
   @ParameterizedTest
-  @ValueSource(strings = {"batches", "indexes", "checkpoints", "offsets", "requests"})
+  @ValueSource(strings = {"batches", "indexes", "checkpoints", "offsets", "requests", "frames"})
   void seedsAreAccepted_andFindingsRejected(String name, @TempDir Path scratch) throws Exception {
     try (FuzzTarget target = Fuzzer.open(name, scratch);
         DirectoryStream<Path> findings =

@@ -1,6 +1,7 @@
 package io.whence.fuzz;
 
 import io.whence.commit.format.OffsetsFuzzTarget;
+import io.whence.decode.FrameFuzzTarget;
 import io.whence.grpc.RequestFuzzTarget;
 import io.whence.log.follower.CheckpointFuzzTarget;
 import io.whence.log.index.IndexFuzzTarget;
@@ -25,6 +26,7 @@ public final class Fuzzer {
       case "checkpoints" -> new CheckpointFuzzTarget(scratch);
       case "offsets" -> new OffsetsFuzzTarget(scratch);
       case "requests" -> new RequestFuzzTarget(scratch);
+      case "frames" -> new FrameFuzzTarget();
       default -> throw new IllegalArgumentException("unknown target " + name);
     };
   }

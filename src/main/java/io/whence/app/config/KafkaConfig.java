@@ -19,6 +19,8 @@ public interface KafkaConfig {
   /** Kafka client properties file. Keys under {@code client.} override it. */
   Optional<Path> clientProperties();
 
+  RegistryConfig schemaRegistry();
+
   /** Regex of topics to follow. Default: all except internal topics. */
   Optional<String> topics();
 

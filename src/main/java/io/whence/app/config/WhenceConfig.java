@@ -75,6 +75,8 @@ public interface WhenceConfig {
     /** How long deleted segment files remain for calls still reading them. */
     @WithDefault("1m")
     Duration fileDeleteDelay();
+
+    RegistryConfig schemaRegistry();
   }
 
   /** An archive: the log directories of one broker. */
@@ -97,5 +99,7 @@ public interface WhenceConfig {
      * <whence.data>-cache/NAME}.
      */
     Optional<Path> cache();
+
+    RegistryConfig schemaRegistry();
   }
 }

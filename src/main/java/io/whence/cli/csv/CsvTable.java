@@ -33,14 +33,18 @@ public final class CsvTable {
     return Cells.words(value, prefix).replace(' ', '_');
   }
 
+  /** Returns text as a quoted cell that a spreadsheet does not evaluate. */
+  public static String textCell(String text) {
+    return CsvCells.quote(CsvCells.protect(text));
+  }
+
   public void row(Object... cells) {
     output.out().println(Stream.of(cells).map(this::cell).collect(Collectors.joining(",")));
   }
 
   private String cell(Object value) {
     if (value instanceof String text) {
-      return CsvCells.quote(
-          CsvCells.protect(output.terminal() ? DisplayText.printable(text) : text));
+      return textCell(output.terminal() ? DisplayText.printable(text) : text);
     }
     return value.toString();
   }

@@ -6,7 +6,12 @@ import io.whence.v1.ExportRange;
 import io.whence.v1.OffsetRange;
 import io.whence.v1.WindowAnswer;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /** The offsets that can hold a window's records. Thread safety: single-writer. */
 final class ExportPlan {
@@ -21,11 +26,14 @@ final class ExportPlan {
   /** Offsets at or above the last stable offset, which a read-committed export cannot print. */
   final List<ExportRange> unstable = new ArrayList<>();
 
-  /** Partitions in which retention may have deleted records of the window. */
-  final PartitionSet trimmed = new PartitionSet();
-
   /** Partitions whose range is the whole log, because the server could not locate the window. */
   final PartitionSet wholeLogs = new PartitionSet();
+
+  /** The log start offset of each partition. The keys have no offsets. */
+  private final Map<ExportRange, Long> logStarts = new LinkedHashMap<>();
+
+  /** Partitions in which retention may have deleted records of the window. */
+  private final Set<ExportRange> cut = new HashSet<>();
 
   final Tally tally = new Tally();
   final long fromMs;
@@ -42,11 +50,67 @@ final class ExportPlan {
     this.allowBounded = allowBounded;
   }
 
+  /** Returns a range's partition, as a range without offsets. */
+  static ExportRange partition(ExportRange range) {
+    return range.toBuilder().clearStartOffset().clearEndOffset().build();
+  }
+
+  /** Returns whether the window is open at both ends, so that it selects whole logs. */
+  boolean isUnbounded() {
+    return isUnbounded(fromMs, toMs);
+  }
+
+  static boolean isUnbounded(long fromMs, long toMs) {
+    return fromMs == 0 && toMs == Long.MAX_VALUE;
+  }
+
+  /** Returns the partitions in which retention may have deleted matches at or above an offset. */
+  PartitionSet trimmed(long fromOffset) {
+    PartitionSet trimmed = new PartitionSet();
+    logStarts.forEach(
+        (partition, logStart) -> {
+          if (cut.contains(partition) && fromOffset < logStart) {
+            trimmed.add(partition.getTopic(), partition.getPartition());
+          }
+        });
+    return trimmed;
+  }
+
+  /** Restricts each partition to the offsets from its {@code start} up to {@code end}. */
+  void clip(ToLongFunction<ExportRange> start, long end) {
+    for (List<ExportRange> list : List.of(earlier, ranges, later, unstable)) {
+      List<ExportRange> before = List.copyOf(list);
+      list.clear();
+      for (ExportRange range : before) {
+        addRange(
+            list,
+            range,
+            Math.max(range.getStartOffset(), start.applyAsLong(partition(range))),
+            Math.min(range.getEndOffset(), end));
+      }
+    }
+  }
+
+  /** Returns one range per partition that covers its earlier, located and later offsets. */
+  List<ExportRange> spans() {
+    Map<ExportRange, ExportRange> spans = new LinkedHashMap<>();
+    for (List<ExportRange> list : List.of(earlier, ranges, later)) {
+      for (ExportRange range : list) {
+        spans.merge(
+            partition(range),
+            range,
+            (first, last) -> first.toBuilder().setEndOffset(last.getEndOffset()).build());
+      }
+    }
+    return List.copyOf(spans.values());
+  }
+
   /** Adds a partition whose records can be printed below {@code readableEnd}. */
   void add(ExportRange partition, WindowAnswer answer, long readableEnd) {
     if (answer.getStartCut()) {
-      trimmed.add(partition.getTopic(), partition.getPartition());
+      cut.add(partition);
     }
+    logStarts.put(partition, answer.getBounds().getLogStartOffset());
     OffsetRange found = answer.getRange();
     OffsetRange rest = answer.getBounded().getUnsearched();
     long start = found.getStartOffset();

@@ -122,8 +122,11 @@ final class ExportPlanner {
   }
 
   private void useWholeLogs(ExportPlan plan) {
-    Map<String, List<Integer>> unresolved = select(ExportPlanner::needsScan);
-    answers.values().removeIf(ExportPlanner::needsScan);
+    // An unbounded export includes records without a timestamp, which are in no window.
+    Predicate<WindowAnswer> whole =
+        answer -> needsScan(answer) || (plan.isUnbounded() && !answer.hasError());
+    Map<String, List<Integer>> unresolved = select(whole);
+    answers.values().removeIf(whole);
     bounds(unresolved, IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED, plan)
         .forEach(
             (partition, bounds) -> {
@@ -134,6 +137,7 @@ final class ExportPlanner {
 
   private static WindowAnswer wholeLog(LogBounds bounds) {
     return WindowAnswer.newBuilder()
+        .setBounds(bounds)
         .setStartCut(bounds.getLogStartOffset() > 0)
         .setRange(
             OffsetRange.newBuilder()

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 /** A progress line that is updated a few times per second. Thread safety: single-writer. */
 final class ExportProgress {
   private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final int BAR_COLUMNS = 20;
 
   private final OutputOptions output;
   private final boolean sharesTerminal;
@@ -20,7 +21,10 @@ final class ExportProgress {
 
   void show(long records, double fraction) {
     if (System.nanoTime() - shownNanos >= INTERVAL_NANOS) {
-      output.progress((int) (fraction * 100) + "% read, " + TopicWords.count(records, "record"));
+      int filled = (int) (fraction * BAR_COLUMNS);
+      String bar = "[" + "#".repeat(filled) + "-".repeat(BAR_COLUMNS - filled) + "] ";
+      output.progress(
+          bar + (int) (fraction * 100) + "% read, " + TopicWords.count(records, "record"));
       shownNanos = System.nanoTime();
       visible = true;
     }

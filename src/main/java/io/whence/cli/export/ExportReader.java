@@ -38,6 +38,7 @@ final class ExportReader {
   private final long limit;
   private final List<ExportRange> unread = new ArrayList<>();
   private long records;
+  private long undecodableOmitted;
   private long responses;
   private long lastResponseNanos;
   private double offsets;
@@ -54,6 +55,11 @@ final class ExportReader {
 
   long records() {
     return records;
+  }
+
+  /** Returns how many records failed a filter only on their bytes, because decoding failed. */
+  long undecodableOmitted() {
+    return undecodableOmitted;
   }
 
   boolean reachedLimit() {
@@ -84,7 +90,7 @@ final class ExportReader {
   private void call(ExportRecordsRequest request) throws IOException, InterruptedException {
     long before = responses;
     try {
-      client.export(request, this::receive);
+      client.export(request, response -> receive(request, response));
       if (responses == before) {
         throw new IOException("the server ended the stream early; retry the export");
       }
@@ -100,13 +106,21 @@ final class ExportReader {
     }
   }
 
-  private void receive(ExportRecordsResponse response) {
+  private void receive(ExportRecordsRequest request, ExportRecordsResponse response) {
+    if (request.getDecode() && !response.getDecoded()) {
+      throw DecodeOptions.unsupportedByServer("--decode");
+    }
+    if (request.getHeadersCount() > 0 && !response.getHeadersFiltered()) {
+      throw DecodeOptions.unsupportedByServer("--header");
+    }
+    undecodableOmitted += response.getUndecodableOmittedCount();
     try {
       for (ExportChunk chunk : response.getChunksList()) {
         ExportRange range = unread.get(chunk.getRangeIndex());
         for (ReadRecord record : chunk.getRecordsList()) {
           sink.accept(range, record);
         }
+        sink.advance(range, chunk.getNextOffset());
         records += chunk.getRecordsCount();
         offsetsRead += (double) (chunk.getNextOffset() - range.getStartOffset());
         unread.set(

@@ -1,13 +1,22 @@
 package io.whence.cli.export;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.google.protobuf.ByteString;
+import io.whence.cli.csv.CsvTable;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.v1.DecodedData;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.RecordHeader;
 import io.whence.v1.RecordInfo;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.Flushable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,76 +24,212 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
+import java.util.StringJoiner;
 
-/** Writes records as JSON Lines or raw values. Thread safety: single-writer. */
+/** Writes records as JSON Lines, raw values or CSV. Thread safety: single-writer. */
 final class RecordPrinter implements RecordSink, Flushable {
   enum Format {
     jsonl,
-    raw
+    raw,
+    csv
   }
 
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
+  private static final JsonFactory GENERATORS =
+      JsonFactory.builder().disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM).build();
+
+  private final DecodeFailures failures = new DecodeFailures();
   private final OutputStream out;
-  private final JsonGenerator json;
+  private final JsonGenerator lines;
   private final Format format;
+  private final RecordStyle style;
+  private final boolean decoded;
+  private final TimeDisplay csvTimes;
+  private final OutputOptions output;
   private byte[] scratch = new byte[0];
 
-  RecordPrinter(OutputStream target, Format format) throws IOException {
+  RecordPrinter(
+      OutputStream target,
+      Format format,
+      DecodeOptions decoding,
+      boolean base64,
+      TimeDisplay csvTimes,
+      OutputOptions output)
+      throws IOException {
     this.out = new BufferedOutputStream(target, 64 << 10);
-    this.json = new JsonFactory().setRootValueSeparator(null).createGenerator(out);
+    this.lines = GENERATORS.createGenerator(out).setRootValueSeparator(null);
     this.format = format;
+    this.decoded = decoding.decodes();
+    this.style = new RecordStyle(decoding.keyFormat(), base64, format == Format.jsonl && !decoded);
+    this.csvTimes = csvTimes;
+    this.output = output;
+    if (format == Format.csv) {
+      writeLine(
+          "topic,partition,offset,timestamp,time,key,key_encoding,value,value_encoding,headers"
+              + (decoded ? ",key_schema_id,value_schema_id,error" : ""));
+    }
   }
 
   @Override
   public void accept(ExportRange range, ReadRecord record) throws IOException {
-    if (format == Format.raw) {
-      record.getValue().writeTo(out);
-      out.write('\n');
-      return;
+    failures.add(range.getTopic(), range.getPartition(), record);
+    switch (format) {
+      case jsonl -> writeJson(range, record);
+      case csv -> writeCsv(range, record);
+      case raw -> {
+        if (isDecoded(record.getDecodedValue())) {
+          record.getDecodedValue().getJsonBytes().writeTo(out);
+        } else if (style.base64()) {
+          out.write(ByteFormat.BASE64.format(record.getValue()).getBytes(UTF_8));
+        } else {
+          record.getValue().writeTo(out);
+        }
+        out.write('\n');
+      }
     }
+  }
+
+  private static boolean isDecoded(DecodedData data) {
+    return !data.getJsonBytes().isEmpty();
+  }
+
+  private void writeJson(ExportRange range, ReadRecord record) throws IOException {
     RecordInfo info = record.getInfo();
-    json.writeStartObject();
-    json.writeStringField("topic", range.getTopic());
-    json.writeNumberField("partition", range.getPartition());
-    json.writeNumberField("offset", info.getOffset());
-    json.writeNumberField("timestamp", info.getTimestampMs());
-    json.writeStringField("time", TIME.format(Instant.ofEpochMilli(info.getTimestampMs())));
-    writeBytes("key", record.hasKey(), record.getKey());
-    writeBytes("value", record.hasValue(), record.getValue());
-    json.writeArrayFieldStart("headers");
+    lines.writeStartObject();
+    lines.writeStringField("topic", range.getTopic());
+    lines.writeNumberField("partition", range.getPartition());
+    lines.writeNumberField("offset", info.getOffset());
+    if (info.hasTimestampMs()) {
+      lines.writeNumberField("timestamp", info.getTimestampMs());
+      lines.writeStringField("time", TIME.format(Instant.ofEpochMilli(info.getTimestampMs())));
+    } else {
+      lines.writeNullField("timestamp");
+      lines.writeNullField("time");
+    }
+    writeData("key", record.hasKey(), record.getKey(), record.getDecodedKey());
+    writeData("value", record.hasValue(), record.getValue(), record.getDecodedValue());
+    lines.writeFieldName("headers");
+    writeHeaders(lines, record);
+    lines.writeEndObject();
+    lines.writeRaw('\n');
+  }
+
+  private void writeData(String name, boolean present, ByteString bytes, DecodedData data)
+      throws IOException {
+    lines.writeFieldName(name);
+    if (isDecoded(data)) {
+      // The document is already UTF-8, so it bypasses the generator.
+      lines.writeRawValue("");
+      lines.flush();
+      data.getJsonBytes().writeTo(out);
+    } else if (present) {
+      writeBytes(lines, bytes, name.equals("key") ? style.ofKey(bytes) : style.of(bytes));
+    } else {
+      lines.writeNull();
+    }
+    if (data.getSchemaId() != 0) {
+      lines.writeNumberField(
+          name.equals("key") ? "keySchemaId" : "valueSchemaId", data.getSchemaId());
+    } else if (!data.getSchemaGuid().isEmpty()) {
+      lines.writeStringField(name + "SchemaGuid", data.getSchemaGuid());
+    }
+    if (!data.getError().isEmpty()) {
+      lines.writeStringField(name + "Error", data.getError());
+    }
+  }
+
+  private void writeHeaders(JsonGenerator json, ReadRecord record) throws IOException {
+    json.writeStartArray();
     for (RecordHeader header : record.getHeadersList()) {
       json.writeStartObject();
-      writeBytes("key", true, header.getKeyBytes());
-      writeBytes("value", header.hasValue(), header.getValue());
+      json.writeFieldName("key");
+      writeBytes(json, header.getKeyBytes(), ByteFormat.TEXT);
+      json.writeFieldName("value");
+      if (header.hasValue()) {
+        writeBytes(json, header.getValue(), style.of(header.getValue()));
+      } else {
+        json.writeNull();
+      }
       json.writeEndObject();
     }
     json.writeEndArray();
-    json.writeEndObject();
-    json.writeRaw('\n');
   }
 
-  private void writeBytes(String name, boolean present, ByteString bytes) throws IOException {
-    json.writeFieldName(name);
+  private void writeBytes(JsonGenerator json, ByteString bytes, ByteFormat encoding)
+      throws IOException {
     if (scratch.length < bytes.size()) {
       scratch = new byte[bytes.size()];
     }
     bytes.copyTo(scratch, 0);
-    if (!present) {
-      json.writeNull();
-    } else if (bytes.isValidUtf8()) {
+    if (encoding == ByteFormat.TEXT) {
       json.writeUTF8String(scratch, 0, bytes.size());
-    } else {
-      json.writeStartObject();
+      return;
+    }
+    json.writeStartObject();
+    if (encoding == ByteFormat.BASE64) {
       json.writeFieldName("base64");
       json.writeBinary(scratch, 0, bytes.size());
-      json.writeEndObject();
+    } else {
+      json.writeStringField(encoding.toString(), encoding.format(bytes));
     }
+    json.writeEndObject();
+  }
+
+  private void writeCsv(ExportRange range, ReadRecord record) throws IOException {
+    RecordInfo info = record.getInfo();
+    StringJoiner row = new StringJoiner(",");
+    row.add(cell(range.getTopic())).add(range.getPartition() + "," + info.getOffset());
+    row.add(
+        info.hasTimestampMs()
+            ? info.getTimestampMs() + "," + cell(csvTimes.text(info.getTimestampMs()))
+            : ",");
+    ByteString key = record.getKey();
+    ByteString value = record.getValue();
+    row.add(record.hasKey() ? cells(key, style.ofKey(key), record.getDecodedKey()) : ",null");
+    row.add(record.hasValue() ? cells(value, style.of(value), record.getDecodedValue()) : ",null");
+    ByteArrayOutputStream headers = new ByteArrayOutputStream();
+    try (JsonGenerator json = GENERATORS.createGenerator(headers)) {
+      writeHeaders(json, record);
+    }
+    row.add(cell(headers.toString(UTF_8)));
+    if (decoded) {
+      row.add(schema(record.getDecodedKey())).add(schema(record.getDecodedValue()));
+      row.add(cell(DecodeFailures.of(record)));
+    }
+    writeLine(row.toString());
+  }
+
+  /** Returns the cells for the data and its encoding. */
+  private String cells(ByteString bytes, ByteFormat encoding, DecodedData data) {
+    return isDecoded(data)
+        ? cell(data.getJson()) + ",json"
+        : cell(encoding.format(bytes)) + "," + encoding;
+  }
+
+  private String schema(DecodedData data) {
+    return data.getSchemaId() == 0 ? cell(data.getSchemaGuid()) : "" + data.getSchemaId();
+  }
+
+  private String cell(String text) {
+    return CsvTable.textCell(output.terminal() ? DisplayText.printable(text) : text);
+  }
+
+  private void writeLine(String line) throws IOException {
+    out.write(line.getBytes(UTF_8));
+    out.write('\n');
   }
 
   @Override
   public void flush() throws IOException {
-    json.flush();
+    lines.flush();
+    out.flush();
+  }
+
+  /** Flushes the output, and warns about records that could not be decoded. */
+  void finish() throws IOException {
+    flush();
+    failures.report(output);
   }
 }

@@ -6,6 +6,9 @@ import java.io.IOException;
 
 /** Standard output that reports write errors, unlike {@code System.out}. */
 final class StandardOutput extends FileOutputStream {
+  /** The exit code that shells report for a program that SIGPIPE ended. */
+  static final int CLOSED_PIPE = 141;
+
   /** The reading process, such as {@code head}, has exited. */
   static final class ClosedPipeException extends IOException {
     private static final long serialVersionUID = 1L;

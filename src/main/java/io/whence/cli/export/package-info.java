@@ -1,5 +1,5 @@
 /**
- * The command that prints the records of a time window.
+ * The commands that print records and copy them to another topic.
  *
  * <p>Entry point: {@link io.whence.cli.export.ExportCommand}.
  */

@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.okhttp.OkHttpChannelBuilder;
 import io.whence.cli.output.CallFailedException;
+import io.whence.cli.serverless.LocalChannel;
 import io.whence.v1.ClusterServiceGrpc;
 import io.whence.v1.ExportRecordsRequest;
 import io.whence.v1.ExportRecordsResponse;
@@ -23,6 +24,7 @@ import io.whence.v1.WatchTimestampRequest;
 import io.whence.v1.WatchTimestampResponse;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,6 +51,16 @@ public final class Client implements AutoCloseable {
     this.timeout = timeout;
     this.channel = channel;
     this.onClose = onClose;
+  }
+
+  /** Takes ownership of a serverless channel. */
+  public static Client inProcess(LocalChannel channel, Duration timeout) {
+    return new Client(channel.authority(), timeout, channel, channel::close);
+  }
+
+  /** Returns the channel of a serverless command. */
+  public Optional<LocalChannel> local() {
+    return channel instanceof LocalChannel local ? Optional.of(local) : Optional.empty();
   }
 
   /** Opens a plaintext connection. Nothing is sent before the first call. */

@@ -66,7 +66,7 @@ final class ServerlessOptions {
                 OutputOptions.defaults(command)::warn)
             : LocalChannel.toDirectories(
                 source.isEmpty() ? "archive" : source, directories, timeout);
-    return Optional.of(new Client(channel.authority(), timeout, channel, channel::close));
+    return Optional.of(Client.inProcess(channel, timeout));
   }
 
   /** Ignoring an option such as --tls would leave the user believing that it applies to Kafka. */

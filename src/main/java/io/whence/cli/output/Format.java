@@ -6,7 +6,9 @@ public enum Format {
   json,
   csv,
   kafka,
-  spark;
+  spark,
+  jsonl,
+  raw;
 
   /** Returns whether the format prints times as text, which {@code --zone} applies to. */
   public boolean showsTimes() {

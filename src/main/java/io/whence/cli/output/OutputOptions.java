@@ -44,8 +44,9 @@ public final class OutputOptions {
       paramLabel = "FORMAT",
       defaultValue = "table",
       description =
-          "table, json (one document, with 64-bit numbers as strings), csv (lookups, lists and"
-              + " plans), kafka (resolve, window, offsets) or spark (resolve, window).")
+          "table, json (one document, with 64-bit numbers as strings), csv (lookups, lists, records and"
+              + " plans), kafka (resolve, window, offsets), spark (resolve, window),"
+              + " jsonl or raw (read).")
   void selectFormat(Format selected) {
     List<Format> supported = new ArrayList<>(List.of(Format.table, Format.json));
     if (!supported.contains(selected)) {

@@ -27,6 +27,7 @@ record ServerMessages(CommandSpec command) {
           alias("group", "GROUP", "--group"),
           alias("max_bytes", "--scan-budget"),
           alias("partition", "--partitions", "--topic"),
+          alias("headers", "--header"),
           alias("prefix", "PREFIX"),
           alias("entries", "TOPIC[:PARTITION]=OFFSET"),
           alias("next_offset", "TOPIC[:PARTITION]=OFFSET"),

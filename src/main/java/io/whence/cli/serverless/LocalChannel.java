@@ -1,5 +1,6 @@
 package io.whence.cli.serverless;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -9,6 +10,8 @@ import io.smallrye.mutiny.Multi;
 import io.whence.cli.output.BadInputException;
 import io.whence.commit.reset.PlanLimits;
 import io.whence.commit.reset.ResetPlans;
+import io.whence.decode.RecordDecoder;
+import io.whence.decode.RegistrySettings;
 import io.whence.resolve.LogResolver;
 import io.whence.service.Operations;
 import io.whence.service.call.CallLimits;
@@ -29,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** A channel for blocking stubs that leads straight to the service layer. Single-writer. */
 public final class LocalChannel extends Channel implements AutoCloseable {
   private static final int MAX_PARTITIONS = 100_000;
+  private static final int MAX_RECORDS = 100_000;
   private static final int MAX_CALLS = 100;
 
   /** A reset plans every group before it applies the first plan, so none may be evicted. */
@@ -44,15 +49,15 @@ public final class LocalChannel extends Channel implements AutoCloseable {
 
   private final LocalThreads threads = new LocalThreads();
   private final Caller caller = new Caller(null, new Connection());
-
+  private final Map<String, String> clientSettings;
   private final SourceOpener sources;
   private final Operations operations;
   private final Dispatcher dispatcher;
   private final Duration timeout;
   private @Nullable LocalCall<?, ?> lastCall;
 
-  private LocalChannel(LocalSource source, Duration timeout) {
-
+  private LocalChannel(LocalSource source, Map<String, String> clientSettings, Duration timeout) {
+    this.clientSettings = clientSettings;
     this.timeout = timeout;
     Clock clock = Clock.systemUTC();
     LogResolver resolver = new LogResolver();
@@ -67,7 +72,8 @@ public final class LocalChannel extends Channel implements AutoCloseable {
         new Dispatcher(
             new CallThreads(threads, () -> threads, System::nanoTime),
             clock,
-            new CallLimits(MAX_PARTITIONS, MAX_PARTITIONS, 1, MAX_CALLS, MAX_CALLS, timeout),
+            new CallLimits(
+                MAX_PARTITIONS, MAX_PARTITIONS, MAX_RECORDS, MAX_CALLS, MAX_CALLS, timeout),
             sources,
             CallListener.NOOP);
   }
@@ -81,7 +87,12 @@ public final class LocalChannel extends Channel implements AutoCloseable {
       Consumer<String> warnings) {
     return new LocalChannel(
         new LocalKafka(
-            source, BootstrapServers.parse(bootstrap), clientSettings, timeout, warnings),
+            source,
+            BootstrapServers.parse(bootstrap),
+            Maps.filterKeys(clientSettings, key -> !RegistrySettings.isKey(key)),
+            timeout,
+            warnings),
+        clientSettings,
         timeout);
   }
 
@@ -98,7 +109,32 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   /** Returns a channel to a broker's log directories, which it reads on the first call. */
   public static LocalChannel toDirectories(
       String source, List<Path> directories, Duration timeout) {
-    return new LocalChannel(new LocalArchive(source, directories), timeout);
+    return new LocalChannel(new LocalArchive(source, directories), Map.of(), timeout);
+  }
+
+  /**
+   * Enables decoding, with this registry or that of the client file. Call it before any request.
+   */
+  public void useRegistry(Optional<String> url) {
+    try {
+      sources.decodeWith(
+          new RecordDecoder(
+              RegistrySettings.of(url, clientSettings)
+                  .orElseThrow(
+                      () ->
+                          new BadInputException(
+                              "--decode",
+                              "--decode needs a registry; add --schema-registry URL"))));
+    } catch (IllegalArgumentException e) {
+      throw new BadInputException(
+          url.isPresent() ? "--schema-registry" : ClientFile.OPTION,
+          String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Makes a cluster writable, which only replay needs. Call it before any request. */
+  public void allowAppends() {
+    sources.allowAppends();
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.whence.source.SourceCatalog;
 import io.whence.source.kafka.KafkaEvents;
 import io.whence.source.kafka.KafkaOptions;
 import io.whence.source.kafka.KafkaSource;
+import io.whence.source.kafka.index.IndexLimits;
 import io.whence.source.kafka.replica.StartPoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,6 +50,7 @@ final class LocalKafka implements LocalSource {
   private @Nullable ScheduledExecutorService scheduler;
   private @Nullable KafkaSource source;
   private @Nullable KafkaGroupOffsets groups;
+  private boolean writable;
 
   LocalKafka(
       String name,
@@ -108,7 +110,14 @@ final class LocalKafka implements LocalSource {
         new KafkaOptions.Timing(Duration.ZERO, requestTimeout, UNLIMITED, UNLIMITED),
         1,
         new KafkaOptions.Resources(
-            Clock.systemUTC(), scheduler, threads, events, LogEvents.NOOP, LogMemory.usual()));
+            Clock.systemUTC(), scheduler, threads, events, LogEvents.NOOP, LogMemory.usual()),
+        IndexLimits.DEFAULT,
+        writable);
+  }
+
+  @Override
+  public void allowAppends() {
+    writable = true;
   }
 
   private Optional<BrokerUnreachableException> diagnose(boolean timedOut) {

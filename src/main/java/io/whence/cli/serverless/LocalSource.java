@@ -9,6 +9,9 @@ interface LocalSource extends AutoCloseable {
   OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads)
       throws InterruptedException;
 
+  /** Makes the source writable from its next opening, if it can be. */
+  default void allowAppends() {}
+
   @Override
   default void close() {}
 }

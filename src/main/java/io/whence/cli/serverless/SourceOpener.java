@@ -1,7 +1,10 @@
 package io.whence.cli.serverless;
 
 import io.grpc.Status;
+import io.whence.decode.RecordDecoder;
 import io.whence.service.call.OpenSources;
+import io.whence.v1.AppendEntry;
+import io.whence.v1.AppendRequest;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
@@ -15,6 +18,7 @@ import io.whence.v1.TimestampQuery;
 import io.whence.v1.WindowQuery;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -33,11 +37,20 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
   private final LocalThreads threads;
   private final Set<String> topics = new HashSet<>();
   private boolean everything;
+  private @Nullable RecordDecoder decoder;
   private volatile @Nullable OpenSources open;
 
   SourceOpener(LocalSource source, LocalThreads threads) {
     this.source = source;
     this.threads = threads;
+  }
+
+  void allowAppends() {
+    source.allowAppends();
+  }
+
+  void decodeWith(RecordDecoder decoder) {
+    this.decoder = decoder;
   }
 
   void openFor(Object request) {
@@ -52,7 +65,12 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
     String pattern =
         everything ? ".*" : topics.stream().map(Pattern::quote).collect(Collectors.joining("|"));
     try {
-      open = source.open(Pattern.compile(pattern), everything, threads);
+      OpenSources opened = source.open(Pattern.compile(pattern), everything, threads);
+      String name = opened.catalog().all().get(0).name();
+      open =
+          decoder == null
+              ? opened
+              : new OpenSources(opened.catalog(), opened.groupOffsets(), Map.of(name, decoder));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Status.CANCELLED.withCause(e).asRuntimeException();
@@ -69,6 +87,8 @@ final class SourceOpener implements Supplier<OpenSources>, AutoCloseable {
       return offsets.getQueriesList().stream().map(OffsetQuery::getTopic);
     } else if (request instanceof ExportRecordsRequest export) {
       return export.getRangesList().stream().map(ExportRange::getTopic);
+    } else if (request instanceof AppendRequest append) {
+      return append.getEntriesList().stream().map(AppendEntry::getTopic);
     } else if (request instanceof DescribeTopicRequest describe) {
       return Stream.of(describe.getTopic());
     } else if (request instanceof GetHistogramRequest histogram) {

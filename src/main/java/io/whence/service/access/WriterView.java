@@ -65,6 +65,12 @@ final class WriterView implements SourceWriter {
   }
 
   @Override
+  public Map<String, String> appendSettings(String topic) {
+    access.require(Permission.WRITE, resource(topic));
+    return writer.appendSettings(topic);
+  }
+
+  @Override
   public CompletionStage<OffsetRange> append(TopicPartition partition, AppendBatch batch) {
     access.require(Permission.WRITE, resource(partition.topic()));
     return writer.append(partition, batch);

@@ -3,6 +3,7 @@ package io.whence.service.call;
 import io.whence.auth.Permission;
 import io.whence.auth.Resource;
 import io.whence.commit.GroupOffsets;
+import io.whence.decode.RecordDecoder;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
@@ -13,6 +14,7 @@ import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
 import io.whence.source.SourceWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -86,6 +88,11 @@ public record CallScope(
           source.name());
     }
     return access.view(source.name(), groups, brokerWait);
+  }
+
+  /** Returns nothing if the source has no Schema Registry. */
+  public Optional<RecordDecoder> decoder(LogSource source) {
+    return Optional.ofNullable(sources.decoders().get(source.name()));
   }
 
   public List<String> groupWarnings(LogSource source) {

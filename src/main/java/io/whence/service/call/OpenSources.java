@@ -1,6 +1,7 @@
 package io.whence.service.call;
 
 import io.whence.commit.GroupOffsets;
+import io.whence.decode.RecordDecoder;
 import io.whence.source.SourceCatalog;
 import java.util.List;
 import java.util.Map;
@@ -9,10 +10,19 @@ import java.util.Map;
  * The server's open sources. Thread safety: immutable.
  *
  * @param groupOffsets by source name, for sources that store group offsets
+ * @param decoders by source name, for sources that have a Schema Registry
  */
-public record OpenSources(SourceCatalog catalog, Map<String, GroupOffsets> groupOffsets) {
+public record OpenSources(
+    SourceCatalog catalog,
+    Map<String, GroupOffsets> groupOffsets,
+    Map<String, RecordDecoder> decoders) {
   public OpenSources {
     groupOffsets = Map.copyOf(groupOffsets);
+    decoders = Map.copyOf(decoders);
+  }
+
+  public OpenSources(SourceCatalog catalog, Map<String, GroupOffsets> groupOffsets) {
+    this(catalog, groupOffsets, Map.of());
   }
 
   OpenSources only(String source) {

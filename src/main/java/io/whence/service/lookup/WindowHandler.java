@@ -42,9 +42,10 @@ public final class WindowHandler {
             .withLocalOnly(request.getLocalOnly());
     MetadataCheck check = MetadataCheck.RECENT;
     if (request.hasMaxStalenessMs()) {
-      options =
-          options.withMaxStalenessMs(QueryChecks.requireStaleness(request.getMaxStalenessMs()));
-      check = new MetadataCheck(options.maxStalenessMs(), true);
+      long limitMs = QueryChecks.requireStaleness(request.getMaxStalenessMs());
+      check = new MetadataCheck(limitMs, true);
+      // Without local_only, a window is confirmed, or comes from an archive that cannot be.
+      options = request.getLocalOnly() ? options.withMaxStalenessMs(limitMs) : options;
     }
     List<String> wholeTopics =
         request.getQueriesList().stream()

@@ -1,9 +1,11 @@
 package io.whence.service.topic;
 
 import io.smallrye.mutiny.Uni;
+import io.whence.auth.Resource;
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.PartitionGuard;
@@ -14,6 +16,7 @@ import io.whence.v1.AppendRequest;
 import io.whence.v1.AppendResponse;
 import io.whence.v1.AppendResult;
 import io.whence.v1.PartitionError;
+import io.whence.v1.RecordHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,11 +25,15 @@ import java.util.concurrent.CompletionStage;
 
 /** Appends all entries concurrently, and returns results in request order. */
 public final class AppendHandler {
+  /** The header that {@code whence replay} adds to each copy, after the original ones. */
+  private static final String ORIGIN_HEADER = "whence.origin";
+
   private AppendHandler() {}
 
   public static Uni<AppendResponse> append(AppendRequest request, CallScope scope) {
     List<AppendBatch> batches = AppendBatches.of(request, scope.limits());
     SourceWriter writer = scope.writer(request.getSource());
+    String source = scope.source(request.getSource()).name();
     scope.listener().onPartitions(scope.rpc(), batches.size());
     List<CompletableFuture<AppendResult>> results = new ArrayList<>(batches.size());
     for (int i = 0; i < batches.size(); i++) {
@@ -35,7 +42,33 @@ public final class AppendHandler {
     }
     return Uni.createFrom()
         .completionStage(CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)))
-        .map(done -> response(results));
+        .map(done -> response(results))
+        .invoke(response -> auditReplay(request, response, source, scope));
+  }
+
+  /** Other appends are too frequent to audit. */
+  private static void auditReplay(
+      AppendRequest request, AppendResponse response, String source, CallScope scope) {
+    for (int i = 0; i < request.getEntriesCount(); i++) {
+      List<RecordHeader> headers = request.getEntries(i).getRecords(0).getHeadersList();
+      if (headers.isEmpty() || !headers.get(headers.size() - 1).getKey().equals(ORIGIN_HEADER)) {
+        continue;
+      }
+      AppendResult result = response.getResults(i);
+      String outcome = result.getError().getMetadataOrDefault(WhenceException.OUTCOME, "");
+      if (result.hasRange() || outcome.equals(WhenceException.UNKNOWN)) {
+        var event =
+            scope
+                .access()
+                .audit("replay", Resource.topic(source, result.getTopic()))
+                .with("partition", result.getPartition())
+                .with("records", request.getEntries(i).getRecordsCount());
+        (result.hasRange()
+                ? event.with("offset", result.getRange().getStartOffset())
+                : event.with(WhenceException.OUTCOME, outcome))
+            .write();
+      }
+    }
   }
 
   private static AppendResponse response(List<CompletableFuture<AppendResult>> results) {

@@ -4,7 +4,6 @@ import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
 import io.whence.auth.Resource;
-import io.whence.log.StoredRecord;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
 import io.whence.model.TopicId;
@@ -32,7 +31,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 
 /**
  * Handles ExportRecords. Each response is read by a separate worker task when the client has
@@ -63,12 +61,27 @@ public final class ExportHandler {
 
   private static ExportResponses prepare(ExportRecordsRequest request, CallScope scope) {
     List<RecordScan.Range> ranges = ranges(request, scope.limits().partitions());
-    Predicate<StoredRecord> filter = ExportFilter.of(request);
+    ExportFilter.validate(request);
     long limit = request.hasLimit() ? request.getLimit() : Long.MAX_VALUE;
     QueryChecks.requireBetween1And(Long.MAX_VALUE, limit, FieldPath.of("limit"));
     IsolationLevel isolation =
         Protos.isolation(request.getIsolationLevel(), request.getIsolationLevelValue());
     LogSource source = scope.source(request.getSource());
+    Map<String, Optional<TopicId>> ids = topicIds(request, source);
+    RecordMapper mapper =
+        RecordMapper.of(request.getDecode(), request.getKeepRawKeys(), source, scope);
+    audit(source, ranges, scope);
+    RecordScan scan = source.scan(ranges, isolation, scope.cancellation());
+    return new ExportResponses(
+        scan,
+        new ExportFilter(request, mapper),
+        limit,
+        () -> ids.forEach((topic, id) -> SameTopic.require(source, topic, id)));
+  }
+
+  /** Returns the current ID of each topic, after checking it against the request. */
+  private static Map<String, Optional<TopicId>> topicIds(
+      ExportRecordsRequest request, LogSource source) {
     Map<String, Optional<TopicId>> ids = new HashMap<>();
     for (ExportRange range : request.getRangesList()) {
       String id =
@@ -78,20 +91,16 @@ public final class ExportHandler {
       if (!range.getTopicId().isEmpty() && !range.getTopicId().equals(id)) {
         throw WhenceException.of(
             ErrorReason.STALE_TOPIC,
-            "topic '" + range.getTopic() + "' was recreated; resolve the window again",
+            "topic '"
+                + range.getTopic()
+                + "' was recreated after its offsets were resolved; start again with the new topic",
             "topic",
             range.getTopic(),
             "topic_id",
             id);
       }
     }
-    audit(source, ranges, scope);
-    RecordScan scan = source.scan(ranges, isolation, scope.cancellation());
-    return new ExportResponses(
-        scan,
-        filter,
-        limit,
-        () -> ids.forEach((topic, id) -> SameTopic.require(source, topic, id)));
+    return ids;
   }
 
   /** Logs the offsets but not the filters, which can contain personal data. */

@@ -8,7 +8,6 @@ import io.whence.v1.ExportRecordsResponse;
 import io.whence.v1.ReadRecord;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Packs the matching records of a scan into responses. Thread safety: one thread at a time. */
@@ -19,16 +18,16 @@ final class ExportResponses implements AutoCloseable {
   private static final long RESPONSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final RecordScan scan;
-  private final Predicate<StoredRecord> filter;
+  private final ExportFilter filter;
   private final Runnable topicCheck;
   private long remaining;
   private long responseBytes;
+  private long startNanos;
 
   /** The part of a chunk that did not fit into the previous response. */
   private @Nullable Chunk pending;
 
-  ExportResponses(
-      RecordScan scan, Predicate<StoredRecord> filter, long limit, Runnable topicCheck) {
+  ExportResponses(RecordScan scan, ExportFilter filter, long limit, Runnable topicCheck) {
     this.scan = scan;
     this.filter = filter;
     this.remaining = limit;
@@ -41,21 +40,29 @@ final class ExportResponses implements AutoCloseable {
 
   ExportRecordsResponse next() {
     ExportRecordsResponse.Builder response = ExportRecordsResponse.newBuilder();
-    long startNanos = System.nanoTime();
+    startNanos = System.nanoTime();
     responseBytes = 0;
     try {
       do {
         response.addChunks(take(pending == null ? scan.next() : pending));
-      } while (hasNext()
-          && responseBytes < RESPONSE_BYTES
-          && System.nanoTime() - startNanos < RESPONSE_NANOS);
+      } while (hasNext() && responseBytes < RESPONSE_BYTES && !isOverdue());
     } finally {
       topicCheck.run(); // A recreated topic also explains a failed read.
     }
     if (!hasNext()) {
       scan.verifyTopics();
     }
+    filter.report(response);
     return response.build();
+  }
+
+  /** Any record can wait for the registry, so decoding checks the time for each one. */
+  private boolean isFull() {
+    return responseBytes >= RESPONSE_BYTES || (filter.decodes() && isOverdue());
+  }
+
+  private boolean isOverdue() {
+    return System.nanoTime() - startNanos >= RESPONSE_NANOS;
   }
 
   private ExportChunk take(Chunk chunk) {
@@ -63,13 +70,13 @@ final class ExportResponses implements AutoCloseable {
     List<StoredRecord> records = chunk.records();
     for (int i = 0; i < records.size(); i++) {
       StoredRecord record = records.get(i);
-      if (remaining == 0 || responseBytes >= RESPONSE_BYTES) {
+      if (remaining == 0 || (i > 0 && isFull())) {
         pending =
             new Chunk(chunk.rangeIndex(), records.subList(i, records.size()), chunk.nextOffset());
         return result.setNextOffset(record.stamp().offset()).build();
       }
-      if (filter.test(record)) {
-        ReadRecord match = ReadHandler.record(record);
+      ReadRecord match = filter.match(record);
+      if (match != null) {
         result.addRecords(match);
         responseBytes += match.getSerializedSize();
         remaining--;

@@ -1,6 +1,5 @@
 package io.whence.service.topic;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.whence.auth.Resource;
 import io.whence.log.LogSnapshot;
 import io.whence.log.StoredRecord;
@@ -10,7 +9,6 @@ import io.whence.model.LogBounds;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.record.SourceRecord;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
@@ -22,7 +20,6 @@ import io.whence.source.ReadRange;
 import io.whence.v1.ReadRecord;
 import io.whence.v1.ReadRequest;
 import io.whence.v1.ReadResponse;
-import io.whence.v1.RecordHeader;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,12 +47,14 @@ public final class ReadHandler {
     LogSource source = scope.source(request.getSource());
     TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
     Optional<TopicId> topicId = source.topic(request.getTopic()).topicId();
+    RecordMapper mapper =
+        RecordMapper.of(request.getDecode(), request.getKeepRawKeys(), source, scope);
     ReadYourWrites.confirm(
             source, partition.topic(), List.of(partition.partition()), scope.cancellation())
         .requireConfirmed(partition);
     LogSnapshot log = source.snapshotForRead(partition, scope.cancellation());
     LogBounds bounds = log.bounds(isolation);
-    long offset = offset(request, bounds);
+    long offset = offset(request, partition, bounds);
     ReadRange range = new ReadRange(partition, offset, maxRecords, maxBytes, isolation);
     List<StoredRecord> records = source.read(log, range, scope.cancellation());
     SameTopic.require(source, request.getTopic(), topicId);
@@ -66,10 +65,10 @@ public final class ReadHandler {
         .with("offset", offset)
         .with("records", records.size())
         .write();
-    return response(records, bounds);
+    return response(records, bounds, mapper, maxBytes, scope);
   }
 
-  private static long offset(ReadRequest request, LogBounds bounds) {
+  private static long offset(ReadRequest request, TopicPartition partition, LogBounds bounds) {
     if (!request.hasOffset()) {
       return bounds.logStartOffset();
     }
@@ -82,7 +81,10 @@ public final class ReadHandler {
               + " is not between the log start "
               + bounds.logStartOffset()
               + " and the end "
-              + bounds.endOffset(),
+              + bounds.endOffset()
+              + " of "
+              + partition
+              + "; use an offset in that range",
           "offset",
           offset,
           "log_start_offset",
@@ -93,39 +95,27 @@ public final class ReadHandler {
     return offset;
   }
 
-  private static ReadResponse response(List<StoredRecord> records, LogBounds bounds) {
+  private static ReadResponse response(
+      List<StoredRecord> records,
+      LogBounds bounds,
+      RecordMapper mapper,
+      int maxBytes,
+      CallScope scope) {
     ReadResponse.Builder response =
         ReadResponse.newBuilder()
             .setBounds(Protos.bounds(bounds))
-            .setNextOffset(
-                records.isEmpty()
-                    ? bounds.endOffset()
-                    : records.get(records.size() - 1).stamp().offset() + 1);
-    records.forEach(record -> response.addRecords(record(record)));
+            .setNextOffset(bounds.endOffset())
+            .setDecoded(mapper.decodes());
+    long bytes = 0;
+    for (StoredRecord stored : records) {
+      scope.cancellation().check();
+      ReadRecord record = RecordMapper.message(stored, mapper.key(stored), mapper.value(stored));
+      bytes += record.getSerializedSize();
+      if (mapper.decodes() && bytes > maxBytes && response.getRecordsCount() > 0) {
+        break;
+      }
+      response.addRecords(record).setNextOffset(stored.stamp().offset() + 1);
+    }
     return response.build();
-  }
-
-  /** Wraps the arrays without copying, because they are never modified. */
-  static ReadRecord record(StoredRecord stored) {
-    ReadRecord.Builder record = ReadRecord.newBuilder().setInfo(Protos.record(stored.stamp()));
-    byte[] key = stored.key();
-    if (key != null) {
-      record.setKey(UnsafeByteOperations.unsafeWrap(key));
-    }
-    byte[] value = stored.value();
-    if (value != null) {
-      record.setValue(UnsafeByteOperations.unsafeWrap(value));
-    }
-    stored.headers().forEach(header -> record.addHeaders(header(header)));
-    return record.build();
-  }
-
-  private static RecordHeader header(SourceRecord.Header stored) {
-    RecordHeader.Builder header = RecordHeader.newBuilder().setKey(stored.key());
-    byte[] value = stored.value();
-    if (value != null) {
-      header.setValue(UnsafeByteOperations.unsafeWrap(value));
-    }
-    return header.build();
   }
 }

@@ -53,6 +53,12 @@ public final class TopicDescriptions {
     if (request.getTopic().isEmpty()) {
       throw BadRequests.missing(FieldPath.of("topic"), "specify a topic name");
     }
+    if (request.getCheckWritable()) {
+      Map<String, String> settings =
+          scope.writer(request.getSource()).appendSettings(request.getTopic());
+      return describe(request.toBuilder().clearCheckWritable().build(), scope)
+          .map(response -> response.toBuilder().putAllConfig(settings).build());
+    }
     List<Integer> listed = request.getPartitionsList();
     for (int i = 0; i < listed.size(); i++) {
       QueryChecks.requirePartition(listed.get(i), FieldPath.of("partitions", i));

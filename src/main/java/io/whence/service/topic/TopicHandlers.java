@@ -97,6 +97,7 @@ public final class TopicHandlers {
         .setName(source.name())
         .setKind(kind(source.kind()))
         .setReady(ready)
+        .setHasSchemaRegistry(scope.decoder(source).isPresent())
         .addAllWarnings(source.warnings())
         .addAllWarnings(scope.groupWarnings(source))
         .build();

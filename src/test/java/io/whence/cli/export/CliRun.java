@@ -24,13 +24,16 @@ record CliRun(int exitCode, String out, String err) {
     CommandLine command =
         line.startsWith("export ")
             ? new CommandLine(new ExportCommand(out))
-            : new CommandLine(new Whence());
+            : line.startsWith("read ")
+                ? new CommandLine(new ReadCommand(out))
+                : new CommandLine(new Whence());
     int exitCode =
         command
             .setOut(new PrintWriter(out, true, UTF_8))
             .setErr(new PrintWriter(err))
             .setExecutionExceptionHandler(new FailureHandler())
-            .execute(line.replaceFirst("^export ", "").split(" +", -1));
+            .execute(line.replaceFirst("^(export|read) ", "").split(" +", -1));
+    command.getOut().flush();
     return new CliRun(
         exitCode,
         out instanceof ByteArrayOutputStream bytes ? bytes.toString(UTF_8) : "",

@@ -85,6 +85,44 @@ class ExportCommandTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {"disordered", "transactions", "compacted", "delete-records", "no-timestamp-mtime"})
+  void offsetRangesAndLastRecords_equalBruteForce(String name) {
+    System.out.println("seed: " + seed);
+    Random random = new Random(seed);
+    Fixture.Partition partition = Fixtures.load(name).partitions().get(0);
+    List<Long> visible =
+        Fixtures.oracle(name, partition).visible(IsolationLevel.READ_COMMITTED).stream()
+            .map(OracleRecord::offset)
+            .toList();
+    int first = random.nextInt(visible.size());
+    int end = first + 1 + random.nextInt(visible.size() - first);
+    int last = 1 + random.nextInt(end + 5);
+    String export =
+        "export --dir %s --topic %s:%s --read-committed --to-offset %s"
+            .formatted(
+                Fixtures.unpack(name, directory),
+                partition.topicPartition().topic(),
+                partition.topicPartition().partition(),
+                visible.get(end - 1) + 1);
+
+    assertThat(CliRun.of(export + " --from-offset " + visible.get(first)).offsets())
+        .isEqualTo(visible.subList(first, end));
+    assertThat(CliRun.of(export + " --last " + last).offsets())
+        .isEqualTo(visible.subList(Math.max(0, end - last), end));
+  }
+
+  @Test
+  void serverThatIgnoresNewFilters_isRejected() {
+    var request = ExportRecordsRequest.newBuilder().setDecode(true);
+    assertThatThrownBy(() -> readWithFailures(Status.UNAVAILABLE, request.build()))
+        .hasMessageContaining("too old for --decode");
+    request.clearDecode().addHeadersBuilder().setKey("trace");
+    assertThatThrownBy(() -> readWithFailures(Status.UNAVAILABLE, request.build()))
+        .hasMessageContaining("too old for --header");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "--dir a --bootstrap-server b:1, cannot be combined",
     "--dir a --server b:1, cannot be combined",
@@ -93,7 +131,17 @@ class ExportCommandTest {
     "--bootstrap-server a:port, is not HOST:PORT",
     "--bootstrap-server localhost:1 --command-config missing, does not exist",
     "--dir missing, missing",
-    "--limit 0, at least 1"
+    "--limit 0, at least 1",
+    "--last 0, at least 1",
+    "--from-offset 5 --to-offset 5, must be above 5",
+    "--key x --key-format long, expected a 64-bit integer",
+    "--key 123e4567-e89b-12d3-a456-42661417 --key-format uuid, expected a UUID",
+    "--key abc --key-format hex, even number",
+    "--header =x, expected NAME=VALUE",
+    "--dir a --decode, add --schema-registry URL",
+    "--dir a --decode --schema-registry registry:8081, URL is invalid",
+    "--dir a --schema-registry http://127.0.0.1:1, requires --decode",
+    "--decode --schema-registry http://127.0.0.1:1, requires --bootstrap-server or --dir"
   })
   void badOptions_areRejected(String options, String message) {
     CliRun.of(WINDOW + options).assertFailed(2, message);
@@ -127,6 +175,11 @@ class ExportCommandTest {
 
   /** Reads five of six records from a server that fails after each one. */
   private static List<Long> readWithFailures(Status failure) throws Exception {
+    return readWithFailures(failure, ExportRecordsRequest.getDefaultInstance());
+  }
+
+  private static List<Long> readWithFailures(Status failure, ExportRecordsRequest filters)
+      throws Exception {
     var service =
         new ExportServiceGrpc.ExportServiceImplBase() {
           @Override
@@ -158,9 +211,7 @@ class ExportCommandTest {
               () -> {},
               new ExportProgress(new OutputOptions()),
               5)
-          .read(
-              ExportRecordsRequest.getDefaultInstance(),
-              List.of(range.build(), range.setPartition(1).build()));
+          .read(filters, List.of(range.build(), range.setPartition(1).build()));
     } finally {
       server.shutdownNow();
     }

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 
@@ -128,6 +129,23 @@ public final class KafkaWriter implements SourceWriter, AutoCloseable {
       return topic.info();
     } catch (KafkaException e) {
       throw AdminErrors.of(source, name, "delete", "DELETE", e);
+    }
+  }
+
+  @Override
+  public Map<String, String> appendSettings(String topic) {
+    writable(topic);
+    try (KafkaWait unused = KafkaWait.begin()) {
+      return admin.appendSettings(topic);
+    } catch (TopicAuthorizationException e) {
+      return Map.of(); // Producing does not require DESCRIBE_CONFIGS.
+    } catch (KafkaException e) {
+      KafkaFault fault = KafkaFault.of(e);
+      throw WhenceException.of(
+          fault.reason(),
+          "cannot read the settings of topic '" + topic + "': " + fault.message(),
+          "topic",
+          topic);
     }
   }
 

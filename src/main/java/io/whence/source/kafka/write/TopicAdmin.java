@@ -18,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.DeleteRecordsOptions;
@@ -32,6 +34,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
@@ -80,6 +83,22 @@ final class TopicAdmin {
             .iterator()
             .next();
     return new TopicInfo(name, TopicIds.of(topic), topic.partitions().size(), Map.of());
+  }
+
+  /** Returns the retention, timestamp and size settings, including the brokers' defaults. */
+  Map<String, String> appendSettings(String name) {
+    ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
+    Map<String, String> settings = new HashMap<>();
+    for (Config config :
+        whenKnown(() -> admin.client().describeConfigs(List.of(topic)).all()).values()) {
+      for (ConfigEntry entry : config.entries()) {
+        if (entry.value() != null
+            && entry.name().matches("(cleanup|retention|message.timestamp|max.message)[.].*")) {
+          settings.put(entry.name(), entry.value());
+        }
+      }
+    }
+    return settings;
   }
 
   /** Returns the ID that a name has now; empty if the broker does not know the topic. */

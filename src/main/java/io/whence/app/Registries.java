@@ -1,0 +1,38 @@
+package io.whence.app;
+
+import io.whence.app.config.RegistryConfig;
+import io.whence.decode.RecordDecoder;
+import io.whence.decode.RegistrySettings;
+import io.whence.kafka.ClientProperties;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/** Creates a source's decoder from its settings, without contacting the registry. */
+final class Registries {
+  private Registries() {}
+
+  /**
+   * Returns nothing if no registry is configured.
+   *
+   * @param prefix the prefix of the source's settings, for errors
+   * @param kafkaClient the source's Kafka client properties, which can include the registry's
+   */
+  static Optional<RecordDecoder> decoder(
+      String prefix, RegistryConfig config, Map<String, ?> kafkaClient) throws Exception {
+    try {
+      Map<String, ?> properties =
+          config.clientProperties().isPresent()
+              ? ClientProperties.read(config.clientProperties().get())
+              : kafkaClient;
+      Optional<RegistrySettings> settings = RegistrySettings.of(config.url(), properties);
+      if (settings.isEmpty() && config.clientProperties().isPresent()) {
+        throw new IllegalArgumentException(
+            "the URL is missing; set url, or schema.registry.url in the client-properties file");
+      }
+      return settings.map(RecordDecoder::new);
+    } catch (IOException | IllegalArgumentException e) {
+      throw SourceNotOpenedException.of(prefix + ".schema-registry", e);
+    }
+  }
+}

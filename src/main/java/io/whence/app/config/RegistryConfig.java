@@ -1,0 +1,19 @@
+package io.whence.app.config;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The Schema Registry that decodes a source's records. */
+public interface RegistryConfig {
+  /**
+   * Schema Registry URL, or several separated by commas. Default: {@code schema.registry.url} in
+   * the client properties.
+   */
+  Optional<String> url();
+
+  /**
+   * File with Confluent's registry keys, for credentials and TLS. Default: a Kafka source's own
+   * client properties.
+   */
+  Optional<Path> clientProperties();
+}

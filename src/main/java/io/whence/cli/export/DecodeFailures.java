@@ -1,0 +1,45 @@
+package io.whence.cli.export;
+
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TopicWords;
+import io.whence.v1.ReadRecord;
+
+/** Counts printed records that could not be decoded. Thread safety: single-writer. */
+final class DecodeFailures {
+  private long count;
+  private String first = "";
+
+  /** Returns why the value or else the key could not be decoded, or an empty string. */
+  static String of(ReadRecord record) {
+    String value = record.getDecodedValue().getError();
+    String key = record.getDecodedKey().getError();
+    if (!value.isEmpty()) {
+      return "value: " + value;
+    }
+    return key.isEmpty() ? "" : "key: " + key;
+  }
+
+  void add(String topic, int partition, ReadRecord record) {
+    String error = of(record);
+    if (!error.isEmpty() && count++ == 0) {
+      first =
+          "%s partition %s offset %s, %s%s"
+              .formatted(
+                  topic,
+                  partition,
+                  record.getInfo().getOffset(),
+                  error,
+                  error.startsWith("key") ? "; for plain binary keys, set --key-format" : "");
+    }
+  }
+
+  void report(OutputOptions output) {
+    if (count > 0) {
+      output.warn(
+          "could not decode "
+              + TopicWords.count(count, "record")
+              + " and printed the bytes instead; the first is "
+              + first);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.whence.cli.export;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.OutputOptions;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that interpret keys and values. Filled once by the parser. */
+final class DecodeOptions {
+  @Option(
+      names = "--decode",
+      description = "Decode Schema Registry Avro, Protobuf and JSON Schema data as JSON.")
+  private boolean decode;
+
+  @Option(
+      names = "--schema-registry",
+      paramLabel = "URL",
+      description =
+          "Registry for --decode without a server. Default: schema.registry.url in"
+              + " --command-config.")
+  private @Nullable String registry;
+
+  @Option(
+      names = "--key-format",
+      paramLabel = "TYPE",
+      description =
+          "Type of the keys: text (default), long, int, uuid (16 bytes), hex or base64. Keys of the"
+              + " other types are never decoded.")
+  private ByteFormat keyFormat = ByteFormat.TEXT;
+
+  static BadInputException unsupportedByServer(String option) {
+    return new BadInputException(
+        option,
+        "the server is too old for " + option + "; upgrade it, or use --bootstrap-server instead");
+  }
+
+  boolean decodes() {
+    return decode;
+  }
+
+  boolean keepsRawKeys() {
+    return decode && keyFormat != ByteFormat.TEXT;
+  }
+
+  ByteFormat keyFormat() {
+    return keyFormat;
+  }
+
+  void warnIfKeyFormatUnused(boolean unused, OutputOptions output) {
+    if (unused && keyFormat != ByteFormat.TEXT && !decode) {
+      output.warn("--key-format has no effect, because this output has no typed keys");
+    }
+  }
+
+  /** Opens a connection that can decode if that was requested. */
+  Client connect(ServerOptions server) {
+    if (registry != null && !decode) {
+      throw new BadInputException("--schema-registry", "--schema-registry requires --decode");
+    }
+    Client client = server.connect();
+    try {
+      if (client.local().isEmpty() && registry != null) {
+        throw new BadInputException(
+            "--schema-registry",
+            "--schema-registry requires --bootstrap-server or --dir; omit it to use the registry in"
+                + " the server's configuration");
+      }
+      if (decode) {
+        client.local().ifPresent(channel -> channel.useRegistry(Optional.ofNullable(registry)));
+      }
+      return client;
+    } catch (BadInputException e) {
+      client.close();
+      throw e;
+    }
+  }
+}

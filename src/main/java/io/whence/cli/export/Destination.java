@@ -1,0 +1,264 @@
+package io.whence.cli.export;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import io.whence.cli.export.DestinationOptions.Partitioning;
+import io.whence.cli.export.DestinationOptions.Timestamps;
+import io.whence.cli.options.Client;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TopicWords;
+import io.whence.cli.serverless.LocalChannel;
+import io.whence.v1.AppendEntry;
+import io.whence.v1.AppendRequest;
+import io.whence.v1.AppendResult;
+import io.whence.v1.Compression;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.RecordData;
+import io.whence.v1.RecordHeader;
+import io.whence.v1.TopicSummary;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The topic that a replay writes to, and what its settings mean for the copies. Thread safety: one
+ * thread may append while another prepares copies.
+ */
+final class Destination implements AutoCloseable {
+  private static final ByteString ORIGIN_HEADER = ByteString.copyFromUtf8("whence.origin");
+  private static final int MAX_BATCH_BYTES = 512 << 10;
+  private static final int BATCH_HEADER_BYTES = 61;
+
+  final TopicSummary topic;
+
+  /** Names the source or the brokers for people. */
+  final String cluster;
+
+  private final Client client;
+  private final DestinationOptions options;
+  private final Map<String, String> settings;
+  private final OutputOptions output;
+  private final Compression compression;
+  private final boolean compacted;
+  private final boolean logAppendTime;
+  private final long maxMessageBytes;
+  private final long maxAgeMs;
+  private final long maxAheadMs;
+  private long retentionMs;
+  private boolean warnedOfMissingTimestamp;
+
+  private Destination(
+      Client client,
+      DescribeTopicResponse described,
+      DestinationOptions options,
+      OutputOptions output) {
+    this.client = client;
+    this.topic = described.getTopic();
+    this.settings = described.getConfigMap();
+    this.options = options;
+    this.output = output;
+    cluster =
+        client.local().isPresent()
+            ? "brokers " + options.brokers(output)
+            : "source " + topic.getSource();
+    compression = options.compression();
+    String policy = settings.getOrDefault("cleanup.policy", "delete");
+    compacted = policy.contains("compact");
+    logAppendTime = "LogAppendTime".equals(settings.get("message.timestamp.type"));
+    maxMessageBytes = limit("max.message.bytes");
+    retentionMs = policy.contains("delete") ? limit("retention.ms") : Long.MAX_VALUE;
+    long difference = limit("message.timestamp.difference.max.ms");
+    maxAgeMs = Math.min(difference, limit("message.timestamp.before.max.ms"));
+    maxAheadMs = Math.min(difference, limit("message.timestamp.after.max.ms"));
+  }
+
+  /** Takes ownership of the client, and fails unless the topic is writable. */
+  static Destination open(
+      Client client, String source, DestinationOptions options, OutputOptions output) {
+    try {
+      client.local().ifPresent(LocalChannel::allowAppends);
+      DescribeTopicRequest request = describe(source, options.topic).setCheckWritable(true).build();
+      Destination destination =
+          new Destination(client, client.log(log -> log.describeTopic(request)), options, output);
+      destination.warnOfSettings();
+      return destination;
+    } catch (RuntimeException e) {
+      client.close();
+      if (e instanceof CallFailedException) {
+        output.warn("cannot replay to --to-topic " + options.topic + "; nothing was written");
+      }
+      throw e;
+    }
+  }
+
+  static DescribeTopicRequest.Builder describe(String source, String topic) {
+    return DescribeTopicRequest.newBuilder().setSource(source).setTopic(topic).addPartitions(0);
+  }
+
+  /** A negative or unknown setting is unlimited. */
+  private long limit(String setting) {
+    return Optional.ofNullable(Longs.tryParse(settings.getOrDefault(setting, "")))
+        .filter(value -> value >= 0)
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private void warnOfSettings() {
+    if (settings.isEmpty()) {
+      warn("did not report its settings, so its retention and timestamp limits are not checked");
+    }
+    if (logAppendTime && options.timestamps == Timestamps.keep) {
+      warn("has message.timestamp.type=LogAppendTime, which overwrites the original timestamps");
+    }
+    if (compacted) {
+      warn("is compacted, so each copy replaces any newer value of its key");
+    }
+  }
+
+  private void warn(String text) {
+    output.progress("");
+    output.warn(topic.getTopic() + " " + text);
+  }
+
+  /** Returns whether {@link #requireSamePartitionCount} applies. */
+  boolean comparesPartitionCounts() {
+    return options.partitioning == null;
+  }
+
+  /** With another count, the same partition number would separate a key from its later records. */
+  void requireSamePartitionCount(TopicSummary origin) {
+    if (origin.getPartitionCount() != topic.getPartitionCount()) {
+      throw new BadInputException(
+          "--partition-by",
+          "%s has %s and %s has %s; add --partition-by key to place records by their keys"
+              .formatted(
+                  origin.getTopic(),
+                  TopicWords.count(origin.getPartitionCount(), "partition"),
+                  topic.getTopic(),
+                  topic.getPartitionCount()));
+    }
+  }
+
+  /** Records without a key stay together with those of their original partition. */
+  int partition(Copy copy) {
+    int count = topic.getPartitionCount();
+    if (options.partitioning == Partitioning.key) {
+      return copy.data().hasKey()
+          ? KeyPartitioner.partition(copy.data().getKey(), count)
+          : Math.max(0, copy.partition()) % count;
+    }
+    if (copy.partition() == Copy.NO_PARTITION) {
+      throw rejected(copy, "has no partition; add one, or use --partition-by key");
+    }
+    if (copy.partition() >= count) {
+      throw rejected(
+          copy,
+          "is from partition %s, which %s does not have; use --partition-by key"
+              .formatted(copy.partition(), topic.getTopic()));
+    }
+    return copy.partition();
+  }
+
+  /** Returns the record to append, or throws if the topic would reject it. */
+  RecordData prepare(Copy copy) {
+    RecordData original = copy.data();
+    if (compacted && !original.hasKey()) {
+      throw rejected(
+          copy,
+          "has no key, which the compacted topic "
+              + topic.getTopic()
+              + " requires; leave the record out, or use another topic");
+    }
+    long size = (long) original.getKey().size() + original.getValue().size() + BATCH_HEADER_BYTES;
+    if (size > maxMessageBytes && compression == Compression.COMPRESSION_NONE) {
+      throw rejected(
+          copy,
+          "exceeds max.message.bytes=%s of %s; raise that setting, or add --compression zstd"
+              .formatted(maxMessageBytes, topic.getTopic()));
+    }
+    RecordData.Builder record = original.toBuilder();
+    if (options.timestamps == Timestamps.now) {
+      record.clearTimestampMs();
+    } else if (!logAppendTime) {
+      checkTimestamp(copy);
+    }
+    return record
+        .addHeaders(
+            RecordHeader.newBuilder()
+                .setKeyBytes(ORIGIN_HEADER)
+                .setValue(ByteString.copyFromUtf8(copy.origin())))
+        .build();
+  }
+
+  private void checkTimestamp(Copy copy) {
+    if (!copy.data().hasTimestampMs()) {
+      if (!warnedOfMissingTimestamp) {
+        warnedOfMissingTimestamp = true;
+        warn("gets the current time for records without a timestamp, such as " + copy.location());
+      }
+      return;
+    }
+    long ageMs = System.currentTimeMillis() - copy.data().getTimestampMs();
+    if (ageMs > maxAgeMs || -ageMs > maxAheadMs) {
+      throw rejected(
+          copy,
+          "has a timestamp outside message.timestamp.%s.max.ms of %s; raise that setting, or add --timestamps now"
+              .formatted(ageMs > 0 ? "before" : "after", topic.getTopic()));
+    }
+    if (ageMs > retentionMs) {
+      warn(
+          "has retention.ms=%s, so it can delete older copies, such as %s, within minutes; raise that setting, or add --timestamps now"
+              .formatted(retentionMs, copy.location()));
+      retentionMs = Long.MAX_VALUE; // Warn once.
+    }
+  }
+
+  private static BadInputException rejected(Copy copy, String problem) {
+    return new BadInputException("--to-topic", copy.location() + ": the record " + problem);
+  }
+
+  /** Leaves a margin, because compression can enlarge a batch. */
+  int maxBatchBytes() {
+    return (int) Math.min(MAX_BATCH_BYTES, maxMessageBytes / 10 * 9 - BATCH_HEADER_BYTES);
+  }
+
+  AppendEntry.Builder newEntry(int partition) {
+    return AppendEntry.newBuilder()
+        .setTopic(topic.getTopic())
+        .setPartition(partition)
+        .setCompression(compression);
+  }
+
+  /** Returns when every entry is acknowledged. */
+  void append(Collection<AppendEntry.Builder> entries) throws IOException {
+    AppendRequest.Builder request = AppendRequest.newBuilder().setSource(topic.getSource());
+    entries.forEach(request::addEntries);
+    for (AppendResult result : client.log(log -> log.append(request.build())).getResultsList()) {
+      if (!result.hasRange()) {
+        throw new IOException(result.getError().getMessage());
+      }
+    }
+  }
+
+  /** Appends go by name, so a topic that was recreated has lost the earlier copies. */
+  void requireSameTopic() {
+    DescribeTopicRequest request = describe(topic.getSource(), topic.getTopic()).build();
+    if (!client
+        .log(log -> log.describeTopic(request))
+        .getTopic()
+        .getTopicId()
+        .equals(topic.getTopicId())) {
+      throw new BadInputException(
+          "--to-topic",
+          topic.getTopic() + " was recreated during the replay; replay again from the start");
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

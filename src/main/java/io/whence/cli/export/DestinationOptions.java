@@ -1,0 +1,142 @@
+package io.whence.cli.export;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.BrokerUnreachableException;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.serverless.ClientFile;
+import io.whence.cli.serverless.LocalChannel;
+import io.whence.v1.Compression;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Where and how a replay writes. Filled once by the parser. */
+final class DestinationOptions {
+  enum Partitioning {
+    number,
+    key
+  }
+
+  enum Timestamps {
+    keep,
+    now
+  }
+
+  enum Codec {
+    none,
+    gzip,
+    snappy,
+    lz4,
+    zstd
+  }
+
+  @Option(
+      names = "--to-topic",
+      required = true,
+      paramLabel = "TOPIC",
+      description = "Destination topic, which must exist.")
+  String topic = "";
+
+  @Option(
+      names = "--to-source",
+      paramLabel = "NAME",
+      description = "Destination source on the same server. Default: --source.")
+  private @Nullable String source;
+
+  @Option(
+      names = "--to-bootstrap-server",
+      paramLabel = "HOST:PORT",
+      description = "Write directly to these Kafka brokers.")
+  private @Nullable String bootstrap;
+
+  @Option(
+      names = "--to-command-config",
+      paramLabel = "FILE",
+      description = "Kafka client properties for --to-bootstrap-server.")
+  private @Nullable Path commandConfig;
+
+  @Option(
+      names = "--partition-by",
+      paramLabel = "RULE",
+      description =
+          "key (as Kafka's Java producer does) or number (keep it). Default: number, if the"
+              + " partition counts are equal.")
+  @Nullable Partitioning partitioning;
+
+  @Option(
+      names = "--timestamps",
+      paramLabel = "WHICH",
+      description = "keep (default), or now for the time of the replay.")
+  Timestamps timestamps = Timestamps.keep;
+
+  @Option(
+      names = "--compression",
+      paramLabel = "CODEC",
+      description = "Compression codec: ${COMPLETION-CANDIDATES}. Default: none.")
+  private Codec codec = Codec.none;
+
+  Compression compression() {
+    return Compression.valueOf("COMPRESSION_" + codec.name().toUpperCase(Locale.ROOT));
+  }
+
+  /** Returns the destination's address, if it is not reached through a server. */
+  String brokers(OutputOptions output) {
+    return bootstrap != null
+        ? bootstrap
+        : output
+            .commandSpec()
+            .commandLine()
+            .getParseResult()
+            .matchedOptionValue("--bootstrap-server", "");
+  }
+
+  /** Describes the destination over a connection of its own, because it writes during reads. */
+  Destination open(ServerOptions server, Client origin, OutputOptions output) {
+    if (commandConfig != null && bootstrap == null) {
+      throw new BadInputException(
+          "--to-command-config", "--to-command-config requires --to-bootstrap-server");
+    }
+    if (source != null && (bootstrap != null || origin.local().isPresent())) {
+      throw new BadInputException(
+          "--to-source",
+          "--to-source selects a source of a server; remove it, and name another cluster with"
+              + " --to-bootstrap-server");
+    }
+    if (bootstrap == null) {
+      if (output.commandSpec().commandLine().getParseResult().hasMatchedOption("--dir")) {
+        throw new BadInputException(
+            "--dir", "--dir is read-only; name the destination with --to-bootstrap-server");
+      }
+      return Destination.open(
+          server.connect(), source == null ? server.source() : source, this, output);
+    }
+    try {
+      return Destination.open(connect(bootstrap, origin.timeout(), output), "", this, output);
+    } catch (BadInputException e) {
+      throw new BadInputException(renamed(e.field()), renamed(e.getMessage()));
+    } catch (BrokerUnreachableException e) {
+      output.warn(
+          "the destination failed; its options are --to-bootstrap-server and --to-command-config");
+      throw e;
+    }
+  }
+
+  private Client connect(String brokers, Duration timeout, OutputOptions output) {
+    Map<String, String> settings =
+        commandConfig == null ? Map.of() : new ClientFile(commandConfig).settings();
+    return Client.inProcess(
+        LocalChannel.toCluster(
+            "kafka", brokers, settings, timeout, text -> output.warn(renamed(text))),
+        timeout);
+  }
+
+  /** Restates a message about a serverless connection with the destination's options. */
+  private static String renamed(String message) {
+    return message.replaceAll("--(bootstrap-server|command-config)", "--to-$1");
+  }
+}

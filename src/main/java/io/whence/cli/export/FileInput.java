@@ -1,0 +1,140 @@
+package io.whence.cli.export;
+
+import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingInputStream;
+import io.whence.cli.options.Client;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.Failure;
+import io.whence.cli.output.OutputOptions;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.ExportRange;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Replays a file, whose records are numbered from 0 like the offsets of one partition. It works on
+ * a private copy, so that it can read a pipe twice and sends exactly what it validated. Thread
+ * safety: single-writer.
+ */
+final class FileInput implements ReplayInput {
+  private final String name;
+  private final FileChannel snapshot;
+  private final String hash;
+  private final Client client;
+  private final String source;
+  private final OutputOptions output;
+
+  /** Copies the file, or standard input for "-". The client reaches the destination's source. */
+  FileInput(String name, Client client, String source, OutputOptions output) throws IOException {
+    this.name = name.equals("-") ? "standard input" : name;
+    this.client = client;
+    this.source = source;
+    this.output = output;
+    try (HashingInputStream input = new HashingInputStream(Hashing.sha256(), open(name))) {
+      snapshot =
+          FileChannel.open(
+              Files.createTempFile("whence-replay", ""),
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.DELETE_ON_CLOSE);
+      input.transferTo(Channels.newOutputStream(snapshot));
+      hash = input.hash().toString();
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot copy %s to a temporary file (%s); set TMPDIR to a directory with enough space"
+              .formatted(this.name, e.getMessage()),
+          e);
+    }
+  }
+
+  private static InputStream open(String name) throws IOException {
+    if (name.equals("-")) {
+      return System.in;
+    }
+    Path file = Path.of(name);
+    if (!Files.isReadable(file) || Files.isDirectory(file)) {
+      throw new BadInputException(
+          "--from-file", "--from-file " + name + " does not exist or is not a readable file");
+    }
+    return Files.newInputStream(file);
+  }
+
+  @Override
+  public String fingerprint() {
+    return hash;
+  }
+
+  @Override
+  public ReplayState plan(ReplayState.Identity identity, Destination destination)
+      throws IOException {
+    ReplayFile file = parse();
+    Set<String> topics = new TreeSet<>();
+    long count = 0;
+    for (Optional<Copy> copy = file.next(); copy.isPresent(); copy = file.next(), count++) {
+      if (destination.comparesPartitionCounts()
+          && !file.topic().isEmpty()
+          && topics.add(file.topic())) {
+        comparePartitionCount(file.topic(), destination);
+      }
+      destination.partition(copy.get());
+      destination.prepare(copy.get());
+    }
+    if (count == 0) {
+      output.warn(name + " has no records");
+    }
+    ExportRange all = ExportRange.newBuilder().setEndOffset(count).build();
+    return new ReplayState(identity, 0, Long.MAX_VALUE, count == 0 ? List.of() : List.of(all));
+  }
+
+  /** A file does not record its topic's partition count, but the topic often still exists. */
+  private void comparePartitionCount(String topic, Destination destination) {
+    DescribeTopicRequest describe = Destination.describe(source, topic).build();
+    try {
+      destination.requireSamePartitionCount(
+          client.log(log -> log.describeTopic(describe)).getTopic());
+    } catch (CallFailedException e) {
+      throw new BadInputException(
+          "--partition-by",
+          "cannot compare the partition count of %s (%s); add --partition-by key, or --partition-by number to keep the numbers"
+              .formatted(topic, Failure.of(e).message()));
+    }
+  }
+
+  @Override
+  public void read(ReplayState state, Sink sink) throws IOException {
+    ExportProgress progress = new ExportProgress(output);
+    try {
+      for (ExportRange range : state.remaining()) {
+        ReplayFile file = parse();
+        long index = 0;
+        for (Optional<Copy> copy = file.next(); copy.isPresent(); copy = file.next(), index++) {
+          if (index >= range.getStartOffset()) {
+            sink.add(copy.get(), range, index);
+            progress.show(index, Math.min(1, (double) index / (double) range.getEndOffset()));
+          }
+        }
+      }
+    } finally {
+      progress.erase();
+    }
+  }
+
+  private ReplayFile parse() throws IOException {
+    return new ReplayFile(name, Channels.newInputStream(snapshot.position(0)));
+  }
+
+  @Override
+  public void close() throws IOException {
+    snapshot.close();
+  }
+}

@@ -1,0 +1,135 @@
+package io.whence.cli.export;
+
+import com.google.protobuf.ByteString;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.ShellText;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.ReadRecord;
+import io.whence.v1.RecordHeader;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that select records by their contents. Filled once by the parser. */
+final class FilterOptions {
+  private static final int EXAMPLE_COLUMNS = 100;
+
+  @Mixin final DecodeOptions decoding = new DecodeOptions();
+
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description = "Only records with exactly this key. See --key-format and --decode.")
+  private @Nullable String key;
+
+  @Option(
+      names = "--contains",
+      paramLabel = "TEXT",
+      description =
+          "Only records whose value contains this text. With --decode, searches the JSON.")
+  private @Nullable String contains;
+
+  @Option(
+      names = "--header",
+      paramLabel = "NAME[=VALUE]",
+      description = "Only records with this header. Repeat it to require several.")
+  private List<String> headers = List.of();
+
+  boolean hasKey() {
+    return key != null;
+  }
+
+  boolean comparesData() {
+    return key != null || contains != null;
+  }
+
+  /** Returns a request with only the filters set. */
+  ExportRecordsRequest.Builder request() {
+    ExportRecordsRequest.Builder request =
+        ExportRecordsRequest.newBuilder()
+            .setDecode(decoding.decodes())
+            .setKeepRawKeys(decoding.keepsRawKeys());
+    Optional.ofNullable(key).map(this::parseKey).ifPresent(request::setKey);
+    Optional.ofNullable(contains).map(ByteString::copyFromUtf8).ifPresent(request::setContains);
+    for (String header : headers) {
+      String[] parts = header.split("=", 2);
+      if (parts[0].isEmpty()) {
+        throw new BadInputException("--header", "--header '" + header + "': expected NAME=VALUE");
+      }
+      RecordHeader.Builder wanted = request.addHeadersBuilder().setKey(parts[0]);
+      if (parts.length == 2) {
+        wanted.setValue(ByteString.copyFromUtf8(parts[1]));
+      }
+    }
+    return request;
+  }
+
+  private ByteString parseKey(String text) {
+    try {
+      return decoding.keyFormat().parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new BadInputException(
+          "--key",
+          "--key '%s': %s for --key-format %s"
+              .formatted(text, e.getMessage(), decoding.keyFormat()));
+    }
+  }
+
+  /** Explains why a record's key or value cannot match the filters as they are written. */
+  Optional<String> mismatch(ReadRecord record) {
+    Optional<String> hint = key != null && record.hasKey() ? keyMismatch(record) : Optional.empty();
+    if (hint.isPresent() || contains == null || !record.getDecodedValue().getJson().isEmpty()) {
+      return hint;
+    }
+    if (!decoding.decodes() && hasSchema(record, record.getValue(), "__value_schema_id")) {
+      return Optional.of("the values have a schema ID; add --decode to search their JSON");
+    }
+    return ByteFormat.isText(record.getValue())
+        ? Optional.empty()
+        : Optional.of("the values are binary, and --contains searches their bytes for UTF-8 text");
+  }
+
+  private Optional<String> keyMismatch(ReadRecord record) {
+    ByteString bytes = record.getKey();
+    ByteFormat given = decoding.keyFormat();
+    if (!record.getDecodedKey().getJson().isEmpty()) {
+      return Optional.of(
+          "a decoded key matches as a whole, such as " + example(record.getDecodedKey().getJson()));
+    }
+    boolean text = ByteFormat.isText(bytes);
+    if (given == ByteFormat.TEXT ? text : given.fits(bytes) && !text) {
+      return Optional.empty();
+    }
+    if (text) {
+      return Optional.of("the keys are text; omit --key-format");
+    }
+    ByteFormat likely =
+        List.of(ByteFormat.LONG, ByteFormat.INT, ByteFormat.UUID, ByteFormat.HEX).stream()
+            .filter(format -> format.fits(bytes))
+            .findFirst()
+            .orElseThrow();
+    return Optional.of(
+        "the keys are binary; use --key-format %s, such as %s%s"
+            .formatted(
+                likely,
+                example(likely.format(bytes)),
+                !decoding.decodes() && hasSchema(record, bytes, "__key_schema_id")
+                    ? ", or --decode if they have a schema"
+                    : ""));
+  }
+
+  private static String example(String key) {
+    return "--key " + ShellText.quote(DisplayText.cut(key, EXAMPLE_COLUMNS));
+  }
+
+  private static boolean hasSchema(ReadRecord record, ByteString data, String schemaHeader) {
+    return (data.size() > 4
+            && data.byteAt(0) == 0
+            && data.substring(1).asReadOnlyByteBuffer().getInt() > 0)
+        || record.getHeadersList().stream()
+            .anyMatch(header -> header.getKey().equals(schemaHeader));
+  }
+}

@@ -1,0 +1,79 @@
+package io.whence.cli.export;
+
+import io.whence.v1.ExportRange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds where the last N matches of each partition start. Compaction, transactions and filters make
+ * offsets a poor measure, so it counts matches backwards in steps that double. Thread safety:
+ * single-writer.
+ */
+final class LastRecords {
+  /** Passes the matching records of ranges to a sink. */
+  interface Scan {
+    void read(List<ExportRange> ranges, RecordSink sink) throws IOException, InterruptedException;
+  }
+
+  private final Scan scan;
+  private final long wanted;
+
+  /** The lowest offset counted so far, by partition. */
+  private final Map<ExportRange, Long> starts = new HashMap<>();
+
+  private final Map<ExportRange, Long> counts = new HashMap<>();
+
+  /** The step that reached the wanted count, by partition. */
+  private final Map<ExportRange, ExportRange> lastSteps = new HashMap<>();
+
+  LastRecords(Scan scan, long wanted) {
+    this.scan = scan;
+    this.wanted = wanted;
+  }
+
+  /** Returns the first offset to read, by partition. */
+  Map<ExportRange, Long> starts(List<ExportRange> spans) throws IOException, InterruptedException {
+    long length = wanted;
+    for (List<ExportRange> steps = steps(spans, length);
+        !steps.isEmpty();
+        steps = steps(spans, length)) {
+      scan.read(steps, (range, record) -> counts.merge(ExportPlan.partition(range), 1L, Long::sum));
+      length = Math.min(length, Long.MAX_VALUE / 2) * 2;
+    }
+    // The last step can overshoot. Read it again, and skip the surplus at its start.
+    lastSteps.keySet().removeIf(partition -> surplus(partition) <= 0);
+    scan.read(
+        List.copyOf(lastSteps.values()),
+        (range, record) -> {
+          ExportRange partition = ExportPlan.partition(range);
+          if (surplus(partition) > 0) {
+            counts.merge(partition, -1L, Long::sum);
+            starts.put(partition, record.getInfo().getOffset() + 1);
+          }
+        });
+    return starts;
+  }
+
+  private List<ExportRange> steps(List<ExportRange> spans, long length) {
+    List<ExportRange> steps = new ArrayList<>();
+    for (ExportRange span : spans) {
+      ExportRange partition = ExportPlan.partition(span);
+      long end = starts.getOrDefault(partition, span.getEndOffset());
+      if (surplus(partition) < 0 && end > span.getStartOffset()) {
+        long start = Math.max(span.getStartOffset(), end - length);
+        ExportRange step = span.toBuilder().setStartOffset(start).setEndOffset(end).build();
+        starts.put(partition, start);
+        lastSteps.put(partition, step);
+        steps.add(step);
+      }
+    }
+    return steps;
+  }
+
+  private long surplus(ExportRange partition) {
+    return counts.getOrDefault(partition, 0L) - wanted;
+  }
+}

@@ -1,0 +1,213 @@
+package io.whence.cli.export;
+
+import com.google.protobuf.ByteString;
+import io.whence.cli.options.Client;
+import io.whence.cli.options.IsolationOption;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.SingleTopicOptions;
+import io.whence.cli.options.ZoneOption;
+import io.whence.cli.output.Cells;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Format;
+import io.whence.cli.output.Formats;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextTable;
+import io.whence.cli.output.TextTable.Cell;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.cli.output.TopicWords;
+import io.whence.v1.DecodedData;
+import io.whence.v1.ExportRange;
+import io.whence.v1.IsolationLevel;
+import io.whence.v1.ReadRecord;
+import io.whence.v1.ReadRequest;
+import io.whence.v1.ReadResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Prints consecutive records of one partition. Thread safety: single-writer. */
+@Command(
+    name = "read",
+    description = "Print records from a partition, for example to verify a lookup.",
+    mixinStandardHelpOptions = true,
+    footer =
+        "%nThe table shortens keys and values. Use --format jsonl, csv or raw for whole records.")
+@Formats({Format.jsonl, Format.raw, Format.csv})
+public final class ReadCommand implements Callable<Integer> {
+  private static final int KEY_COLUMNS = 20;
+  private static final int VALUE_COLUMNS = 60;
+  @Mixin private ServerOptions server = new ServerOptions();
+  @Mixin private OutputOptions output = new OutputOptions();
+  @Mixin private ZoneOption zone = new ZoneOption();
+  @Mixin private SingleTopicOptions target = new SingleTopicOptions();
+  @Mixin private IsolationOption isolation = new IsolationOption();
+  @Mixin private DecodeOptions decoding = new DecodeOptions();
+
+  @Option(
+      names = "--offset",
+      paramLabel = "N",
+      description = "First offset to read. Default: the log start offset.")
+  private @Nullable Long offset;
+
+  @Option(
+      names = {"--max", "--max-messages"},
+      paramLabel = "N",
+      defaultValue = "10",
+      description = "Maximum number of records. Default: 10.")
+  private int max = 10;
+
+  @Option(names = "--base64", description = RecordStyle.BASE64_HELP)
+  private boolean base64;
+
+  private final OutputStream out;
+
+  public ReadCommand() {
+    this(new StandardOutput());
+  }
+
+  ReadCommand(OutputStream out) {
+    this.out = out;
+  }
+
+  @Override
+  public Integer call() {
+    TimeDisplay times = zone.display();
+    ReadRequest request = request();
+    decoding.warnIfKeyFormatUnused(
+        base64 || output.json() || output.format() == Format.raw, output);
+    try (Client client = decoding.connect(server)) {
+      ReadResponse response = read(client, request);
+      if (!output.json() && !output.isTable()) {
+        printAll(client, request, response);
+      } else {
+        if (output.json()) {
+          output.document(response);
+        } else {
+          printTable(response, times);
+        }
+        if (hasMore(response, max)) {
+          output.warn(
+              "the response reached its size limit; continue with --offset "
+                  + response.getNextOffset()
+                  + ", or use --format jsonl");
+        }
+      }
+      return response.getRecordsCount() == 0 ? ExitCode.NOTHING_FOUND : ExitCode.ANSWERED;
+    } catch (StandardOutput.ClosedPipeException e) {
+      return StandardOutput.CLOSED_PIPE;
+    } catch (IOException e) {
+      output.warn(String.valueOf(e.getMessage()));
+      return ExitCode.SOME_FAILED;
+    }
+  }
+
+  private ReadRequest request() {
+    ReadRequest.Builder request =
+        ReadRequest.newBuilder()
+            .setSource(server.source())
+            .setTopic(target.topic())
+            .setPartition(target.partition())
+            .setMaxRecords(max)
+            .setDecode(decoding.decodes())
+            .setKeepRawKeys(decoding.keepsRawKeys());
+    if (offset != null) {
+      request.setOffset(offset);
+    }
+    if (isolation.level() == IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED) {
+      request.setIsolationLevel(isolation.level());
+    }
+    return request.build();
+  }
+
+  private static ReadResponse read(Client client, ReadRequest request) {
+    ReadResponse response = client.log(log -> log.read(request));
+    if (request.getDecode() && !response.getDecoded()) {
+      throw DecodeOptions.unsupportedByServer("--decode");
+    }
+    return response;
+  }
+
+  /** Returns whether the response may have ended at its size limit. */
+  private static boolean hasMore(ReadResponse response, int wanted) {
+    return response.getRecordsCount() > 0
+        && response.getRecordsCount() < wanted
+        && response.getNextOffset() < response.getBounds().getEndOffset();
+  }
+
+  private void printAll(Client client, ReadRequest request, ReadResponse first) throws IOException {
+    RecordPrinter.Format format = RecordPrinter.Format.valueOf(output.format().name());
+    RecordPrinter printer =
+        new RecordPrinter(out, format, decoding, base64, zone.display(), output);
+    ExportRange partition =
+        ExportRange.newBuilder().setTopic(target.topic()).setPartition(target.partition()).build();
+    ReadResponse page = first;
+    for (int wanted = max; ; ) {
+      for (ReadRecord record : page.getRecordsList()) {
+        printer.accept(partition, record);
+      }
+      if (!hasMore(page, wanted)) {
+        printer.finish();
+        return;
+      }
+      printer.flush();
+      wanted -= page.getRecordsCount();
+      page =
+          read(
+              client,
+              request.toBuilder().setOffset(page.getNextOffset()).setMaxRecords(wanted).build());
+    }
+  }
+
+  private void printTable(ReadResponse response, TimeDisplay times) {
+    TextTable records =
+        new TextTable(
+            TextTable.right("offset"),
+            TextTable.left("time (" + times.zoneName() + ")"),
+            TextTable.left("key"),
+            TextTable.left("value"),
+            TextTable.right("headers"));
+    RecordStyle style = new RecordStyle(decoding.keyFormat(), base64, false);
+    DecodeFailures failures = new DecodeFailures();
+    for (ReadRecord record : response.getRecordsList()) {
+      ByteString key = record.getKey();
+      ByteString value = record.getValue();
+      failures.add(target.topic(), target.partition(), record);
+      records.add(
+          record.getInfo().getOffset(),
+          Cells.time(record.getInfo(), times),
+          record.hasKey()
+              ? contents(key, style.ofKey(key), record.getDecodedKey(), KEY_COLUMNS)
+              : Cells.none(),
+          record.hasValue()
+              ? contents(value, style.of(value), record.getDecodedValue(), VALUE_COLUMNS)
+              : Cells.none(),
+          record.getHeadersCount() == 0 ? "" : record.getHeadersCount());
+    }
+    output.table(records);
+    output.line("");
+    output.line(
+        "  log [%s, %s), next offset %s"
+            .formatted(
+                response.getBounds().getLogStartOffset(),
+                response.getBounds().getEndOffset(),
+                response.getNextOffset()));
+    failures.report(output);
+  }
+
+  private Cell contents(ByteString bytes, ByteFormat encoding, DecodedData decoded, int columns) {
+    String text = decoded.getJson();
+    if (text.isEmpty()) {
+      text =
+          encoding == ByteFormat.BASE64 && !base64 && decoding.keyFormat() != ByteFormat.BASE64
+              ? TopicWords.count(bytes.size(), "byte") + " (binary)"
+              : encoding.format(bytes);
+    }
+    return new Cell(DisplayText.cut(DisplayText.printable(text), columns), Ink.PLAIN);
+  }
+}

@@ -1,0 +1,26 @@
+package io.whence.cli.export;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * Chooses how undecoded bytes are printed. Thread safety: immutable.
+ *
+ * @param base64 whether even text is printed as base64
+ * @param controlsAreText whether all valid UTF-8 is text, as JSON Lines without --decode requires
+ */
+record RecordStyle(ByteFormat keyFormat, boolean base64, boolean controlsAreText) {
+  static final String BASE64_HELP = "Print all undecoded keys, values and header values as base64.";
+
+  ByteFormat ofKey(ByteString key) {
+    if (keyFormat == ByteFormat.TEXT) {
+      return of(key);
+    }
+    return keyFormat.fits(key) && !base64 ? keyFormat : ByteFormat.BASE64;
+  }
+
+  ByteFormat of(ByteString bytes) {
+    return !base64 && (controlsAreText ? bytes.isValidUtf8() : ByteFormat.isText(bytes))
+        ? ByteFormat.TEXT
+        : ByteFormat.BASE64;
+  }
+}

@@ -1,0 +1,243 @@
+package io.whence.cli.export;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import io.whence.cli.options.Client;
+import io.whence.cli.options.ServerOptions;
+import io.whence.cli.options.TimeOptions;
+import io.whence.cli.options.Window;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.ShellText;
+import io.whence.cli.output.TopicWords;
+import io.whence.cli.serverless.ClientFile;
+import io.whence.v1.IsolationLevel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+
+/** Copies selected records, or those of a file, to a topic. Thread safety: single-writer. */
+@Command(
+    name = "replay",
+    description = "Copy the records of a time window or an exported file to a topic.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%n",
+    footer =
+        "Unlike other commands, replay reads committed records by default.%n" + TimeOptions.HELP)
+public final class ReplayCommand implements Callable<Integer> {
+  @Mixin private ServerOptions server = new ServerOptions();
+  @Mixin private Selection selection = new Selection();
+  @Mixin private DestinationOptions target = new DestinationOptions();
+  @Spec private @Nullable CommandSpec spec;
+
+  @Option(
+      names = {"--apply", "--execute"},
+      description = "Write the records. Without it, only count them and check the destination.")
+  private boolean apply;
+
+  @Option(
+      names = "--from-file",
+      paramLabel = "FILE",
+      description = "Replay the JSON Lines of an undecoded export, or standard input for -.")
+  private @Nullable String file;
+
+  @Option(names = "--rate", paramLabel = "N", description = "Write at most N records per second.")
+  private @Nullable Double rate;
+
+  @Option(
+      names = "--resume",
+      paramLabel = "FILE",
+      description = "Save progress in this file, and continue from it if it exists.")
+  private @Nullable Path resume;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (rate != null && !(rate > 0)) {
+      throw new BadInputException("--rate", "--rate " + rate + ": must be above 0");
+    }
+    rejectUnusedOptions();
+    Window window = selection.validate();
+    try (Client client = selection.filters.decoding.connect(server);
+        Destination destination = target.open(server, client, output());
+        ReplayInput input =
+            file == null
+                ? new TopicInput(client, server.source(), selection, window, isolation(), output())
+                : new FileInput(file, client, server.source(), output())) {
+      ReplayState.Identity identity = ReplayState.Identity.of(hash(input), destination.topic);
+      ReplayState state =
+          resume != null && Files.exists(resume)
+              ? ReplayState.load(resume, identity)
+              : input.plan(identity, destination);
+      long total = apply ? copy(input, state, destination) : preview(input, state, destination);
+      return total == 0 ? ExitCode.NOTHING_FOUND : ExitCode.ANSWERED;
+    } catch (IOException e) {
+      if (e.getCause() instanceof CallFailedException failed) {
+        throw failed;
+      }
+      output().warn("the replay failed: " + e.getMessage());
+      return ExitCode.SOME_FAILED;
+    }
+  }
+
+  private void rejectUnusedOptions() {
+    if (file != null) {
+      for (ArgSpec argument : parsed().matchedArgs()) {
+        String name = name(argument);
+        if (selectsRecords(argument)) {
+          throw new BadInputException(
+              name,
+              name
+                  + " cannot be combined with --from-file; select the records when you export them");
+        } else if (name.matches("--(to-(source|bootstrap-server|command-config)|dir)")) {
+          throw new BadInputException(
+              name,
+              name
+                  + " cannot be combined with --from-file; name the destination with --server and --source, or with --bootstrap-server");
+        }
+      }
+    }
+    if (parsed().hasMatchedOption("--decode") && !selection.filters.comparesData()) {
+      output()
+          .warn("--decode has no effect without --key or --contains, because replay copies bytes");
+    }
+    if (parsed().hasMatchedOption("--key-format") && !selection.filters.hasKey()) {
+      output().warn("--key-format has no effect without --key, because replay copies bytes");
+    }
+  }
+
+  /** Copying an aborted record would turn it into a committed one, so that must be requested. */
+  private IsolationLevel isolation() {
+    boolean chosen =
+        parsed().hasMatchedOption("--isolation-level")
+            || parsed().hasMatchedOption("--read-committed")
+            || (parsed().hasMatchedOption("--command-config")
+                && parsed()
+                    .matchedOption("--command-config")
+                    .<ClientFile>getValue()
+                    .settings()
+                    .containsKey("isolation.level"));
+    return chosen
+        ? selection.query.isolationLevel()
+        : IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED;
+  }
+
+  /** Covers the options that determine the copies. Topic IDs identify the clusters. */
+  private String hash(ReplayInput input) throws IOException {
+    String options =
+        parsed().matchedArgs().stream()
+            .filter(
+                argument ->
+                    (selectsRecords(argument) && !name(argument).equals("--schema-registry"))
+                        || List.of("--partition-by", "--timestamps").contains(name(argument)))
+            .map(argument -> name(argument) + argument.originalStringValues())
+            .sorted()
+            .collect(Collectors.joining("\n"));
+    return Hashing.sha256().hashString(options + input.fingerprint(), UTF_8).toString();
+  }
+
+  private long preview(ReplayInput input, ReplayState state, Destination destination)
+      throws IOException, InterruptedException {
+    AtomicLong count = new AtomicLong();
+    input.read(
+        state,
+        (copy, range, offset) -> {
+          destination.partition(copy);
+          destination.prepare(copy);
+          count.incrementAndGet();
+        });
+    print("would copy", count.get(), state.copied(), destination);
+    output().line("Nothing was written." + (count.get() > 0 ? " Add --apply to copy them." : ""));
+    return state.copied() + count.get();
+  }
+
+  private long copy(ReplayInput input, ReplayState state, Destination destination)
+      throws IOException, InterruptedException {
+    long earlier = state.copied();
+    if (resume != null) {
+      state.saveTo(resume); // Fixes the end offsets before the first copy can extend them.
+    }
+    try (ReplayWriter writer = new ReplayWriter(destination, state, rate)) {
+      input.read(state, writer);
+      writer.finish();
+    } catch (IOException | RuntimeException e) {
+      reportInterruption(state);
+      throw e;
+    }
+    if (resume != null) {
+      state.saveTo(resume);
+    }
+    destination.requireSameTopic();
+    print("copied", state.copied() - earlier, earlier, destination);
+    return state.copied();
+  }
+
+  private void reportInterruption(ReplayState state) {
+    String stopped =
+        "the replay stopped with " + TopicWords.count(state.copied(), "record") + " acknowledged";
+    if (state.copied() == 0 && resume == null) {
+      output().warn(stopped);
+      return;
+    }
+    try {
+      Path saved = resume != null ? resume : Files.createTempFile("whence-replay", ".json");
+      state.saveTo(saved);
+      output()
+          .warn(
+              stopped
+                  + "; to continue, repeat the command with --resume "
+                  + ShellText.quote(saved.toString()));
+    } catch (IOException e) {
+      output().warn(stopped + ", and its latest progress is not saved");
+    }
+  }
+
+  private void print(String verb, long count, long earlier, Destination destination) {
+    output()
+        .line(
+            DisplayText.printable(
+                "%s %s to %s (%s, %s)%s"
+                    .formatted(
+                        verb,
+                        TopicWords.count(count, "record"),
+                        destination.topic.getTopic(),
+                        TopicWords.count(destination.topic.getPartitionCount(), "partition"),
+                        destination.cluster,
+                        earlier == 0 ? "" : ", after " + earlier + " in earlier runs")));
+  }
+
+  private boolean selectsRecords(ArgSpec argument) {
+    return Objects.requireNonNull(output().commandSpec().mixins().get("selection"))
+        .args()
+        .contains(argument);
+  }
+
+  private static String name(ArgSpec argument) {
+    return argument instanceof OptionSpec option ? option.longestName() : "TOPIC";
+  }
+
+  private ParseResult parsed() {
+    return output().commandSpec().commandLine().getParseResult();
+  }
+
+  private OutputOptions output() {
+    return OutputOptions.defaults(Objects.requireNonNull(spec));
+  }
+}

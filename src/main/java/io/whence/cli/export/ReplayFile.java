@@ -1,0 +1,241 @@
+package io.whence.cli.export;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.google.common.base.Utf8;
+import com.google.protobuf.ByteString;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.DisplayText;
+import io.whence.v1.RecordData;
+import io.whence.v1.RecordHeader;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the JSON Lines of an undecoded export. It also accepts what editors and jq make of them:
+ * indented records, one enclosing array, a byte order mark and UTF-16. It rejects any field that it
+ * would otherwise ignore, because that is probably a failed edit. Thread safety: single-writer.
+ */
+final class ReplayFile {
+  private static final JsonFactory PARSERS =
+      JsonFactory.builder()
+          .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxStringLength((int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() >> 4))
+                  .build())
+          .build();
+
+  private final String name;
+  private final JsonParser parser;
+  private String topic = "";
+
+  /** The fields of the record that is being parsed. */
+  private static final class Fields {
+    final RecordData.Builder data = RecordData.newBuilder();
+    int partition = Copy.NO_PARTITION;
+    long offset = -1;
+    boolean hasValue;
+    @Nullable Long timeMs;
+  }
+
+  ReplayFile(String name, InputStream input) throws IOException {
+    this.name = name;
+    this.parser = PARSERS.createParser(input);
+  }
+
+  /** Returns the topic field of the last record, or an empty string. */
+  String topic() {
+    return topic;
+  }
+
+  /** Returns the next record, or throws {@link BadInputException} with its line. */
+  Optional<Copy> next() throws IOException {
+    try {
+      JsonToken token = parser.nextToken();
+      while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
+        token = parser.nextToken();
+      }
+      if (token != null && token != JsonToken.START_OBJECT) {
+        throw invalid("expected a JSON object, as 'whence export --format jsonl' writes");
+      }
+      return token == null ? Optional.empty() : Optional.of(record());
+    } catch (JsonProcessingException e) {
+      String cause =
+          e.getOriginalMessage().replaceFirst("(?s)( \\(start marker|\\n|: enable `).*", "");
+      throw invalid(
+          parser.currentLocation().getLineNr(),
+          "invalid JSON ("
+              + DisplayText.cut(cause, 120)
+              + "); expected the output of 'whence export --format jsonl'");
+    } catch (CharConversionException e) {
+      throw invalid(
+          parser.currentLocation().getLineNr(), "invalid characters; save the file as UTF-8");
+    }
+  }
+
+  private Copy record() throws IOException {
+    int line = parser.currentTokenLocation().getLineNr();
+    Fields fields = new Fields();
+    topic = "";
+    for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+      parser.nextToken();
+      read(field, fields);
+    }
+    if (!fields.hasValue) {
+      throw invalid(line, "\"value\" is missing; write null for a tombstone");
+    }
+    if (fields.timeMs != null) {
+      if (fields.data.hasTimestampMs() && fields.data.getTimestampMs() != fields.timeMs) {
+        throw invalid(line, "\"time\" and \"timestamp\" differ; remove one of them");
+      }
+      fields.data.setTimestampMs(fields.timeMs);
+    }
+    String location = name + ", line " + line;
+    boolean exported = !topic.isEmpty() && fields.partition >= 0 && fields.offset >= 0;
+    return new Copy(
+        fields.partition,
+        fields.data.build(),
+        exported ? Copy.origin(topic, fields.partition, fields.offset) : "line " + line,
+        location);
+  }
+
+  private void read(String field, Fields fields) throws IOException {
+    switch (field) {
+      case "topic" -> topic = isNull() ? "" : text(field);
+      case "partition" ->
+          fields.partition = isNull() ? Copy.NO_PARTITION : (int) number(field, Integer.MAX_VALUE);
+      case "offset" -> fields.offset = isNull() ? -1 : number(field, Long.MAX_VALUE);
+      case "timestamp" -> {
+        if (!isNull()) {
+          fields.data.setTimestampMs(number(field, Long.MAX_VALUE));
+        }
+      }
+      case "time" -> fields.timeMs = isNull() ? null : time();
+      case "key" -> bytes(field).ifPresent(fields.data::setKey);
+      case "value" -> {
+        fields.hasValue = true;
+        bytes(field).ifPresent(fields.data::setValue);
+      }
+      case "headers" -> headers(fields.data);
+      default ->
+          throw invalid(
+              field.matches("(key|value)(Schema(Id|Guid)|Error)")
+                  ? "the record is decoded; export it again without --decode"
+                  : "unknown field \""
+                      + DisplayText.cut(field, 40)
+                      + "\"; expected topic, partition, offset, timestamp, time, key, value or headers");
+    }
+  }
+
+  private void headers(RecordData.Builder data) throws IOException {
+    String expected = "\"headers\" must be a list such as [{\"key\":\"trace\",\"value\":\"abc\"}]";
+    if (isNull()) {
+      return;
+    } else if (!parser.hasToken(JsonToken.START_ARRAY)) {
+      throw invalid(expected);
+    }
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      RecordHeader.Builder header = RecordHeader.newBuilder();
+      int fields = 0;
+      for (; parser.nextToken() == JsonToken.FIELD_NAME; fields++) {
+        parser.nextToken();
+        switch (parser.currentName()) {
+          case "key" -> header.setKey(text("key"));
+          case "value" -> bytes("value").ifPresent(header::setValue);
+          default -> throw invalid(expected);
+        }
+      }
+      if (fields != 2) {
+        throw invalid(expected);
+      }
+      data.addHeaders(header);
+    }
+  }
+
+  /** Reads null, a string, or an object with one field that names an encoding. */
+  private Optional<ByteString> bytes(String field) throws IOException {
+    if (isNull()) {
+      return Optional.empty();
+    } else if (parser.hasToken(JsonToken.VALUE_STRING)) {
+      return Optional.of(ByteString.copyFromUtf8(text(field)));
+    }
+    String encoding = parser.hasToken(JsonToken.START_OBJECT) ? parser.nextFieldName() : "";
+    Optional<ByteFormat> format =
+        Stream.of(ByteFormat.values())
+            .filter(known -> known != ByteFormat.TEXT && known.toString().equals(encoding))
+            .findAny();
+    if (format.isPresent() && parser.nextToken() == JsonToken.VALUE_STRING) {
+      String encoded = parser.getText();
+      try {
+        if (parser.nextToken() == JsonToken.END_OBJECT) {
+          return Optional.of(format.get().parse(encoded));
+        }
+      } catch (IllegalArgumentException e) {
+        throw invalid('"' + field + "\": " + e.getMessage());
+      }
+    }
+    throw invalid(
+        '"'
+            + field
+            + "\" must be a string, null or {\"base64\":\"...\"}; export without --decode, and write a JSON document as a string");
+  }
+
+  private String text(String field) throws IOException {
+    if (!parser.hasToken(JsonToken.VALUE_STRING)) {
+      throw invalid('"' + field + "\" must be a string");
+    }
+    String text = parser.getText();
+    try {
+      int unused = Utf8.encodedLength(text);
+      return text;
+    } catch (IllegalArgumentException e) {
+      throw invalid('"' + field + "\" has an unpaired surrogate; write binary data as base64");
+    }
+  }
+
+  private long number(String field, long max) throws IOException {
+    if (!parser.hasToken(JsonToken.VALUE_NUMBER_INT)
+        || parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+        || parser.getLongValue() < 0
+        || parser.getLongValue() > max) {
+      throw invalid('"' + field + "\" must be an integer from 0 to " + max + ", without quotes");
+    }
+    return parser.getLongValue();
+  }
+
+  private long time() throws IOException {
+    try {
+      long timeMs = Instant.parse(text("time")).toEpochMilli();
+      if (timeMs >= 0) {
+        return timeMs;
+      }
+    } catch (DateTimeParseException | ArithmeticException e) {
+      // Reported below.
+    }
+    throw invalid("\"time\" must be a time after 1970 such as 2024-03-09T02:00:00.000Z");
+  }
+
+  private boolean isNull() {
+    return parser.hasToken(JsonToken.VALUE_NULL);
+  }
+
+  private BadInputException invalid(String problem) {
+    return invalid(parser.currentTokenLocation().getLineNr(), problem);
+  }
+
+  private BadInputException invalid(int line, String problem) {
+    return new BadInputException("--from-file", name + ", line " + line + ": " + problem);
+  }
+}

@@ -1,0 +1,202 @@
+package io.whence.cli.export;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonParseException;
+import io.whence.cli.output.BadInputException;
+import io.whence.v1.ExportRange;
+import io.whence.v1.TopicSummary;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The offsets that a replay has yet to copy, and their resume file. The file never claims more than
+ * the destination has acknowledged. Thread safety: thread-safe.
+ */
+final class ReplayState {
+  private static final int VERSION = 1;
+  private static final long MAX_FILE_BYTES = 64 << 20;
+  private static final long SAVE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Gson JSON = new GsonBuilder().setPrettyPrinting().create();
+
+  /**
+   * What a resumed replay must have in common with the first run.
+   *
+   * @param options a hash of the options, which can contain personal data, and of any input file
+   */
+  record Identity(String options, String topic, String topicId, int partitionCount) {
+    static Identity of(String options, TopicSummary destination) {
+      return new Identity(
+          options,
+          destination.getTopic(),
+          destination.getTopicId(),
+          destination.getPartitionCount());
+    }
+  }
+
+  private record Range(String topic, String topicId, int partition, long next, long end) {}
+
+  private record Document(
+      int version,
+      @Nullable Identity replay,
+      long fromMs,
+      long toMs,
+      long copied,
+      @Nullable List<Range> remaining) {}
+
+  final long fromMs;
+  final long toMs;
+  private final Identity identity;
+
+  /** By partition. */
+  private final Map<ExportRange, ExportRange> remaining = new LinkedHashMap<>();
+
+  private long copied;
+  private @Nullable Path file;
+  private long savedNanos;
+
+  ReplayState(Identity identity, long fromMs, long toMs, List<ExportRange> ranges) {
+    this.identity = identity;
+    this.fromMs = fromMs;
+    this.toMs = toMs;
+    ranges.forEach(range -> remaining.put(ExportPlan.partition(range), range));
+  }
+
+  /** Reads the file of an earlier run of the same replay. */
+  static ReplayState load(Path file, Identity identity) {
+    Document saved = read(file);
+    Identity first = saved == null ? null : saved.replay();
+    if (saved == null || first == null || saved.remaining() == null || saved.version() != VERSION) {
+      throw invalid(file, "is not a resume file; name a new file to start a replay");
+    }
+    if (!identity.options().equals(first.options())) {
+      throw invalid(
+          file,
+          "belongs to a replay with other options or another input file; repeat the original command, or name a new file");
+    }
+    if (!identity.equals(first)) {
+      throw invalid(
+          file,
+          "was written before %s was recreated or repartitioned, or for another cluster; name a new file to replay from the start"
+              .formatted(identity.topic()));
+    }
+    ReplayState state =
+        new ReplayState(
+            identity,
+            saved.fromMs(),
+            saved.toMs(),
+            saved.remaining().stream().map(range -> parse(file, range)).toList());
+    state.copied = saved.copied();
+    return state;
+  }
+
+  private static @Nullable Document read(Path file) {
+    try {
+      return Files.size(file) > MAX_FILE_BYTES
+          ? null
+          : JSON.fromJson(new String(Files.readAllBytes(file), UTF_8), Document.class);
+    } catch (JsonParseException e) {
+      return null;
+    } catch (IOException e) {
+      throw invalid(file, "is not a readable file");
+    }
+  }
+
+  private static ExportRange parse(Path file, @Nullable Range range) {
+    if (range == null
+        || range.topic() == null
+        || range.topicId() == null
+        || range.next() < 0
+        || range.next() >= range.end()) {
+      throw invalid(file, "has an invalid range; name a new file to replay from the start");
+    }
+    return ExportRange.newBuilder()
+        .setTopic(range.topic())
+        .setTopicId(range.topicId())
+        .setPartition(range.partition())
+        .setStartOffset(range.next())
+        .setEndOffset(range.end())
+        .build();
+  }
+
+  private static BadInputException invalid(Path file, String problem) {
+    return new BadInputException("--resume", "--resume " + file + " " + problem);
+  }
+
+  synchronized List<ExportRange> remaining() {
+    return List.copyOf(remaining.values());
+  }
+
+  /** Returns the number of acknowledged copies, including those of earlier runs. */
+  synchronized long copied() {
+    return copied;
+  }
+
+  /** Advances ranges, of which a partition can have several versions, to their next offsets. */
+  synchronized void acknowledge(Map<ExportRange, Long> positions, int records) throws IOException {
+    positions.forEach(
+        (read, next) ->
+            remaining.computeIfPresent(
+                ExportPlan.partition(read),
+                (partition, range) ->
+                    next >= range.getEndOffset()
+                        ? null
+                        : range.toBuilder()
+                            .setStartOffset(Math.max(next, range.getStartOffset()))
+                            .build()));
+    copied += records;
+    if (file != null && System.nanoTime() - savedNanos >= SAVE_INTERVAL_NANOS) {
+      saveTo(file);
+    }
+  }
+
+  /** Replaces the file atomically, now and then about once per second. */
+  synchronized void saveTo(Path target) throws IOException {
+    List<Range> ranges =
+        remaining.values().stream()
+            .map(
+                range ->
+                    new Range(
+                        range.getTopic(),
+                        range.getTopicId(),
+                        range.getPartition(),
+                        range.getStartOffset(),
+                        range.getEndOffset()))
+            .toList();
+    Path temporary = Path.of(target + ".tmp");
+    try {
+      Files.writeString(
+          temporary, JSON.toJson(new Document(VERSION, identity, fromMs, toMs, copied, ranges)));
+      fsync(temporary);
+      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+      fsync(target.toAbsolutePath().resolveSibling("."));
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot write --resume "
+              + target
+              + "; use a writable directory with free space ("
+              + e
+              + ")",
+          e);
+    }
+    file = target;
+    savedNanos = System.nanoTime();
+  }
+
+  private static void fsync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}

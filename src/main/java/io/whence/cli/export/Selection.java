@@ -1,0 +1,229 @@
+package io.whence.cli.export;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.options.QueryOptions;
+import io.whence.cli.options.TimeOptions;
+import io.whence.cli.options.Window;
+import io.whence.cli.options.WindowOptions;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
+import io.whence.cli.output.TopicWords;
+import io.whence.v1.ExportRange;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.IsolationLevel;
+import io.whence.v1.ResolveWindowRequest;
+import io.whence.v1.TopicPartitions;
+import io.whence.v1.WindowQuery;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options with which export and replay select records. Thread safety: single-writer. */
+final class Selection {
+  /** How many records are examined to explain why none match. */
+  private static final int SAMPLE_RECORDS = 20;
+
+  @Mixin final QueryOptions query = new QueryOptions();
+  @Mixin private WindowOptions period = new WindowOptions();
+  @Mixin final TimeOptions times = new TimeOptions();
+  @Mixin final FilterOptions filters = new FilterOptions();
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec spec;
+
+  @Option(
+      names = "--from-offset",
+      paramLabel = "N",
+      description = "First offset in each partition, inclusive.")
+  private @Nullable Long fromOffset;
+
+  @Option(
+      names = "--to-offset",
+      paramLabel = "N",
+      description = "End offset in each partition, exclusive.")
+  private long toOffset = Long.MAX_VALUE;
+
+  @Option(
+      names = "--last",
+      paramLabel = "N",
+      description = "Only the last N matching records of each partition.")
+  private @Nullable Long last;
+
+  @Option(names = "--limit", paramLabel = "N", description = "Stop after N records.")
+  private long limit = Long.MAX_VALUE;
+
+  @Option(
+      names = "--allow-bounded",
+      description = "Without an index, do not search the rest of the log for late records.")
+  private boolean allowBounded;
+
+  long limit() {
+    return limit;
+  }
+
+  /** Checks the options without a request, and returns their window. */
+  Window validate() {
+    requireAtLeast("--limit", limit, 1);
+    requireAtLeast("--last", Objects.requireNonNullElse(last, 1L), 1);
+    requireAtLeast("--from-offset", startOffset(), 0);
+    if (toOffset <= startOffset()) {
+      throw new BadInputException(
+          "--to-offset",
+          "--to-offset "
+              + toOffset
+              + ": must be above "
+              + startOffset()
+              + ", because the end is exclusive");
+    }
+    filters.request();
+    Window window = period.parse(times);
+    window.notes().forEach(output()::warn);
+    return window;
+  }
+
+  private static void requireAtLeast(String option, long value, long minimum) {
+    if (value < minimum) {
+      throw new BadInputException(option, option + " " + value + ": must be at least " + minimum);
+    }
+  }
+
+  private long startOffset() {
+    return fromOffset == null ? 0 : fromOffset;
+  }
+
+  /** Fixes the offsets to read, and prints what the plan leaves out. */
+  ExportPlan plan(Client client, String source, IsolationLevel isolation, Window window)
+      throws IOException, InterruptedException {
+    ResolveWindowRequest.Builder request =
+        ResolveWindowRequest.newBuilder()
+            .setSource(source)
+            .setIsolationLevel(isolation)
+            .setMaxStalenessMs(0) // Covers partitions that were just added, or fails.
+            .setAllowUnusualTime(window.allowUnusualTime());
+    for (TopicPartitions scope : query.scopes(client, source)) {
+      request.addQueries(
+          WindowQuery.newBuilder()
+              .setTopic(scope.getTopic())
+              .addAllPartitions(scope.getPartitionsList())
+              .setFrom(window.from())
+              .setTo(window.to()));
+    }
+    ExportPlan plan = new ExportPlanner(client, request.build()).plan(allowBounded);
+    if (window.computed()) {
+      window.statement(plan.fromMs, plan.toMs, times.display()).ifPresent(output()::warn);
+    }
+    reportGaps(plan, window);
+    plan.clip(partition -> startOffset(), toOffset);
+    if (last != null) {
+      ExportRecordsRequest matches = request(source, isolation, plan.fromMs, plan.toMs);
+      Map<ExportRange, Long> starts =
+          new LastRecords(
+                  (ranges, sink) -> scan(client, matches, ranges, sink, Long.MAX_VALUE), last)
+              .starts(plan.spans());
+      plan.clip(partition -> starts.getOrDefault(partition, 0L), toOffset);
+    }
+    return plan;
+  }
+
+  /** Returns the request for a resolved window, without ranges. */
+  ExportRecordsRequest request(String source, IsolationLevel isolation, long fromMs, long toMs) {
+    ExportRecordsRequest.Builder request =
+        filters.request().setSource(source).setIsolationLevel(isolation);
+    if (!ExportPlan.isUnbounded(fromMs, toMs)) {
+      request.setFromMs(fromMs).setToMs(toMs);
+    }
+    return request.build();
+  }
+
+  private void reportGaps(ExportPlan plan, Window window) {
+    OutputOptions output = output();
+    if (plan.tally.hasFailures()) {
+      output.warn(
+          "the "
+              + output.commandSpec().name()
+              + " is incomplete, because these partitions failed:");
+      plan.tally.printFailuresToStderr(output);
+    }
+    PartitionSet trimmed = plan.trimmed(startOffset());
+    if (!trimmed.isEmpty() && (fromOffset != null || !window.startsAtEarliest())) {
+      output.warn("retention may have deleted records of this window in " + trimmed);
+    }
+    if (!plan.wholeLogs.isEmpty() && !plan.isUnbounded()) {
+      output.warn(
+          "reading all of " + plan.wholeLogs + ", because locating the window needs a scan");
+    }
+    if (plan.skippedOffsets > 0) {
+      output.warn(plan.skippedOffsets + " offsets are not searched for late records");
+    }
+  }
+
+  /** Returns the partitions that have a match at or above the last stable offset. */
+  PartitionSet heldBack(Client client, ExportRecordsRequest request, ExportPlan plan)
+      throws IOException, InterruptedException {
+    PartitionSet held = new PartitionSet();
+    scan(
+        client,
+        request.toBuilder()
+            .setIsolationLevel(IsolationLevel.ISOLATION_LEVEL_READ_UNCOMMITTED)
+            .build(),
+        plan.unstable,
+        (range, record) -> held.add(range.getTopic(), range.getPartition()),
+        Long.MAX_VALUE);
+    return held;
+  }
+
+  static String describeHeldBack(PartitionSet held) {
+    return "an open transaction holds back records in "
+        + held
+        + "; retry after it ends, or use --isolation-level read_uncommitted instead";
+  }
+
+  /** Reports that nothing matches, with a hint if the filters do not suit the data. */
+  void reportNoMatch(Client client, ExportRecordsRequest request, List<ExportRange> ranges)
+      throws IOException, InterruptedException {
+    output().warn("no records match");
+    if (filters.comparesData()) {
+      List<String> hints = new ArrayList<>();
+      scan(
+          client,
+          request.toBuilder().clearKey().clearContains().clearHeaders().build(),
+          ranges,
+          (range, record) -> filters.mismatch(record).ifPresent(hints::add),
+          SAMPLE_RECORDS);
+      hints.stream().findFirst().ifPresent(output()::warn);
+    }
+  }
+
+  void reportUndecodable(ExportReader reader) {
+    if (reader.undecodableOmitted() > 0) {
+      output()
+          .warn(
+              "matches may be missing: "
+                  + TopicWords.count(reader.undecodableOmitted(), "record")
+                  + " could not be decoded; to see why, export with --decode and no filter");
+    }
+  }
+
+  private void scan(
+      Client client,
+      ExportRecordsRequest request,
+      List<ExportRange> ranges,
+      RecordSink sink,
+      long maxRecords)
+      throws IOException, InterruptedException {
+    new ExportReader(client, sink, () -> {}, new ExportProgress(output()), maxRecords)
+        .read(request, ranges);
+  }
+
+  private OutputOptions output() {
+    return OutputOptions.defaults(Objects.requireNonNull(spec));
+  }
+}

@@ -1,0 +1,85 @@
+package io.whence.cli.export;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.options.Window;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.PartitionSet;
+import io.whence.v1.DescribeTopicRequest;
+import io.whence.v1.ExportRange;
+import io.whence.v1.ExportRecordsRequest;
+import io.whence.v1.IsolationLevel;
+import io.whence.v1.ReadRecord;
+import java.io.IOException;
+import java.util.List;
+
+/** Replays what an export with the same options would print. Thread safety: single-writer. */
+record TopicInput(
+    Client client,
+    String source,
+    Selection selection,
+    Window window,
+    IsolationLevel isolation,
+    OutputOptions output)
+    implements ReplayInput {
+  @Override
+  public String fingerprint() {
+    return isolation.name();
+  }
+
+  @Override
+  public ReplayState plan(ReplayState.Identity identity, Destination destination)
+      throws IOException, InterruptedException {
+    ExportPlan plan = selection.plan(client, source, isolation, window);
+    if (plan.tally.hasFailures()) {
+      throw new IOException("retry, or leave the failed partitions out with --partitions");
+    }
+    PartitionSet held = selection.heldBack(client, request(plan.fromMs, plan.toMs), plan);
+    if (!held.isEmpty()) {
+      throw new IOException(Selection.describeHeldBack(held));
+    }
+    List<ExportRange> spans = plan.spans();
+    if (destination.comparesPartitionCounts()) {
+      for (String topic : spans.stream().map(ExportRange::getTopic).distinct().toList()) {
+        DescribeTopicRequest describe = Destination.describe(source, topic).build();
+        destination.requireSamePartitionCount(
+            client.log(log -> log.describeTopic(describe)).getTopic());
+      }
+    }
+    return new ReplayState(identity, plan.fromMs, plan.toMs, spans);
+  }
+
+  /** The copies keep their bytes, so only a filter needs decoding. */
+  private ExportRecordsRequest request(long fromMs, long toMs) {
+    ExportRecordsRequest request = selection.request(source, isolation, fromMs, toMs);
+    return selection.filters.comparesData()
+        ? request
+        : request.toBuilder().clearDecode().clearKeepRawKeys().build();
+  }
+
+  @Override
+  public void read(ReplayState state, Sink sink) throws IOException, InterruptedException {
+    RecordSink copies =
+        new RecordSink() {
+          @Override
+          public void accept(ExportRange range, ReadRecord record) throws IOException {
+            sink.add(Copy.of(range, record), range, record.getInfo().getOffset());
+          }
+
+          @Override
+          public void advance(ExportRange range, long nextOffset) {
+            sink.advance(range, nextOffset);
+          }
+        };
+    long earlier = state.copied();
+    List<ExportRange> ranges = state.remaining();
+    ExportRecordsRequest request = request(state.fromMs, state.toMs);
+    ExportReader reader =
+        new ExportReader(
+            client, copies, sink, new ExportProgress(output), selection.limit() - earlier);
+    reader.read(request, ranges);
+    selection.reportUndecodable(reader);
+    if (earlier + reader.records() == 0) {
+      selection.reportNoMatch(client, request, ranges);
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package io.whence.decode;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
+import com.google.common.base.Utf8;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.apache.avro.LogicalType;
+import org.apache.avro.LogicalTypes;
+import org.apache.avro.NameValidator;
+import org.apache.avro.Schema;
+import org.apache.avro.io.BinaryDecoder;
+import org.apache.avro.io.DecoderFactory;
+
+/**
+ * Streams Avro's binary encoding to plain JSON: unions are unwrapped, and logical types become
+ * text. It builds no object tree and checks each length against the payload, so a corrupt record
+ * cannot exhaust the heap. Thread safety: immutable after construction.
+ */
+final class AvroReader implements PayloadReader {
+  private static final int DURATION_BYTES = 12;
+
+  private final Schema root;
+  private final Map<Schema.Field, SerializedString> names = new IdentityHashMap<>();
+
+  /** Parses a schema after the schemas that it references, which are in dependency order. */
+  AvroReader(String schema, Iterable<String> references) {
+    Schema.Parser parser =
+        new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
+    references.forEach(parser::parse);
+    root = parser.parse(schema);
+    encodeNames(root);
+  }
+
+  private void encodeNames(Schema schema) {
+    switch (schema.getType()) {
+      case RECORD -> {
+        for (Schema.Field field : schema.getFields()) {
+          if (names.putIfAbsent(field, new SerializedString(field.name())) == null) {
+            encodeNames(field.schema());
+          }
+        }
+      }
+      case UNION -> schema.getTypes().forEach(this::encodeNames);
+      case ARRAY -> encodeNames(schema.getElementType());
+      case MAP -> encodeNames(schema.getValueType());
+      default -> {}
+    }
+  }
+
+  @Override
+  public void read(Frame frame, JsonGenerator json) throws IOException {
+    if (root.getType() == Schema.Type.BYTES && root.getLogicalType() == null) {
+      // Confluent's serializers omit the length of a top-level byte array.
+      json.writeBinary(frame.data(), frame.payloadOffset(), frame.payloadLength());
+      return;
+    }
+    BinaryDecoder input =
+        DecoderFactory.get()
+            .binaryDecoder(frame.data(), frame.payloadOffset(), frame.payloadLength(), null);
+    new Conversion(frame.data(), input, json).value(root);
+    if (!input.isEnd()) {
+      throw new IOException("the payload has bytes after the end of the value");
+    }
+  }
+
+  /** The state of reading one payload, which extends to the end of {@code data}. */
+  private final class Conversion {
+    private final byte[] data;
+    private final BinaryDecoder input;
+    private final JsonGenerator json;
+
+    Conversion(byte[] data, BinaryDecoder input, JsonGenerator json) {
+      this.data = data;
+      this.input = input;
+      this.json = json;
+    }
+
+    void value(Schema schema) throws IOException {
+      switch (schema.getType()) {
+        case NULL -> json.writeNull();
+        case BOOLEAN -> json.writeBoolean(input.readBoolean());
+        case INT -> integer(input.readInt(), schema);
+        case LONG -> integer(input.readLong(), schema);
+        case FLOAT -> json.writeNumber(input.readFloat());
+        case DOUBLE -> json.writeNumber(input.readDouble());
+        case STRING -> {
+          int length = length(input.readLong());
+          json.writeUTF8String(data, skipText(length), length);
+        }
+        case BYTES -> bytes(length(input.readLong()), schema);
+        case FIXED -> bytes(length(schema.getFixedSize()), schema);
+        case ENUM -> json.writeString(choose(schema.getEnumSymbols(), "enum"));
+        case UNION -> value(choose(schema.getTypes(), "union"));
+        case ARRAY -> array(schema.getElementType());
+        case MAP -> map(schema.getValueType());
+        case RECORD -> {
+          json.writeStartObject();
+          for (Schema.Field field : schema.getFields()) {
+            json.writeFieldName(Objects.requireNonNull(names.get(field)));
+            value(field.schema());
+          }
+          json.writeEndObject();
+        }
+      }
+    }
+
+    private void array(Schema element) throws IOException {
+      json.writeStartArray();
+      for (long count = input.readArrayStart(); count > 0; count = input.arrayNext()) {
+        for (long i = 0; i < count; i++) {
+          value(element);
+        }
+      }
+      json.writeEndArray();
+    }
+
+    private void map(Schema value) throws IOException {
+      json.writeStartObject();
+      for (long count = input.readMapStart(); count > 0; count = input.mapNext()) {
+        for (long i = 0; i < count; i++) {
+          int length = length(input.readLong());
+          json.writeFieldName(new String(data, skipText(length), length, UTF_8));
+          value(value);
+        }
+      }
+      json.writeEndObject();
+    }
+
+    private <T> T choose(List<T> choices, String kind) throws IOException {
+      int index = input.readInt();
+      if (index < 0 || index >= choices.size()) {
+        throw new IOException("the " + kind + " index " + index + " is not in the schema");
+      }
+      return choices.get(index);
+    }
+
+    private int length(long length) throws IOException {
+      if (length < 0 || length > input.inputStream().available()) {
+        throw new IOException("a length exceeds the payload");
+      }
+      return (int) length;
+    }
+
+    /** Consumes bytes and returns their offset in {@code data}. */
+    private int skip(int length) throws IOException {
+      int offset = data.length - input.inputStream().available();
+      input.skipFixed(length);
+      return offset;
+    }
+
+    private int skipText(int length) throws IOException {
+      int offset = skip(length);
+      if (!Utf8.isWellFormed(data, offset, length)) {
+        throw new IOException("a string is not valid UTF-8");
+      }
+      return offset;
+    }
+
+    private void integer(long value, Schema schema) throws IOException {
+      LogicalType type = schema.getLogicalType();
+      String text = type == null ? "" : temporal(value, type.getName());
+      if (text.isEmpty()) {
+        json.writeNumber(value);
+      } else {
+        json.writeString(text);
+      }
+    }
+
+    private void bytes(int length, Schema schema) throws IOException {
+      int offset = skip(length);
+      ByteBuffer bytes = ByteBuffer.wrap(data, offset, length);
+      LogicalType type = schema.getLogicalType();
+      if (type instanceof LogicalTypes.Decimal decimal) {
+        json.writeString(Decimals.text(bytes, decimal.getScale()));
+      } else if (type instanceof LogicalTypes.Uuid) {
+        json.writeString(new UUID(bytes.getLong(), bytes.getLong()).toString());
+      } else if (length == DURATION_BYTES && "duration".equals(schema.getProp("logicalType"))) {
+        bytes.order(ByteOrder.LITTLE_ENDIAN);
+        json.writeStartObject();
+        for (String unit : List.of("months", "days", "milliseconds")) {
+          json.writeNumberField(unit, Integer.toUnsignedLong(bytes.getInt()));
+        }
+        json.writeEndObject();
+      } else {
+        json.writeBinary(data, offset, length);
+      }
+    }
+  }
+
+  /** Returns ISO 8601 text, or an empty string if the value is not a date or time. */
+  private static String temporal(long value, String logicalType) {
+    return switch (logicalType) {
+      case "date" -> LocalDate.ofEpochDay(value).toString();
+      case "time-millis" -> timeOfDay(value, ChronoUnit.MILLIS);
+      case "time-micros" -> timeOfDay(value, ChronoUnit.MICROS);
+      case "timestamp-millis" -> Instant.ofEpochMilli(value).toString();
+      case "timestamp-micros" -> Instant.EPOCH.plus(value, ChronoUnit.MICROS).toString();
+      case "timestamp-nanos" -> Instant.EPOCH.plusNanos(value).toString();
+      case "local-timestamp-millis" -> localTimestamp(value, ChronoUnit.MILLIS);
+      case "local-timestamp-micros" -> localTimestamp(value, ChronoUnit.MICROS);
+      case "local-timestamp-nanos" -> localTimestamp(value, ChronoUnit.NANOS);
+      default -> "";
+    };
+  }
+
+  /** MySQL's TIME, which change data capture writes with this type, can exceed a day. */
+  private static String timeOfDay(long value, ChronoUnit unit) {
+    return value < 0 || value >= ChronoUnit.DAYS.getDuration().dividedBy(unit.getDuration())
+        ? ""
+        : DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.MIDNIGHT.plus(value, unit));
+  }
+
+  private static String localTimestamp(long value, ChronoUnit unit) {
+    return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(
+        LocalDateTime.ofInstant(Instant.EPOCH.plus(value, unit), ZoneOffset.UTC));
+  }
+}

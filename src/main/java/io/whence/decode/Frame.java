@@ -1,0 +1,103 @@
+package io.whence.decode;
+
+import com.google.protobuf.CodedInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Confluent's wire format. The same bytes either precede the payload or fill a record header:
+ *
+ * <pre>
+ * magic 0, 4-byte big-endian ID | magic 1, 16-byte GUID
+ * Protobuf only: message indexes, as a zigzag varint count and that many zigzag varints
+ * </pre>
+ *
+ * <p>Only the schema determines whether message indexes follow. Thread safety: single-writer.
+ */
+final class Frame {
+  private static final int MAGIC_NUMERIC = 0;
+  private static final int MAGIC_GUID = 1;
+  private static final int NUMERIC_BYTES = 5;
+  private static final int GUID_BYTES = 17;
+  private static final int MAX_INDEXES = 100;
+
+  private final SchemaId schema;
+  private final byte[] framing;
+  private final byte[] data;
+  private final boolean inHeader;
+  private int position;
+
+  private Frame(SchemaId schema, byte[] framing, byte[] data, boolean inHeader) {
+    this.schema = schema;
+    this.framing = framing;
+    this.data = data;
+    this.inHeader = inHeader;
+    this.position = schema instanceof SchemaId.Numeric ? NUMERIC_BYTES : GUID_BYTES;
+  }
+
+  /**
+   * Returns nothing if the data has no prefix. Serializers write GUIDs only to headers, so data
+   * that starts with a 1 is ordinary binary data.
+   */
+  static Optional<Frame> ofPrefix(byte[] data) {
+    return numericId(data).map(id -> new Frame(id, data, data, false));
+  }
+
+  /** Returns nothing if the header is malformed. */
+  static Optional<Frame> ofHeader(byte[] header, byte[] data) {
+    return numericId(header).or(() -> guid(header)).map(id -> new Frame(id, header, data, true));
+  }
+
+  /** Registries count IDs from 1, so a small big-endian integer is not mistaken for a frame. */
+  private static Optional<SchemaId> numericId(byte[] bytes) {
+    if (bytes.length < NUMERIC_BYTES || bytes[0] != MAGIC_NUMERIC) {
+      return Optional.empty();
+    }
+    int id = ByteBuffer.wrap(bytes).getInt(1);
+    return id > 0 ? Optional.of(new SchemaId.Numeric(id)) : Optional.empty();
+  }
+
+  private static Optional<SchemaId> guid(byte[] bytes) {
+    if (bytes.length < GUID_BYTES || bytes[0] != MAGIC_GUID) {
+      return Optional.empty();
+    }
+    ByteBuffer guid = ByteBuffer.wrap(bytes, 1, GUID_BYTES - 1);
+    return Optional.of(new SchemaId.Guid(new UUID(guid.getLong(), guid.getLong())));
+  }
+
+  SchemaId schema() {
+    return schema;
+  }
+
+  /** Consumes the path to a Protobuf message in its file. A count of 0 abbreviates {@code [0]}. */
+  List<Integer> readMessageIndexes() throws IOException {
+    CodedInputStream input =
+        CodedInputStream.newInstance(framing, position, framing.length - position);
+    int count = input.readSInt32();
+    if (count < 0 || count > MAX_INDEXES) {
+      throw new IOException("the number of message indexes is invalid");
+    }
+    List<Integer> indexes = new ArrayList<>(count);
+    while (indexes.size() < count) {
+      indexes.add(input.readSInt32());
+    }
+    position += input.getTotalBytesRead();
+    return count == 0 ? List.of(0) : indexes;
+  }
+
+  byte[] data() {
+    return data;
+  }
+
+  int payloadOffset() {
+    return inHeader ? 0 : position;
+  }
+
+  int payloadLength() {
+    return data.length - payloadOffset();
+  }
+}

@@ -1,0 +1,35 @@
+package io.whence.decode;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+
+/** Compacts the payload of a JSON Schema, without validating it. Thread safety: immutable. */
+final class JsonPayloadReader implements PayloadReader {
+  private static final JsonFactory PARSERS = new JsonFactory();
+
+  @Override
+  public void read(Frame frame, JsonGenerator json) throws IOException {
+    try (JsonParser parser =
+        PARSERS.createParser(frame.data(), frame.payloadOffset(), frame.payloadLength())) {
+      do {
+        JsonToken token = parser.nextToken();
+        if (token == null) {
+          throw new IOException("the payload is empty");
+        } else if (token.isNumeric()) {
+          json.writeNumber(parser.getText()); // Keeps every digit.
+        } else {
+          json.copyCurrentEvent(parser);
+        }
+      } while (!parser.getParsingContext().inRoot());
+      if (parser.nextToken() != null) {
+        throw new IOException("the payload contains more than one JSON document");
+      }
+    } catch (JsonParseException e) {
+      throw new IOException("the payload is not valid JSON", e);
+    }
+  }
+}

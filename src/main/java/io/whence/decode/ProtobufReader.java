@@ -1,0 +1,185 @@
+package io.whence.decode;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Writes a Protobuf payload in the JSON mapping, with the schema's field names and default values.
+ * Unlike {@code JsonFormat}, it keeps fields that the schema lacks (as base64 under {@code
+ * "@unknown"}), accepts an {@code Any} of an unknown type, and does not escape characters that a
+ * search should find. Thread safety: immutable.
+ */
+final class ProtobufReader implements PayloadReader {
+  /** A parsed message can take 75 times its size. */
+  private static final long MAX_PAYLOAD_BYTES =
+      Math.max(1 << 20, Runtime.getRuntime().maxMemory() >> 8);
+
+  private final ProtobufFiles files;
+
+  ProtobufReader(ProtobufFiles files) {
+    this.files = files;
+  }
+
+  @Override
+  public void read(Frame frame, JsonGenerator json) throws IOException {
+    Descriptor type = files.message(frame.readMessageIndexes());
+    if (frame.payloadLength() > MAX_PAYLOAD_BYTES) {
+      throw new IOException(
+          "the payload exceeds " + MAX_PAYLOAD_BYTES + " bytes; increase the heap (-Xmx)");
+    }
+    CodedInputStream input =
+        CodedInputStream.newInstance(frame.data(), frame.payloadOffset(), frame.payloadLength());
+    message(parse(type, input), json);
+  }
+
+  private static Message parse(Descriptor type, CodedInputStream input) throws IOException {
+    input.enableAliasing(true); // Nested Any messages would otherwise each copy the payload.
+    Message message = DynamicMessage.newBuilder(type).mergeFrom(input).buildPartial();
+    input.checkLastTagWas(0);
+    return message;
+  }
+
+  private void message(Message message, JsonGenerator json) throws IOException {
+    Descriptor type = message.getDescriptorForType();
+    switch (type.getFullName()) {
+      case "google.protobuf.Timestamp" ->
+          json.writeString(
+              Instant.ofEpochSecond((long) get(message, 1), (int) get(message, 2)).toString());
+      case "google.protobuf.Duration" -> {
+        BigDecimal seconds =
+            BigDecimal.valueOf((int) get(message, 2), 9)
+                .add(BigDecimal.valueOf((long) get(message, 1)));
+        json.writeString(seconds.stripTrailingZeros().toPlainString() + "s");
+      }
+      case "confluent.type.Decimal" ->
+          json.writeString(
+              Decimals.text(
+                  ((ByteString) get(message, 1)).asReadOnlyByteBuffer(), (int) get(message, 3)));
+      case "google.protobuf.Any" -> any(message, json);
+      case "google.protobuf.Value" -> {
+        FieldDescriptor kind = message.getOneofFieldDescriptor(type.getOneofs().get(0));
+        field(message, kind == null ? type.findFieldByNumber(1) : kind, json);
+      }
+      case "google.protobuf.Struct", "google.protobuf.ListValue" ->
+          field(message, type.findFieldByNumber(1), json);
+      default -> {
+        if (type.getFile().getName().equals("google/protobuf/wrappers.proto")) {
+          field(message, type.findFieldByNumber(1), json);
+        } else {
+          json.writeStartObject();
+          fields(message, json);
+          json.writeEndObject();
+        }
+      }
+    }
+  }
+
+  private void fields(Message message, JsonGenerator json) throws IOException {
+    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+      if (!field.hasPresence() || message.hasField(field)) {
+        json.writeFieldName(field.getName());
+        field(message, field, json);
+      }
+    }
+    if (message.getUnknownFields().getSerializedSize() > 0) {
+      json.writeBinaryField("@unknown", message.getUnknownFields().toByteArray());
+    }
+  }
+
+  private void any(Message any, JsonGenerator json) throws IOException {
+    String url = (String) get(any, 1);
+    ByteString bytes = (ByteString) get(any, 2);
+    Optional<Descriptor> type = files.message(url.substring(url.lastIndexOf('/') + 1));
+    json.writeStartObject();
+    json.writeStringField("@type", url);
+    if (type.isEmpty()) {
+      json.writeBinaryField("@unknown", bytes.toByteArray());
+    } else if (type.get().getFullName().startsWith("google.protobuf.")) {
+      json.writeFieldName("value");
+      message(parse(type.get(), bytes.newCodedInput()), json);
+    } else {
+      fields(parse(type.get(), bytes.newCodedInput()), json);
+    }
+    json.writeEndObject();
+  }
+
+  private void field(Message message, FieldDescriptor field, JsonGenerator json)
+      throws IOException {
+    Object value = message.getField(field);
+    if (field.isMapField()) {
+      map(field.getMessageType(), (List<?>) value, json);
+    } else if (field.isRepeated()) {
+      json.writeStartArray();
+      for (Object element : (List<?>) value) {
+        value(field, element, json);
+      }
+      json.writeEndArray();
+    } else {
+      value(field, value, json);
+    }
+  }
+
+  /** The last entry for a key replaces earlier ones. */
+  private void map(Descriptor entryType, List<?> entries, JsonGenerator json) throws IOException {
+    Map<String, Object> values = new LinkedHashMap<>();
+    for (Object entry : entries) {
+      values.put(
+          text(entryType.findFieldByNumber(1), get((Message) entry, 1)), get((Message) entry, 2));
+    }
+    json.writeStartObject();
+    for (Map.Entry<String, Object> entry : values.entrySet()) {
+      json.writeFieldName(entry.getKey());
+      value(entryType.findFieldByNumber(2), entry.getValue(), json);
+    }
+    json.writeEndObject();
+  }
+
+  private void value(FieldDescriptor field, Object value, JsonGenerator json) throws IOException {
+    switch (field.getJavaType()) {
+      case INT -> json.writeNumber(text(field, value));
+      case LONG, STRING -> json.writeString(text(field, value));
+      case FLOAT -> json.writeNumber((float) value);
+      case DOUBLE -> json.writeNumber((double) value);
+      case BOOLEAN -> json.writeBoolean((boolean) value);
+      case BYTE_STRING -> json.writeBinary(((ByteString) value).toByteArray());
+      case MESSAGE -> message((Message) value, json);
+      case ENUM -> {
+        EnumValueDescriptor symbol = (EnumValueDescriptor) value;
+        if (symbol.getType().getFullName().equals("google.protobuf.NullValue")) {
+          json.writeNull();
+        } else if (symbol.getIndex() < 0) {
+          json.writeNumber(symbol.getNumber()); // The schema has no name for it.
+        } else {
+          json.writeString(symbol.getName());
+        }
+      }
+    }
+  }
+
+  private static String text(FieldDescriptor field, Object value) {
+    return switch (field.getType()) {
+      case UINT32, FIXED32 -> Integer.toUnsignedString((int) value);
+      case UINT64, FIXED64 -> Long.toUnsignedString((long) value);
+      default -> value.toString();
+    };
+  }
+
+  private static Object get(Message message, int number) {
+    return message.getField(
+        Objects.requireNonNull(message.getDescriptorForType().findFieldByNumber(number)));
+  }
+}

@@ -1,0 +1,164 @@
+package io.whence.decode;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.SSLSocketFactory;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+
+/**
+ * The address and credentials of a Schema Registry, from the keys of Confluent's Java clients. No
+ * error message contains a value, because even a URL can hold a password. Thread safety: immutable.
+ */
+public final class RegistrySettings {
+  private static final String PREFIX = "schema.registry.";
+  private static final String USER_INFO = "basic.auth.user.info";
+  private static final String BASIC_SOURCE = "basic.auth.credentials.source";
+  private static final String TOKEN = "bearer.auth.token";
+  private static final String BEARER_SOURCE = "bearer.auth.credentials.source";
+  private static final Map<String, String> BEARER_HEADERS =
+      Map.of(
+          "bearer.auth.logical.cluster", "target-sr-cluster",
+          "bearer.auth.identity.pool.id", "Confluent-Identity-Pool-Id");
+  private static final Set<String> KEYS =
+      Set.of("url", USER_INFO, BASIC_SOURCE, TOKEN, BEARER_SOURCE);
+  private static final ConfigDef SSL = new ConfigDef().withClientSslSupport();
+
+  /** Equivalent base URLs, without credentials or a trailing slash. */
+  final List<String> urls = new ArrayList<>();
+
+  final Map<String, String> headers = new HashMap<>();
+
+  /** Empty: the JVM's trust store and no client certificate. */
+  final Optional<SSLSocketFactory> tls;
+
+  private RegistrySettings(Map<String, String> settings) {
+    for (String url : settings.getOrDefault("url", "").split(",", -1)) {
+      addUrl(url.strip());
+    }
+    requireSource(settings, BASIC_SOURCE, "URL", "USER_INFO");
+    requireSource(settings, BEARER_SOURCE, "STATIC_TOKEN");
+    Optional.ofNullable(settings.get(USER_INFO)).ifPresent(this::useBasic);
+    Optional.ofNullable(settings.get(TOKEN))
+        .ifPresent(token -> header("Authorization", "Bearer " + token, TOKEN));
+    BEARER_HEADERS.forEach(
+        (key, name) ->
+            Optional.ofNullable(settings.get(key)).ifPresent(value -> header(name, value, key)));
+    tls =
+        settings.keySet().stream().anyMatch(SSL.names()::contains)
+            ? Optional.of(socketFactory(settings))
+            : Optional.empty();
+  }
+
+  /** Returns whether a key of a client file configures the registry instead of Kafka. */
+  public static boolean isKey(String key) {
+    String name = key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : key;
+    if (name.equals("url") || SSL.names().contains(name)) {
+      return key.startsWith(PREFIX);
+    }
+    return KEYS.contains(name) || BEARER_HEADERS.containsKey(name);
+  }
+
+  /**
+   * Reads the registry's keys from client properties, and loads its key stores.
+   *
+   * @param url overrides {@code schema.registry.url}
+   * @return nothing if there is no URL
+   * @throws IllegalArgumentException if a setting is invalid
+   */
+  public static Optional<RegistrySettings> of(Optional<String> url, Map<String, ?> properties) {
+    if (url.isEmpty() && !properties.containsKey(PREFIX + "url")) {
+      return Optional.empty();
+    }
+    try {
+      Map<String, String> settings = new HashMap<>();
+      // AbstractConfig resolves references to Kafka's config providers.
+      new AbstractConfig(new ConfigDef(), properties, false)
+          .originals()
+          .forEach(
+              (key, value) -> {
+                if (isKey(key)) {
+                  settings.put(key.replace(PREFIX, ""), String.valueOf(value).strip());
+                }
+              });
+      url.ifPresent(given -> settings.put("url", given));
+      return Optional.of(new RegistrySettings(settings));
+    } catch (KafkaException e) {
+      throw new IllegalArgumentException(
+          "cannot load the Schema Registry settings: " + e.getMessage(), e);
+    }
+  }
+
+  private void addUrl(String text) {
+    try {
+      URI url = new URI(text);
+      // Docker Compose host names can contain underscores, for which URI reports no host.
+      String authority = String.valueOf(url.getAuthority());
+      int at = authority.lastIndexOf('@');
+      String address = authority.substring(at + 1);
+      if (text.matches("(?i)https?://[^/?#]+[^?#]*")
+          && address.matches("([\\w.-]+|\\[[\\w:.%]+])(:\\d{1,5})?")
+          && !url.getRawPath().contains("@")) {
+        if (at >= 0) {
+          useBasic(authority.substring(0, at));
+        }
+        urls.add(url.getScheme() + "://" + address + url.getRawPath().replaceFirst("/+$", ""));
+        return;
+      }
+    } catch (URISyntaxException e) {
+      // Its message would contain the URL.
+    }
+    throw new IllegalArgumentException(
+        "the Schema Registry URL is invalid; expected one such as https://registry:8081, with"
+            + " special characters in a password percent-encoded");
+  }
+
+  private void useBasic(String userInfo) {
+    if (!userInfo.contains(":")) {
+      throw new IllegalArgumentException(USER_INFO + " must be USER:PASSWORD");
+    }
+    headers.put(
+        "Authorization", "Basic " + Base64.getEncoder().encodeToString(userInfo.getBytes(UTF_8)));
+  }
+
+  private void header(String name, String value, String key) {
+    if (!value.matches("[ -~]+")) {
+      throw new IllegalArgumentException(key + " must be printable ASCII on one line");
+    }
+    headers.put(name, value);
+  }
+
+  private static void requireSource(Map<String, String> settings, String key, String... supported) {
+    if (!List.of(supported).contains(settings.getOrDefault(key, supported[0]))) {
+      throw new IllegalArgumentException(
+          "%s must be %s; set the credentials in %s or %s"
+              .formatted(key, String.join(" or ", supported), USER_INFO, TOKEN));
+    }
+  }
+
+  /** Accepts the same JKS, PKCS12 and PEM settings as Kafka's clients. */
+  private static SSLSocketFactory socketFactory(Map<String, String> settings) {
+    if ("".equals(settings.get(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG))) {
+      throw new IllegalArgumentException(
+          PREFIX
+              + SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG
+              + " cannot be empty; use a host name that the registry's certificate contains");
+    }
+    try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
+      factory.configure(SSL.parse(settings));
+      return factory.sslContext().getSocketFactory();
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.whence.decode;
+
+import com.google.common.base.Throwables;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.net.UrlEscapers;
+import com.google.common.util.concurrent.UncheckedExecutionException;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.whence.model.KafkaWait;
+import io.whence.model.WhenceException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+
+/** Loads schemas with their references, and keeps a bounded number. Thread safety: thread-safe. */
+final class SchemaCache {
+  /** Bounds the text of one schema with its references, and of all cached schemas. */
+  private static final int MAX_SCHEMA_CHARS = 8 << 20;
+
+  /** The weight of an entry beyond its text, which limits the cache to 2,048 schemas. */
+  private static final int ENTRY_WEIGHT = 4 << 10;
+
+  private static final int MAX_REFERENCES = 256;
+
+  private final Function<String, Optional<JsonObject>> registry;
+
+  /** IDs are immutable, except in a registry that was rebuilt. */
+  private final Cache<SchemaId, Entry> schemas =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumWeight(MAX_SCHEMA_CHARS)
+          .<SchemaId, Entry>weigher((id, entry) -> entry.weight())
+          .expireAfterWrite(Duration.ofMinutes(10))
+          .build();
+
+  /** Separate, so that binary data that resembles many IDs cannot evict the real schemas. */
+  private final Cache<SchemaId, String> failures =
+      CacheBuilder.newBuilder().maximumSize(1_000).expireAfterWrite(Duration.ofSeconds(10)).build();
+
+  private record Entry(PayloadReader reader, int weight) {}
+
+  /** Takes a function like {@link RegistryClient#get}. */
+  SchemaCache(Function<String, Optional<JsonObject>> registry) {
+    this.registry = registry;
+  }
+
+  /**
+   * Returns the reader of a schema. On a miss, this waits for the registry.
+   *
+   * @throws IOException if the schema is unknown or unusable
+   */
+  PayloadReader reader(SchemaId id) throws IOException {
+    Entry cached = schemas.getIfPresent(id);
+    if (cached != null) {
+      return cached.reader();
+    }
+    String failure = failures.getIfPresent(id);
+    if (failure != null) {
+      throw new IOException(failure);
+    }
+    try (KafkaWait unused = KafkaWait.begin()) {
+      return schemas.get(id, () -> new Loader().load(id)).reader();
+    } catch (ExecutionException | UncheckedExecutionException e) {
+      Throwable cause = Objects.requireNonNull(e.getCause());
+      Throwables.throwIfInstanceOf(cause, WhenceException.class);
+      String message =
+          cause instanceof IOException
+              ? String.valueOf(cause.getMessage())
+              : "the schema is invalid: " + cause.getMessage();
+      failures.put(id, message);
+      throw new IOException(message, cause);
+    }
+  }
+
+  /** The state of loading one schema. */
+  private final class Loader {
+    /** By import name, in dependency order. */
+    private final Map<String, String> references = new LinkedHashMap<>();
+
+    private final Set<String> visited = new HashSet<>();
+    private int weight = ENTRY_WEIGHT;
+    private String format = "";
+
+    Entry load(SchemaId id) throws IOException {
+      JsonObject schema = fetch(id.path(), "it");
+      String type = schema.has("schemaType") ? schema.get("schemaType").getAsString() : "AVRO";
+      PayloadReader reader =
+          switch (type) {
+            case "AVRO" -> new AvroReader(resolve(schema), references.values());
+            case "PROTOBUF" -> {
+              // A file descriptor, which needs no parser for the .proto language.
+              format = "format=serialized";
+              String file = resolve(fetch(id.path() + "?" + format, "it"));
+              yield new ProtobufReader(new ProtobufFiles(file, references));
+            }
+            case "JSON" -> new JsonPayloadReader();
+            default -> throw new IOException("the schema type is not Avro, Protobuf or JSON");
+          };
+      return new Entry(reader, weight);
+    }
+
+    /** Loads a schema's references and returns its text. */
+    private String resolve(JsonObject schema) throws IOException {
+      String text = schema.get("schema").getAsString();
+      weight += text.length();
+      if (weight > MAX_SCHEMA_CHARS || visited.size() > MAX_REFERENCES) {
+        throw new IOException(
+            "the schema exceeds 8 MiB or has more than " + MAX_REFERENCES + " references");
+      }
+      if (schema.has("references") && !schema.get("references").isJsonNull()) {
+        for (JsonElement reference : schema.getAsJsonArray("references")) {
+          addReference(reference.getAsJsonObject());
+        }
+      }
+      return text;
+    }
+
+    private void addReference(JsonObject reference) throws IOException {
+      String name = reference.get("name").getAsString();
+      String subject = reference.get("subject").getAsString();
+      // Records outlive the soft deletion of a subject.
+      String path =
+          "/subjects/%s/versions/%s?deleted=true%s"
+              .formatted(
+                  UrlEscapers.urlPathSegmentEscaper().escape(subject),
+                  reference.get("version").getAsInt(),
+                  format.isEmpty() ? "" : "&" + format);
+      // Avro's parser rejects a second definition, even under another reference name.
+      if (visited.add(format.isEmpty() ? path : name)) {
+        String text = resolve(fetch(path, "its reference " + name));
+        references.putIfAbsent(name, text);
+      }
+    }
+
+    private JsonObject fetch(String path, String what) throws IOException {
+      return registry
+          .apply(path)
+          .orElseThrow(() -> new IOException("the registry does not have " + what));
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.whence.decode;
+
+import java.util.UUID;
+
+/** Identifies a schema in a registry. Thread safety: immutable. */
+public sealed interface SchemaId {
+  /** Returns the schema's path in the registry's REST API. */
+  String path();
+
+  /** The ID that serializers write before the payload by default. */
+  record Numeric(int value) implements SchemaId {
+    @Override
+    public String path() {
+      return "/schemas/ids/" + value;
+    }
+
+    @Override
+    public String toString() {
+      return "schema " + value;
+    }
+  }
+
+  /** The ID that serializers write to a header. */
+  record Guid(UUID value) implements SchemaId {
+    @Override
+    public String path() {
+      return "/schemas/guids/" + value;
+    }
+
+    @Override
+    public String toString() {
+      return "schema " + value;
+    }
+  }
+}

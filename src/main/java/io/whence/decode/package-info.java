@@ -1,0 +1,9 @@
+/**
+ * Turns Schema Registry keys and values (Avro, Protobuf and JSON Schema) into JSON.
+ *
+ * <p>Entry point: {@link io.whence.decode.RecordDecoder}.
+ */
+@NullMarked
+package io.whence.decode;
+
+import org.jspecify.annotations.NullMarked;

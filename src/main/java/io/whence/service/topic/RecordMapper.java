@@ -1,0 +1,114 @@
+package io.whence.service.topic;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.whence.decode.Decoded;
+import io.whence.decode.RecordDecoder;
+import io.whence.decode.SchemaId;
+import io.whence.log.StoredRecord;
+import io.whence.model.ErrorReason;
+import io.whence.model.WhenceException;
+import io.whence.record.SourceRecord;
+import io.whence.service.call.CallScope;
+import io.whence.service.request.BadRequests;
+import io.whence.service.request.FieldPath;
+import io.whence.service.request.Protos;
+import io.whence.source.LogSource;
+import io.whence.v1.DecodedData;
+import io.whence.v1.ReadRecord;
+import io.whence.v1.RecordHeader;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts stored records to messages, decoded if the request asks for it. Decoding can wait for
+ * the registry, so use it on a worker. Thread safety: thread-safe.
+ */
+final class RecordMapper {
+  private final @Nullable RecordDecoder decoder;
+  private final boolean keepRawKeys;
+
+  private RecordMapper(@Nullable RecordDecoder decoder, boolean keepRawKeys) {
+    this.decoder = decoder;
+    this.keepRawKeys = keepRawKeys;
+  }
+
+  static RecordMapper of(boolean decode, boolean keepRawKeys, LogSource source, CallScope scope) {
+    if (keepRawKeys && !decode) {
+      throw BadRequests.invalid(FieldPath.of("keep_raw_keys"), true, "requires decode");
+    }
+    return new RecordMapper(
+        decode ? scope.decoder(source).orElseThrow(() -> noRegistry(source)) : null, keepRawKeys);
+  }
+
+  private static WhenceException noRegistry(LogSource source) {
+    String prefix =
+        switch (source.kind()) {
+          case EMBEDDED -> "whence.embedded";
+          case ARCHIVE -> "whence.archive." + source.name();
+          case KAFKA -> "whence.kafka." + source.name();
+        };
+    return WhenceException.of(
+        ErrorReason.UNSUPPORTED,
+        "decode: source '%s' has no Schema Registry; set %s.schema-registry.url on the server"
+            .formatted(source.name(), prefix),
+        "field",
+        "decode",
+        "source",
+        source.name());
+  }
+
+  boolean decodes() {
+    return decoder != null;
+  }
+
+  Optional<Decoded> key(StoredRecord record) {
+    return decoder == null || keepRawKeys
+        ? Optional.empty()
+        : decoder.key(record.key(), record.headers());
+  }
+
+  Optional<Decoded> value(StoredRecord record) {
+    return decoder == null ? Optional.empty() : decoder.value(record.value(), record.headers());
+  }
+
+  /** Wraps the arrays without copying, because they are never modified. */
+  static ReadRecord message(
+      StoredRecord stored, Optional<Decoded> decodedKey, Optional<Decoded> decodedValue) {
+    ReadRecord.Builder record = ReadRecord.newBuilder().setInfo(Protos.record(stored.stamp()));
+    byte[] key = stored.key();
+    if (key != null) {
+      record.setKey(UnsafeByteOperations.unsafeWrap(key));
+    }
+    byte[] value = stored.value();
+    if (value != null) {
+      record.setValue(UnsafeByteOperations.unsafeWrap(value));
+    }
+    stored.headers().forEach(header -> record.addHeaders(header(header)));
+    decodedKey.map(RecordMapper::data).ifPresent(record::setDecodedKey);
+    decodedValue.map(RecordMapper::data).ifPresent(record::setDecodedValue);
+    return record.build();
+  }
+
+  private static DecodedData data(Decoded decoded) {
+    DecodedData.Builder data = DecodedData.newBuilder().setError(decoded.error());
+    if (decoded.schema() instanceof SchemaId.Numeric id) {
+      data.setSchemaId(id.value());
+    } else if (decoded.schema() instanceof SchemaId.Guid id) {
+      data.setSchemaGuid(id.value().toString());
+    }
+    byte[] json = decoded.json();
+    if (json != null) {
+      data.setJsonBytes(UnsafeByteOperations.unsafeWrap(json));
+    }
+    return data.build();
+  }
+
+  private static RecordHeader header(SourceRecord.Header stored) {
+    RecordHeader.Builder header = RecordHeader.newBuilder().setKey(stored.key());
+    byte[] value = stored.value();
+    if (value != null) {
+      header.setValue(UnsafeByteOperations.unsafeWrap(value));
+    }
+    return header.build();
+  }
+}

@@ -1,0 +1,220 @@
+package io.whence.cli.export;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.primitives.Longs;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.whence.decode.FakeRegistry;
+import io.whence.decode.RegistryFixtures;
+import io.whence.decode.RegistryFixtures.Sample;
+import io.whence.server.ServerProcess;
+import io.whence.testkit.Command;
+import io.whence.testkit.FreePorts;
+import io.whence.testkit.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Decodes, filters and prints a broker's records, with and without a server. */
+@Tag(Tags.SLOW)
+class DecodeIT {
+  private static final List<Sample> SAMPLES = RegistryFixtures.ALL.records();
+  private static final long TIME = 1_709_949_600_000L;
+
+  @TempDir private static Path directory;
+  private static RecordsCluster cluster;
+  private static FakeRegistry registry;
+  private static ServerProcess server;
+  private static Path clientFile;
+
+  @BeforeAll
+  static void start() throws IOException {
+    registry = new FakeRegistry();
+    registry.authorization = "Bearer s3cret";
+    clientFile =
+        Files.writeString(
+            directory.resolve("client.properties"),
+            "bearer.auth.token=s3cret\nschema.registry.url=" + registry.url());
+    cluster = new RecordsCluster();
+    fill();
+    server =
+        ServerProcess.start(
+            directory.resolve("data"),
+            "whence.kafka.k.bootstrap=" + cluster.address(),
+            "whence.kafka.k.client-properties=" + clientFile,
+            "whence.kafka.k.start=never",
+            "whence.kafka.wrong.bootstrap=" + cluster.address(),
+            "whence.kafka.wrong.start=never",
+            "whence.kafka.wrong.schema-registry.url="
+                + registry.url().replace("//", "//a:s3cret@"));
+  }
+
+  private static void fill() {
+    List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
+    for (String topic : List.of("mixed", "accounts", "broken", "large")) {
+      cluster.create(topic, 1, Map.of());
+    }
+    for (Sample sample : SAMPLES) {
+      var record =
+          sample.key()
+              ? record("mixed", sample.bytes(), null)
+              : record("mixed", null, sample.bytes());
+      sample.recordHeaders().forEach(header -> record.headers().add(header.key(), header.value()));
+      record.headers().add("sample", sample.name().getBytes(UTF_8));
+      records.add(record);
+    }
+    records.add(record("accounts", Longs.toByteArray(42), "=1+1,\"x\"".getBytes(UTF_8)));
+    records.add(record("accounts", Longs.toByteArray(20_000_000), new byte[] {1, 2}));
+    records.add(record("broken", null, new byte[] {0, 0, 0, 3, 0, 9}));
+    IntStream.range(0, 5).forEach(i -> records.add(record("large", null, new byte[600_000])));
+    cluster.send(records);
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+    cluster.close();
+    registry.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void exportAndRead_printTheDecodedDocuments(boolean serverless) {
+    String connection = serverless ? direct() : served("k");
+    CliRun export = CliRun.of("export mixed --decode" + connection);
+
+    assertThat(export.err()).isEmpty();
+    assertThat(export.lines()).hasSameSizeAs(SAMPLES);
+    for (int i = 0; i < SAMPLES.size(); i++) {
+      Sample sample = SAMPLES.get(i);
+      JsonObject line = JsonParser.parseString(export.lines().get(i)).getAsJsonObject();
+      String field = sample.key() ? "key" : "value";
+      assertThat(line.get(field)).isEqualTo(JsonParser.parseString(sample.expected()));
+      assertThat(line.keySet())
+          .contains(field + (sample.headers().isEmpty() ? "SchemaId" : "SchemaGuid"));
+    }
+    assertThat(CliRun.of("read mixed:0 --max 100 --decode --format jsonl" + connection).lines())
+        .isEqualTo(export.lines());
+    assertThat(CliRun.of("read mixed:0 --decode" + connection).out()).contains("{\"id\":7,");
+  }
+
+  @Test
+  void filters_matchDecodedDataAndHeaders() {
+    assertThat(run("export mixed --decode --key {\"id\":42,\"region\":\"eu\"}").offsets())
+        .containsExactly(offset("avro-key"));
+    assertThat(run("export mixed --decode --key order-42").offsets())
+        .containsExactly(offset("avro-string-key"));
+    assertThat(run("export mixed --decode --contains \"status\":\"PAID\"").offsets())
+        .containsExactly(offset("avro-containers"), offset("protobuf"));
+    assertThat(run("export mixed --decode --contains PAID --last 1").offsets())
+        .containsExactly(offset("protobuf"));
+    assertThat(run("export mixed --header sample=json").offsets()).containsExactly(offset("json"));
+    assertThat(run("export mixed --header __key_schema_id --header sample").offsets())
+        .containsExactly(offset("avro-string-key"));
+  }
+
+  @Test
+  void filterThatDoesNotSuitTheData_getsAHintThatWorks() {
+    run("export accounts --key 42")
+        .assertFailed(4, "binary; use --key-format long, such as --key 42");
+    assertThat(run("export accounts --key 42 --key-format long").offsets()).containsExactly(0L);
+    assertThat(run("export accounts --key 000000000000002A --key-format hex").offsets())
+        .containsExactly(0L);
+    run("export mixed --contains PAID").assertFailed(4, "add --decode");
+    run("export mixed --decode --key 42")
+        .assertFailed(4, "such as --key '{\"region\":\"eu\",\"id\":42}'");
+  }
+
+  @Test
+  void binaryData_isPrintedConsistentlyOnRequest() {
+    assertThat(run("export accounts").out()).contains("\"value\":\"\\u0001\\u0002\"");
+    CliRun typed = run("export accounts --decode --key-format long");
+    assertThat(typed.out())
+        .contains("\"key\":{\"long\":\"20000000\"},\"value\":{\"base64\":\"AQI=\"}");
+    assertThat(typed.err()).isEmpty();
+    assertThat(run("export accounts --base64 --format raw").lines())
+        .containsExactly("PTErMSwieCI=", "AQI=");
+    assertThat(run("export accounts --format csv --key-format long").lines())
+        .containsExactly(
+            "topic,partition,offset,timestamp,time,key,key_encoding,value,value_encoding,headers",
+            "accounts,0,0,1709949600000,2024-03-09T02:00:00.000Z,42,long,\"'=1+1,\"\"x\"\"\",text,[]",
+            "accounts,0,1,1709949600000,2024-03-09T02:00:00.000Z,20000000,long,AQI=,base64,[]");
+    run("export accounts --format raw --key-format long")
+        .assertFailed(0, "--key-format has no effect");
+  }
+
+  @Test
+  void undecodableRecord_keepsItsBytesAndIsReported() {
+    CliRun export = run("export broken --decode");
+    assertThat(export.out())
+        .contains(
+            "\"value\":{\"base64\":\"AAAAAwAJ\"},\"valueSchemaId\":768,\"valueError\":\"cannot decode");
+    export.assertFailed(0, "could not decode 1 record", "broken partition 0 offset 0");
+    run("export broken --decode --contains x").assertFailed(4, "matches may be missing: 1 record");
+  }
+
+  @Test
+  void missingOrFailingRegistry_isAnError() {
+    String closed = "http://127.0.0.1:" + FreePorts.next();
+    CliRun.of("export mixed --decode --schema-registry " + closed + direct())
+        .assertFailed(5, "REGISTRY_UNAVAILABLE", closed);
+    CliRun denied = CliRun.of("read mixed:0 --decode" + served("wrong"));
+    denied.assertFailed(5, "REGISTRY_UNAVAILABLE", "HTTP 401");
+    assertThat(denied + server.log()).doesNotContain("s3cret", "unknown Kafka client settings");
+    CliRun.of("create t" + served("embedded")).assertFailed(0, "");
+    CliRun.of("read t:0 --decode" + served("embedded"))
+        .assertFailed(2, "whence.embedded.schema-registry.url");
+  }
+
+  @Test
+  void readBeyondOneResponse_continuesOrWarns() {
+    assertThat(run("read large:0 --max 4 --format jsonl --base64").offsets())
+        .containsExactly(0L, 1L, 2L, 3L);
+    run("read large:0").assertFailed(0, "continue with --offset 1");
+    run("read large:0 --offset 9").assertFailed(2, "of large-0");
+  }
+
+  @Test
+  void launcher_hasTheDecodersOnItsClassPath() {
+    String script =
+        "WHENCE_SKIP_BUILD=1 %s export mixed --decode --format raw%s"
+            .formatted(Path.of("whence").toAbsolutePath(), direct());
+    assertThat(Command.run(List.of("bash", "-c", script), directory, Duration.ofMinutes(2)))
+        .isEqualTo(run("export mixed --decode --format raw").out());
+  }
+
+  private static ProducerRecord<byte[], byte[]> record(String topic, byte[] key, byte[] value) {
+    return new ProducerRecord<>(topic, 0, TIME, key, value);
+  }
+
+  private static long offset(String sample) {
+    return SAMPLES.indexOf(RegistryFixtures.named(sample));
+  }
+
+  private static CliRun run(String command) {
+    return CliRun.of(command + served("k"));
+  }
+
+  private static String served(String source) {
+    return " --server 127.0.0.1:" + server.grpcPort() + " --source " + source;
+  }
+
+  private static String direct() {
+    return " --bootstrap-server " + cluster.address() + " --command-config " + clientFile;
+  }
+}

@@ -1,0 +1,84 @@
+package io.whence.cli.export;
+
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaProducers;
+import io.whence.testkit.KafkaTopics;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** A broker without retention, written and read with Kafka's own clients. */
+final class RecordsCluster implements AutoCloseable {
+  private final KafkaBroker broker = KafkaBroker.start(Map.of("log.retention.ms", "-1"));
+  final Admin admin = Admin.create(Map.of("bootstrap.servers", address()));
+
+  String address() {
+    return broker.bootstrapServers();
+  }
+
+  void create(String topic, int partitions, Map<String, String> config) {
+    KafkaTopics.create(admin, new NewTopic(topic, partitions, (short) 1).configs(config));
+  }
+
+  KafkaProducer<byte[], byte[]> producer(Map<String, Object> extra) {
+    Map<String, Object> settings = new HashMap<>(extra);
+    settings.put("bootstrap.servers", address());
+    return KafkaProducers.create(settings, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  void send(List<ProducerRecord<byte[], byte[]>> records) {
+    try (var producer = producer(Map.of())) {
+      records.forEach(producer::send);
+    }
+  }
+
+  /** Returns the committed records, by partition and offset. */
+  List<ConsumerRecord<byte[], byte[]>> read(String topic) {
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers",
+            address(),
+            "isolation.level",
+            "read_committed",
+            "fetch.max.wait.ms",
+            10,
+            "auto.offset.reset",
+            "earliest");
+    List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+    try (var consumer =
+        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      consumer.assign(
+          consumer.partitionsFor(topic).stream()
+              .map(partition -> new TopicPartition(topic, partition.partition()))
+              .toList());
+      consumer
+          .endOffsets(consumer.assignment())
+          .forEach(
+              (partition, end) -> {
+                while (consumer.position(partition) < end) {
+                  consumer.poll(Duration.ofMillis(50)).forEach(records::add);
+                }
+              });
+    }
+    records.sort(Comparator.comparingInt(ConsumerRecord::partition));
+    return records;
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+    broker.close();
+  }
+}

@@ -1,0 +1,107 @@
+package io.whence.cli.export;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.whence.cli.output.BadInputException;
+import io.whence.testkit.Seeds;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Parses edited exports, and places their records. */
+class ReplayFileTest {
+  private static final String LINE =
+      """
+      {"topic":"t","partition":1,"offset":7,"timestamp":1000,"time":"1970-01-01T00:00:01.000Z",\
+      "key":{"long":"-2"},"value":"grün 😀","headers":[{"key":"h","value":{"base64":"/w=="}},{"key":"h","value":null}]}""";
+
+  @Test
+  void fileAsEditorsAndJqSaveIt_hasTheSameRecords() throws IOException {
+    Copy expected = parse(LINE.getBytes(UTF_8)).get(0);
+    assertThat(expected.origin()).isEqualTo("t:1:7");
+    assertThat(expected.data().getKey()).isEqualTo(ByteString.fromHex("fffffffffffffffe"));
+    assertThat(expected.data().getValue().toStringUtf8()).isEqualTo("grün 😀");
+    assertThat(expected.data().getHeaders(1).hasValue()).isFalse();
+
+    for (byte[] saved :
+        List.of(
+            ("\uFEFF" + LINE + "\r\n\r\n" + LINE + "\r\n").getBytes(UTF_8),
+            ("\uFEFF" + LINE + "\r\n" + LINE).getBytes(UTF_16LE),
+            ("[" + LINE + ",\n" + LINE + "]").getBytes(UTF_8),
+            (LINE + LINE).replace(",", ",\n  ").getBytes(UTF_8))) {
+      assertThat(parse(saved))
+          .extracting(Copy::data)
+          .containsExactly(expected.data(), expected.data());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"vaule":"x"}                          | unknown field "vaule"
+          {"key":"k"}                            | write null for a tombstone
+          {"value":"a","value":"b"}              | Duplicate field
+          {"value":{"id":1}}                     | as a string
+          {"value":{"base64":"AA==","id":1}}     | as a string
+          {"value":"text","valueSchemaId":1}     | without --decode
+          {"value":{"base64":"*"}}               | expected base64
+          {"value":"\\ud800"}                    | surrogate
+          {"value":"x","timestamp":1.7e12}       | must be an integer
+          {"value":"x","partition":4294967296}   | must be an integer
+          {"value":"x","timestamp":1,"time":"2024-03-09T02:00:00Z"} | differ
+          {"value":"x","time":"yesterday"}       | such as 2024
+          {"value":"x","headers":[{"key":"h"}]}  | must be a list
+          {"value":"x","headers":["h"]}          | must be a list
+          {"value":"x"                           | invalid JSON
+          topic,partition                        | invalid JSON
+          "text"                                 | expected a JSON object
+          """)
+  void badLine_isNamed(String line, String message) {
+    assertThatThrownBy(() -> parse((LINE + "\n" + line).getBytes(UTF_8)))
+        .isInstanceOf(BadInputException.class)
+        .hasMessageStartingWith("dead.jsonl, line 2: ")
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void legacyEncoding_isRejected() {
+    assertThatThrownBy(() -> parse("{\"value\":\"grün\"}".getBytes(ISO_8859_1)))
+        .hasMessageContaining("line 1")
+        .hasMessageContaining("UTF-8");
+  }
+
+  @Test
+  void keyPartitioner_equalsKafkas() {
+    Random random = Seeds.random(this);
+    for (int i = 0; i < 1000; i++) {
+      byte[] key = new byte[i % 20];
+      random.nextBytes(key);
+      int count = 1 + random.nextInt(100);
+      assertThat(KeyPartitioner.partition(ByteString.copyFrom(key), count))
+          .isEqualTo(Utils.toPositive(Utils.murmur2(key)) % count);
+    }
+  }
+
+  private static List<Copy> parse(byte[] bytes) throws IOException {
+    ReplayFile file = new ReplayFile("dead.jsonl", new ByteArrayInputStream(bytes));
+    List<Copy> copies = new ArrayList<>();
+    for (Optional<Copy> copy = file.next(); copy.isPresent(); copy = file.next()) {
+      copies.add(copy.get());
+    }
+    return copies;
+  }
+}

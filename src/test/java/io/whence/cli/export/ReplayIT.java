@@ -1,0 +1,326 @@
+package io.whence.cli.export;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonParser;
+import io.whence.cli.Whence;
+import io.whence.server.ServerProcess;
+import io.whence.testkit.Seeds;
+import io.whence.testkit.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replays to a real broker, and compares the topics with Kafka's consumer. */
+@Tag(Tags.SLOW)
+class ReplayIT {
+  private static final long START = 1_709_949_600_000L;
+  private static final int PARTITIONS = 3;
+
+  @TempDir private static Path directory;
+  private static RecordsCluster cluster;
+  private static List<ConsumerRecord<byte[], byte[]>> orders;
+
+  /** Writes committed and aborted transactions with late records, nulls and binary data. */
+  @BeforeAll
+  static void start() {
+    Random random = Seeds.random(ReplayIT.class);
+    cluster = new RecordsCluster();
+    cluster.create("orders", PARTITIONS, Map.of());
+    try (var producer = cluster.producer(Map.of("transactional.id", "t"))) {
+      producer.initTransactions();
+      for (int batch = 0; batch < 4; batch++) {
+        producer.beginTransaction();
+        for (int i = 0; i < 1500; i++) {
+          long time = START + batch * 1500 + i - (i % 7 == 0 ? random.nextInt(3000) : 0);
+          List<Header> headers =
+              List.of(
+                  new RecordHeader("h", bytes(random, 3)), new RecordHeader("h", new byte[] {'0'}));
+          producer.send(
+              new ProducerRecord<>(
+                  "orders", i % PARTITIONS, time, bytes(random, 6), bytes(random, 900), headers));
+        }
+        producer.flush();
+        if (batch == 1) {
+          producer.abortTransaction();
+        } else {
+          producer.commitTransaction();
+        }
+      }
+    }
+    orders = await().until(() -> cluster.read("orders"), records -> records.size() == 4500);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void window_isPreviewedAndThenCopiedExactly() {
+    cluster.create("window", PARTITIONS, Map.of("max.message.bytes", "20000"));
+    long from = START + 700;
+    long to = START + 4000;
+    List<String> expected =
+        originals(orders.stream().filter(r -> r.timestamp() >= from && r.timestamp() < to));
+    String replay = "replay orders --from " + from + " --to " + to + " --to-topic window";
+
+    assertThat(run(replay).lines().get(0))
+        .startsWith("would copy " + expected.size() + " records to window");
+    assertThat(cluster.read("window")).isEmpty();
+    assertThat(run(replay + " --apply --to-bootstrap-server " + cluster.address()).lines().get(0))
+        .startsWith("copied " + expected.size() + " records");
+    assertThat(copies("window")).isEqualTo(expected);
+  }
+
+  @Test
+  void abortedRecords_areCopiedOnlyOnRequest() {
+    assertThat(run("replay orders --to-topic orders").out()).contains("4500 records");
+    assertThat(run("replay orders --to-topic orders --isolation-level read_uncommitted").out())
+        .contains("6000 records");
+  }
+
+  @Test
+  void otherPartitionCount_requiresPartitioningByKey() {
+    cluster.create("wider", 5, Map.of());
+    String replay = "replay orders --to-topic wider --apply --compression zstd";
+    run(replay).assertFailed(2, "orders has 3 partitions and wider has 5", "--partition-by key");
+    long before = System.currentTimeMillis();
+
+    run(replay + " --partition-by key --timestamps now").lines();
+
+    assertThat(cluster.read("wider"))
+        .hasSameSizeAs(orders)
+        .allMatch(copy -> copy.timestamp() >= before)
+        .filteredOn(copy -> copy.key() != null)
+        .allMatch(copy -> copy.partition() == Utils.toPositive(Utils.murmur2(copy.key())) % 5);
+  }
+
+  @Test
+  void replayIntoTheSameTopic_ends() {
+    cluster.create("loop", PARTITIONS, Map.of());
+    run("replay orders --to-topic loop --apply").lines();
+    assertThat(run("replay loop --to-topic loop --apply").out()).contains("copied 4500 records");
+    assertThat(cluster.read("loop")).hasSize(9000);
+  }
+
+  @Test
+  void destinationSettings_areCheckedInThePreview() {
+    assertPreview(Map.of("retention.ms", "3600000"), 0, "retention.ms=3600000");
+    assertPreview(
+        Map.of("message.timestamp.type", "LogAppendTime"), 0, "overwrites the original timestamps");
+    assertPreview(Map.of("message.timestamp.before.max.ms", "1000"), 2, "--timestamps now");
+    assertPreview(Map.of("cleanup.policy", "compact"), 2, "has no key");
+    assertPreview(Map.of("max.message.bytes", "500"), 2, "max.message.bytes=500");
+    run("replay orders --to-topic missing").assertFailed(2, "--to-topic missing", "UNKNOWN_TOPIC");
+  }
+
+  private static void assertPreview(Map<String, String> config, int exitCode, String message) {
+    String topic = config.keySet().iterator().next();
+    cluster.create(topic, PARTITIONS, config);
+    run("replay orders --to-topic " + topic).assertFailed(exitCode, message);
+  }
+
+  @Test
+  void openTransaction_stopsTheReplayBeforeItWrites() {
+    cluster.create("open", 1, Map.of());
+    try (var producer = cluster.producer(Map.of("transactional.id", "open"))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("open", new byte[1]));
+      producer.flush();
+      run("replay open --to-topic open --apply").assertFailed(1, "an open transaction");
+      producer.abortTransaction();
+    }
+  }
+
+  @Test
+  void editedFile_isValidatedBeforeAnyWrite() throws IOException {
+    cluster.create("edited", PARTITIONS, Map.of());
+    cluster.create("narrow", 1, Map.of());
+    String exported = run("export orders --read-committed").out();
+    Path file =
+        Files.writeString(
+            directory.resolve("dead.jsonl"), exported + "{\"partition\":3,\"value\":null}\n");
+    String replay = "replay --apply --from-file " + file + " --to-topic ";
+
+    run(replay + "edited").assertFailed(2, "dead.jsonl, line 4501", "partition 3");
+    run(replay + "narrow").assertFailed(2, "orders has 3 partitions and narrow has 1");
+    run(replay + "edited --key k").assertFailed(2, "--key cannot be combined with --from-file");
+    assertThat(cluster.read("edited")).isEmpty();
+    Files.writeString(file, exported);
+    run(replay + "edited").lines();
+    assertThat(copies("edited")).isEqualTo(originals(orders.stream()));
+  }
+
+  @Test
+  void rejectedAppend_stopsWithoutAGapAndResumes() throws Exception {
+    cluster.create("growing", 1, Map.of());
+    cluster.create("small", 1, Map.of("max.message.bytes", "2000"));
+    Random random = new Random(1);
+    cluster.send(
+        IntStream.range(0, 100)
+            .mapToObj(i -> new byte[i == 60 ? 5000 : 100])
+            .peek(random::nextBytes)
+            .map(value -> new ProducerRecord<byte[], byte[]>("growing", value))
+            .toList());
+    Path state = directory.resolve("small.json");
+    String replay = "replay growing --to-topic small --apply --compression gzip --resume " + state;
+    List<String> expected = originals(cluster.read("growing").stream());
+
+    run(replay).assertFailed(1, "60 records acknowledged", "--resume " + state);
+    assertThat(copies("small")).isEqualTo(expected.subList(0, 60));
+    run(replay + " --limit 5").assertFailed(2, "other options");
+    cluster.send(List.of(new ProducerRecord<>("growing", new byte[1])));
+    var raise =
+        new AlterConfigOp(new ConfigEntry("max.message.bytes", "9000"), AlterConfigOp.OpType.SET);
+    cluster
+        .admin
+        .incrementalAlterConfigs(
+            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "small"), List.of(raise)))
+        .all()
+        .get();
+    await().atMost(Duration.ofMinutes(1)).until(() -> run(replay).exitCode() == 0);
+    assertThat(copies("small")).isEqualTo(expected);
+    assertThat(run(replay).out()).contains("copied 0 records", "after 100 in earlier runs");
+  }
+
+  @Test
+  void killedReplay_resumesWithOnlyMarkedDuplicates() throws Exception {
+    cluster.create("killed", PARTITIONS, Map.of());
+    Path state = directory.resolve("killed.json");
+    String replay = "replay orders --to-topic killed --apply --resume " + state;
+    for (int kills = 0; kills < 3; kills++) {
+      long saved = copied(state);
+      Process process = launch(replay + " --rate 100 --bootstrap-server " + cluster.address());
+      try {
+        await()
+            .atMost(Duration.ofMinutes(2))
+            .until(() -> copied(state) > saved || !process.isAlive());
+        long acknowledged = cluster.read("killed").size();
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> cluster.read("killed").size() > acknowledged || !process.isAlive());
+        assertThat(process.isAlive()).as(Files.readString(directory.resolve("child.log"))).isTrue();
+      } finally {
+        process.destroyForcibly().waitFor();
+      }
+    }
+
+    run(replay).lines();
+
+    assertThat(copies("killed").stream().distinct().toList()).isEqualTo(originals(orders.stream()));
+  }
+
+  @Test
+  void server_copiesBetweenItsSourcesAndAuditsIt() {
+    cluster.create("served", PARTITIONS, Map.of());
+    try (ServerProcess server =
+        ServerProcess.start(
+            directory.resolve("data"),
+            "whence.kafka.k.bootstrap=" + cluster.address(),
+            "whence.kafka.k.topics=orders|served",
+            "whence.kafka.k.start=never")) {
+      String connection = " --server 127.0.0.1:" + server.grpcPort() + " --source ";
+      CliRun.of("create local --partitions 3" + connection + "embedded").lines();
+
+      CliRun.of("replay orders --to-topic served" + connection + "k")
+          .assertFailed(2, "READ_ONLY_SOURCE");
+      CliRun.of("replay orders --to-topic local --to-source embedded --apply" + connection + "k")
+          .lines();
+      CliRun.of(
+              "replay local --last 10 --to-topic served --apply --to-bootstrap-server "
+                  + cluster.address()
+                  + connection
+                  + "embedded")
+          .lines();
+
+      assertThat(cluster.read("served"))
+          .hasSize(30)
+          .allSatisfy(copy -> assertThat(copy.headers().headers("whence.origin")).hasSize(2));
+      await()
+          .untilAsserted(() -> assertThat(server.log()).containsPattern("replay.*embedded.*local"));
+    }
+  }
+
+  private static Process launch(String arguments) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Whence.class.getName()));
+    command.addAll(List.of(arguments.split(" ", -1)));
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(directory.resolve("child.log").toFile())
+        .start();
+  }
+
+  private static long copied(Path state) throws IOException {
+    return Files.exists(state)
+        ? JsonParser.parseString(Files.readString(state))
+            .getAsJsonObject()
+            .get("copied")
+            .getAsLong()
+        : 0;
+  }
+
+  /** Describes the copies that the records should get. */
+  private static List<String> originals(Stream<ConsumerRecord<byte[], byte[]>> records) {
+    return records
+        .map(
+            r ->
+                describe(r)
+                    + header(
+                        "whence.origin",
+                        (r.topic() + ":" + r.partition() + ":" + r.offset()).getBytes(UTF_8)))
+        .toList();
+  }
+
+  private static List<String> copies(String topic) {
+    return cluster.read(topic).stream().map(ReplayIT::describe).toList();
+  }
+
+  private static String describe(ConsumerRecord<byte[], byte[]> record) {
+    StringBuilder text = new StringBuilder(record.partition() + " " + record.timestamp());
+    text.append(Arrays.toString(record.key())).append(Arrays.hashCode(record.value()));
+    record.headers().forEach(header -> text.append(header(header.key(), header.value())));
+    return text.toString();
+  }
+
+  private static String header(String key, byte[] value) {
+    return " " + key + Arrays.toString(value);
+  }
+
+  private static byte[] bytes(Random random, int maxLength) {
+    byte[] bytes = new byte[random.nextInt(maxLength)];
+    random.nextBytes(bytes);
+    return random.nextInt(10) == 0 ? null : bytes;
+  }
+
+  private static CliRun run(String command) {
+    return CliRun.of(command + " --bootstrap-server " + cluster.address());
+  }
+}

@@ -1,0 +1,43 @@
+package io.whence.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The calls of a replay's write side obey the policy and are audited. */
+class ReplayAccessTest {
+  private static final String CHECK = "source: 'a' topic: 'orders' check_writable: true";
+  private static final String COPY =
+      "source: 'a' entries {topic: 'orders' records {value: 'private' headers {key: 'whence.origin'}}}";
+
+  @TempDir private Path directory;
+
+  @Test
+  void copies_needTheWritePermissionAndAreAudited() throws Exception {
+    try (PolicyServer server = new PolicyServer(directory, true, false)) {
+      server.grant("permissions: [read-records], sources: a, topics: orders");
+      assertThat(server.user.call("DescribeTopic", CHECK)).contains("PERMISSION_DENIED");
+      assertThat(server.user.call("Append", COPY)).contains("PERMISSION_DENIED");
+
+      server.grant("permissions: [write], sources: a, topics: orders");
+      server.user.ok("DescribeTopic", CHECK);
+      server.user.ok("Append", COPY);
+
+      assertThat(server.audit.stream().map(line -> line.replace("\"", "")))
+          .filteredOn(line -> line.contains("event:replay"))
+          .singleElement()
+          .asString()
+          .contains("token:user", "topic:orders,partition:0,records:1,offset:3")
+          .doesNotContain("private");
+    }
+  }
+
+  @Test
+  void readOnlyServer_rejectsCopies() throws Exception {
+    try (PolicyServer server = new PolicyServer(directory, false, true)) {
+      assertThat(server.withToken("").call("Append", COPY)).contains("PERMISSION_DENIED");
+    }
+  }
+}
