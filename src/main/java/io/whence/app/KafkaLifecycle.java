@@ -137,7 +137,7 @@ final class KafkaLifecycle implements SourceLifecycle {
             config.writable());
     KafkaSource opened = KafkaSource.open(name, options, membership);
     source = opened;
-    unwatch = metrics.watch(name, opened::hasToldTopics, opened::health);
+    unwatch = metrics.watch(name, opened::hasMetadata, opened::health);
     opened
         .cluster()
         .ifPresent(

@@ -34,7 +34,7 @@ final class CleaningPass implements LeaderRecords {
   CleaningPass(FollowedPartition replica, CleaningReads reads) {
     this.replica = replica;
     this.reads = reads;
-    this.truncations = replica.cuts();
+    this.truncations = replica.truncations();
     this.firstOffset = replica.log().firstOffset();
   }
 
@@ -101,6 +101,6 @@ final class CleaningPass implements LeaderRecords {
 
   @Override
   public boolean isOfSameLog() throws IOException {
-    return truncations == replica.cuts() && reads.isSameTopic(replica);
+    return truncations == replica.truncations() && reads.isSameTopic(replica);
   }
 }

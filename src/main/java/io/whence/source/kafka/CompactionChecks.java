@@ -162,7 +162,7 @@ final class CompactionChecks {
     }
     CleanerQueries.Sizes sizes = queries.describeSizes(ends.keySet());
     sizeFailure = sizes.failure();
-    var responses = leaders.ask(ends, IsolationLevel.READ_UNCOMMITTED, reads.timeout());
+    var responses = leaders.listOffsets(ends, IsolationLevel.READ_UNCOMMITTED, reads.timeout());
     Map<FollowedPartition, CleaningMeasure> measures = new HashMap<>();
     for (FollowedPartition replica : due) {
       measures.put(

@@ -37,7 +37,7 @@ final class FollowingHealth {
    * @param listed whether their replicas were opened since
    * @param problem why some topic is not followed, or null
    */
-  SourceHealth look(
+  SourceHealth evaluate(
       boolean hasMetadata,
       boolean listed,
       @Nullable String problem,

@@ -62,7 +62,7 @@ final class ForgottenTopics {
    * @param followed the topics in the latest listing and those that are followed
    * @throws IOException if a deletion failed; the next call retries it
    */
-  void look(Set<TopicId> followed) throws IOException, InterruptedException {
+  void check(Set<TopicId> followed) throws IOException, InterruptedException {
     isSameCluster |= fromEarlierRuns.stream().anyMatch(followed::contains);
     Map<TopicId, String> names = new HashMap<>();
     for (TopicId id : onDisk()) {

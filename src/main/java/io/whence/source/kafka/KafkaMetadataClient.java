@@ -140,7 +140,7 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
   }
 
   @Override
-  public Map<TopicPartition, CompletableFuture<LeaderOffset>> ask(
+  public Map<TopicPartition, CompletableFuture<LeaderOffset>> listOffsets(
       Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration timeout) {
     if (positions.isEmpty()) {
       return Map.of();

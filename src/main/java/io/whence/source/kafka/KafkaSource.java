@@ -196,7 +196,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
             topics,
             admin::topics,
             topic -> refresh.isListed() && filter.accepts(topic),
-            starts::ask,
+            starts::lookUpOffsets,
             options.timing().request(),
             options.resources().threads());
     clients.observeTopics(created::observed);
@@ -218,7 +218,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         demand,
         topics,
         new Backfills(planner, () -> startFetcher("-backfill"), fetchers, bandwidth),
-        starts::ask,
+        starts::lookUpOffsets,
         options.resources().threads(),
         failure -> options.resources().events().taskFailed(name, failure));
   }
@@ -311,7 +311,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     refresh.start();
     checks.start();
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, progress::report);
-    tasks.every(START_INTERVAL, START_INTERVAL, starts::ask);
+    tasks.every(START_INTERVAL, START_INTERVAL, starts::lookUpOffsets);
     tasks.every(PROVE_INTERVAL, PROVE_INTERVAL, proofs::check);
     tasks.every(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::check);
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, this::notifyOfPermanentFaults);
@@ -376,13 +376,13 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       return health.withOptionalIndex(
           refresh.isReachable(), refresh.problem(), topics.partitions());
     }
-    return health.look(
-        refresh.hasTold(), refresh.isListed(), refresh.problem(), topics.partitions());
+    return health.evaluate(
+        refresh.hasMetadata(), refresh.isListed(), refresh.problem(), topics.partitions());
   }
 
   /** Returns whether the topics were listed since startup. Their replicas may not be open yet. */
-  public boolean hasToldTopics() {
-    return refresh.hasTold();
+  public boolean hasMetadata() {
+    return refresh.hasMetadata();
   }
 
   @Override

@@ -127,7 +127,7 @@ final class Rebalancer {
     SourceHealth result =
         served || cluster.isWarm() || !options.start().isEager()
             ? health.withOptionalIndex(refresh.isReachable(), problem, replicas)
-            : health.look(true, true, problem, replicas);
+            : health.evaluate(true, true, problem, replicas);
     SourceHealth.Partitions counts = result.partitions();
     if (options.start().isEager() && counts.caughtUp() > 0 && counts.answering() == 0) {
       return new SourceHealth(SourceHealth.State.NOT_SERVING, counts, result.reason());

@@ -52,7 +52,7 @@ record ServedTopics(
   public void created(String name, TopicId id, int partitionCount) {
     if (refresh.isListed() && exclusionCause(name).isEmpty()) {
       topics.update(name, new KafkaMetadataClient.Topic(id, partitionCount), refresh::hasEnded);
-      starts.ask();
+      starts.lookUpOffsets();
     }
   }
 

@@ -32,7 +32,7 @@ final class TopicRefresh implements AutoCloseable {
 
   private final String source;
   private final KafkaOptions options;
-  private final Question lister;
+  private final Lister lister;
   private final KafkaTopicCache topics;
   private final Starts starts;
   private final ForgottenTopics forgotten;
@@ -59,7 +59,7 @@ final class TopicRefresh implements AutoCloseable {
   TopicRefresh(
       String source,
       KafkaOptions options,
-      Question lister,
+      Lister lister,
       KafkaTopicCache topics,
       Starts starts,
       ForgottenTopics forgotten) {
@@ -74,8 +74,8 @@ final class TopicRefresh implements AutoCloseable {
 
   /** Lists the topics to follow. */
   @FunctionalInterface
-  interface Question {
-    Map<String, KafkaMetadataClient.Topic> ask()
+  interface Lister {
+    Map<String, KafkaMetadataClient.Topic> list()
         throws InterruptedException, ExecutionException, TimeoutException;
   }
 
@@ -103,7 +103,7 @@ final class TopicRefresh implements AutoCloseable {
 
   private void refresh() throws InterruptedException {
     try {
-      Map<String, KafkaMetadataClient.Topic> listing = lister.ask();
+      Map<String, KafkaMetadataClient.Topic> listing = lister.list();
       reachable = true;
       if (!hasMetadata) {
         problem = null; // Any earlier problem was the failure to list.
@@ -118,7 +118,7 @@ final class TopicRefresh implements AutoCloseable {
       if (task.isStopped()) {
         return;
       }
-      starts.ask();
+      starts.lookUpOffsets();
       String undeleted = hasFiles && listed ? deleteForgotten(listing) : null;
       listed = true;
       firstListing.complete(null);
@@ -147,7 +147,7 @@ final class TopicRefresh implements AutoCloseable {
     listing.values().forEach(topic -> followed.add(topic.id()));
     topics.all().values().forEach(topic -> followed.add(topic.id()));
     try {
-      forgotten.look(followed);
+      forgotten.check(followed);
       return null;
     } catch (IOException e) {
       return "cannot remove the local replicas of deleted topics: " + e;
@@ -170,7 +170,7 @@ final class TopicRefresh implements AutoCloseable {
   }
 
   /** Returns whether the topics were listed since startup. */
-  boolean hasTold() {
+  boolean hasMetadata() {
     return hasMetadata;
   }
 

@@ -81,18 +81,18 @@ class FollowingHealthTest {
   }
 
   private SourceHealth look() {
-    return health.look(true, true, null, partitions);
+    return health.evaluate(true, true, null, partitions);
   }
 
   private State stateBy(FollowingHealth other) {
-    return other.look(true, true, null, partitions).state();
+    return other.evaluate(true, true, null, partitions).state();
   }
 
   @Test
   void noMetadata_isLoadingUntilTheRequestFails() {
-    assertThat(health.look(false, false, null, List.of()).state()).isEqualTo(State.LOADING);
+    assertThat(health.evaluate(false, false, null, List.of()).state()).isEqualTo(State.LOADING);
 
-    SourceHealth unreachable = health.look(false, false, "request timed out", List.of());
+    SourceHealth unreachable = health.evaluate(false, false, "request timed out", List.of());
 
     assertThat(unreachable.state()).isEqualTo(State.NOT_SERVING);
     assertThat(unreachable.reason()).contains("request timed out");
@@ -100,12 +100,12 @@ class FollowingHealthTest {
 
   @Test
   void openingReplicas_isLoading() {
-    SourceHealth opening = health.look(true, false, null, partitions.subList(0, 1));
+    SourceHealth opening = health.evaluate(true, false, null, partitions.subList(0, 1));
 
     assertThat(opening.state()).isEqualTo(State.LOADING);
     assertThat(opening.reason()).isEqualTo("opening local replicas");
     assertThat(opening.partitions().followed()).as("so far").isEqualTo(1);
-    assertThat(health.look(true, false, "could not open", List.of()).state())
+    assertThat(health.evaluate(true, false, "could not open", List.of()).state())
         .isEqualTo(State.NOT_SERVING);
   }
 
@@ -128,7 +128,7 @@ class FollowingHealthTest {
 
   @Test
   void emptyCluster_isReady() {
-    assertThat(health.look(true, true, null, List.of()).state()).isEqualTo(State.READY);
+    assertThat(health.evaluate(true, true, null, List.of()).state()).isEqualTo(State.READY);
   }
 
   @Test
@@ -163,7 +163,7 @@ class FollowingHealthTest {
   @Test
   void partitionAddedAfterReady_isStaleAndNotLoading() {
     confirm(0, 0);
-    assertThat(health.look(true, true, null, partitions.subList(0, 1)).state())
+    assertThat(health.evaluate(true, true, null, partitions.subList(0, 1)).state())
         .isEqualTo(State.READY);
 
     assertThat(look().state()).isEqualTo(State.STALE);
@@ -172,7 +172,7 @@ class FollowingHealthTest {
 
   @Test
   void firstTopicOfAnEmptyCluster_isStaleUntilCaughtUp_andNotServingIfItFails() {
-    assertThat(health.look(true, true, null, List.of()).state()).isEqualTo(State.READY);
+    assertThat(health.evaluate(true, true, null, List.of()).state()).isEqualTo(State.READY);
     assertThat(look().state()).isEqualTo(State.STALE);
     assertThat(look().partitions().answering()).isZero();
 
@@ -240,7 +240,7 @@ class FollowingHealthTest {
     confirm(0, 0);
     confirm(1, 0);
 
-    SourceHealth now = health.look(true, true, "timed out", partitions);
+    SourceHealth now = health.evaluate(true, true, "timed out", partitions);
 
     assertThat(now.state()).isEqualTo(State.STALE);
     assertThat(now.reason()).endsWith("timed out");

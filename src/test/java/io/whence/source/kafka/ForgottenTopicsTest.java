@@ -41,7 +41,7 @@ class ForgottenTopicsTest {
   }
 
   private void look(TopicId... followed) throws Exception {
-    forgotten.look(Set.of(followed));
+    forgotten.check(Set.of(followed));
   }
 
   private Path old() {
@@ -93,7 +93,7 @@ class ForgottenTopicsTest {
     assertThat(old()).exists();
     assertThat(directory.resolve(excluded.toString())).exists();
 
-    leaders.createAnew("left-out");
+    leaders.recreate("left-out");
     look(FOLLOWED);
     look(FOLLOWED);
     assertThat(directory.resolve(excluded.toString())).as("the topic was recreated").doesNotExist();

@@ -120,7 +120,7 @@ public final class KafkaSourceRig implements AutoCloseable {
   }
 
   /** Returns a fetcher whose bootstrap server is unreachable. */
-  public static ReplicaFetcher idleLane() {
+  public static ReplicaFetcher idleFetcher() {
     ScriptedCluster cluster = new ScriptedCluster(1);
     cluster.broker(1).stop();
     return ReplicaFetcher.start(

@@ -47,7 +47,7 @@ class KafkaTopicCacheTest {
           return new FollowedPartition(
               "cluster", id, log, new ResetOffsetLookup(null, null), Duration.ofSeconds(1));
         },
-        new ReplicaFetchers(List.of(KafkaSourceRig.idleLane())),
+        new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher())),
         id -> true);
   }
 

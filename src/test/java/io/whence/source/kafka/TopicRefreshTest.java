@@ -54,7 +54,7 @@ class TopicRefreshTest {
 
   @TempDir private Path directory;
   private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
-  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
+  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
   private final FollowingHealth health =
       new FollowingHealth(Duration.ofSeconds(30), System::nanoTime);
   private final AtomicBoolean unreachable = new AtomicBoolean(true);
@@ -148,8 +148,8 @@ class TopicRefreshTest {
   }
 
   private SourceHealth look() {
-    return health.look(
-        refresh.hasTold(), refresh.isListed(), refresh.problem(), topics.partitions());
+    return health.evaluate(
+        refresh.hasMetadata(), refresh.isListed(), refresh.problem(), topics.partitions());
   }
 
   private static void await(BooleanSupplier condition) {
@@ -163,14 +163,14 @@ class TopicRefreshTest {
   void startup_isNotReadyUntilTopicsAreListedAndReplicasAreOpen() {
     refresh.start();
     await(() -> refresh.problem() != null);
-    assertThat(refresh.hasTold()).isFalse();
+    assertThat(refresh.hasMetadata()).isFalse();
     assertThat(look().state()).isEqualTo(State.NOT_SERVING);
     assertThat(look().reason())
         .contains("cannot list the cluster's topics: request timed out; check the connection");
     assertNotReady("has no topic metadata yet: cannot list the cluster's topics");
 
     unreachable.set(false);
-    await(refresh::hasTold);
+    await(refresh::hasMetadata);
 
     assertThat(refresh.isListed()).isFalse();
     assertThat(refresh.problem()).as("the timeout is cleared").isNull();
@@ -217,7 +217,7 @@ class TopicRefreshTest {
     leaders.failIds("hidden", new TopicAuthorizationException("may be"));
     unreachable.set(false);
     refresh.start();
-    await(refresh::hasTold);
+    await(refresh::hasMetadata);
     assertThat(gone).exists();
 
     mayOpen.countDown();

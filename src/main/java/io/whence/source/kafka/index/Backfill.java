@@ -44,7 +44,7 @@ final class Backfill implements PartitionFeed {
     this.log = log;
     this.bandwidth = bandwidth;
     this.onEnd = onEnd;
-    this.truncations = replica.cuts();
+    this.truncations = replica.truncations();
     this.fetchedSinceNanos =
         log.nextOffset() > log.startOffset() ? CompactionStatus.BEFORE_STARTUP : System.nanoTime();
   }
@@ -65,7 +65,7 @@ final class Backfill implements PartitionFeed {
   /** Returns whether a truncation or deletion has made the staged records unusable. */
   boolean isObsolete() {
     return rejected
-        || truncations != replica.cuts()
+        || truncations != replica.truncations()
         || log.endOffset() != replica.log().firstOffset();
   }
 

@@ -63,7 +63,7 @@ public final class BackfillPlanner {
   }
 
   private Goal goal(FollowedPartition partition) {
-    return new Goal(demand.requestedMs(partition.topicId()), partition.cuts());
+    return new Goal(demand.requestedMs(partition.topicId()), partition.truncations());
   }
 
   /** Returns whether the partition may still lack records that should be indexed. */
@@ -202,7 +202,7 @@ public final class BackfillPlanner {
     lookups.forEach(
         lookup ->
             positions.put(lookup.partition().partition(), new Position.AtOrAfter(lookup.fromMs())));
-    var responses = new HashMap<>(leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, timeout));
+    var responses = new HashMap<>(leaders.listOffsets(positions, IsolationLevel.READ_UNCOMMITTED, timeout));
     responses.replaceAll(
         (name, response) -> response.orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS));
     for (Lookup lookup : lookups) {
@@ -222,7 +222,7 @@ public final class BackfillPlanner {
   }
 
   private OptionalLong proven(Lookup lookup) {
-    if (lookup.goal().truncations() == lookup.partition().cuts()) {
+    if (lookup.goal().truncations() == lookup.partition().truncations()) {
       lookup.partition().log().proveHead(lookup.head().endOffset(), lookup.fromMs());
     }
     return finished(lookup.partition(), lookup.goal(), Result.REACHED);

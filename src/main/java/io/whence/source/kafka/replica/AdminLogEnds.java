@@ -73,7 +73,8 @@ final class AdminLogEnds {
     entries.forEach(entry -> positions.put(entry.partition(), END));
     Map<TopicPartition, CompletableFuture<LeaderOffset>> responses;
     try {
-      responses = leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, deadline.remaining());
+      responses =
+          leaders.listOffsets(positions, IsolationLevel.READ_UNCOMMITTED, deadline.remaining());
     } catch (RuntimeException e) {
       fail(entries, e);
       return;

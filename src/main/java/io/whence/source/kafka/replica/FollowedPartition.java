@@ -194,7 +194,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /** Counts the truncations and restarts of the log, including one that is about to happen. */
-  public int cuts() {
+  public int truncations() {
     return state.truncations();
   }
 

@@ -79,7 +79,7 @@ public final class HeadProofs {
     roundsLeft = MAX_ROUNDS;
     Map<FollowedPartition, Pass> now = new IdentityHashMap<>();
     for (FollowedPartition partition : partitions.get()) {
-      int truncations = partition.cuts();
+      int truncations = partition.truncations();
       LogSnapshot log = partition.log().snapshot();
       UnfollowedHead head = log.head();
       if (head != null && partition.isCaughtUp()) {
@@ -97,7 +97,7 @@ public final class HeadProofs {
       FollowedPartition partition, LogSnapshot log, UnfollowedHead head, long largestMs) {
     Pass before = searches.get(partition);
     if (before != null
-        && before.truncations() == partition.cuts()
+        && before.truncations() == partition.truncations()
         && before.search().endOffset() == head.endOffset()) {
       HeadSearch known = before.search();
       known.nextPass();
@@ -135,7 +135,7 @@ public final class HeadProofs {
     probes.forEach(
         probe -> positions.put(probe.partition().partition(), new Position.AtOrAfter(probe.ms())));
     Map<TopicPartition, CompletableFuture<LeaderOffset>> responses =
-        leaders.ask(positions, IsolationLevel.READ_UNCOMMITTED, timeout);
+        leaders.listOffsets(positions, IsolationLevel.READ_UNCOMMITTED, timeout);
     inFlight = true;
     StartOffsets.ended(responses.values())
         .thenRun(() -> executor.execute(() -> apply(probes, responses)));
@@ -174,7 +174,7 @@ public final class HeadProofs {
     search.record(probe.ms(), response, probe.pass().largestMs());
     UnfollowedHead head = probe.partition().log().snapshot().head();
     if (head != null
-        && probe.pass().truncations() == probe.partition().cuts()
+        && probe.pass().truncations() == probe.partition().truncations()
         && head.endOffset() == search.endOffset()
         && search.provenMs() < head.belowMs()) {
       probe.partition().log().proveHead(search.endOffset(), search.provenMs());

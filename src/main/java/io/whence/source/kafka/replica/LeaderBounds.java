@@ -99,9 +99,9 @@ public final class LeaderBounds implements PartitionLogs {
       ends.put(partition, new Position.Latest());
     }
     return List.of(
-        leaders.ask(starts, IsolationLevel.READ_UNCOMMITTED, timeout),
-        leaders.ask(ends, IsolationLevel.READ_COMMITTED, timeout),
-        leaders.ask(ends, IsolationLevel.READ_UNCOMMITTED, timeout));
+        leaders.listOffsets(starts, IsolationLevel.READ_UNCOMMITTED, timeout),
+        leaders.listOffsets(ends, IsolationLevel.READ_COMMITTED, timeout),
+        leaders.listOffsets(ends, IsolationLevel.READ_UNCOMMITTED, timeout));
   }
 
   @Override

@@ -22,7 +22,7 @@ public interface Leaders {
    *
    * @param positions earliest, latest, the largest timestamp, or at or after a non-negative time
    */
-  Map<TopicPartition, CompletableFuture<LeaderOffset>> ask(
+  Map<TopicPartition, CompletableFuture<LeaderOffset>> listOffsets(
       Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration timeout);
 
   /** Returns each topic's leader IDs by partition number, omitting partitions without a leader. */

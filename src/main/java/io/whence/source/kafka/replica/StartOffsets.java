@@ -90,7 +90,7 @@ public final class StartOffsets {
 
   private Map<TopicPartition, CompletableFuture<LeaderOffset>> list(
       Collection<TopicPartition> partitions, Position position) {
-    return leaders.ask(
+    return leaders.listOffsets(
         partitions.stream()
             .collect(Collectors.toMap(partition -> partition, partition -> position)),
         IsolationLevel.READ_UNCOMMITTED,

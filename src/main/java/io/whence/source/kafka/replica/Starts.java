@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * existing replica or an earliest start, and otherwise needs ListOffsets. Thread-safe.
  *
  * <p>Invariants: a partition without a leader is not listed, each partition has at most one lookup
- * in flight, and a failed lookup waits for the next {@link #ask}.
+ * in flight, and a failed lookup waits for the next {@link #lookUpOffsets}.
  */
 public final class Starts implements Follower {
   private final Leaders leaders;
@@ -72,7 +72,7 @@ public final class Starts implements Follower {
   }
 
   /** Looks up the start offsets of the waiting partitions. Does not block. */
-  public void ask() {
+  public void lookUpOffsets() {
     List<FollowedPartition> batch;
     synchronized (this) {
       batch = new ArrayList<>(waiting);

@@ -29,7 +29,7 @@ class CatchUpTest {
 
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
-  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
+  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
   private final BrokerWait wait = BrokerWaits.inline(Cancellation.NONE);
   private TestPartitions maker;
   private FollowedPartition partition;

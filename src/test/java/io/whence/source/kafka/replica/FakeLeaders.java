@@ -70,7 +70,7 @@ public final class FakeLeaders implements Leaders {
   }
 
   /** Recreates a topic with a new ID. */
-  public void createAnew(String topic) {
+  public void recreate(String topic) {
     createdAnew.add(topic);
   }
 
@@ -93,15 +93,15 @@ public final class FakeLeaders implements Leaders {
   }
 
   @Override
-  public Map<TopicPartition, CompletableFuture<LeaderOffset>> ask(
+  public Map<TopicPartition, CompletableFuture<LeaderOffset>> listOffsets(
       Map<TopicPartition, Position> positions, IsolationLevel isolation, Duration limit) {
     requests.add(Map.copyOf(positions));
-    Map<TopicPartition, CompletableFuture<LeaderOffset>> answers = new HashMap<>();
-    positions.forEach((partition, position) -> answers.put(partition, ask(partition, position)));
-    return answers;
+    Map<TopicPartition, CompletableFuture<LeaderOffset>> responses = new HashMap<>();
+    positions.forEach((partition, position) -> responses.put(partition, list(partition, position)));
+    return responses;
   }
 
-  private CompletableFuture<LeaderOffset> ask(TopicPartition partition, Position position) {
+  private CompletableFuture<LeaderOffset> list(TopicPartition partition, Position position) {
     if (hanging.contains(partition)) {
       return new CompletableFuture<>();
     }

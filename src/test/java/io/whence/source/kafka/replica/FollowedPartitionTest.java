@@ -31,7 +31,7 @@ class FollowedPartitionTest {
 
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
-  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
+  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
   private final CountDownLatch trimming = new CountDownLatch(1);
   private final CountDownLatch mayTrim = new CountDownLatch(1);
 
@@ -79,7 +79,7 @@ class FollowedPartitionTest {
   /** A Fetch response was in flight when the truncation was scheduled. */
   @Test
   void truncatedReplica_servesNothingUntilRefetchedDespiteEarlierConfirmations() {
-    int before = partition.cuts();
+    int before = partition.truncations();
     assertThat(partition.refetchFrom(0)).isTrue();
     assertThat(partition.refetchFrom(0)).as("a truncation is pending").isFalse();
     assertThat(partition.snapshot().highWatermark()).as("not truncated yet").isEqualTo(3);
@@ -89,7 +89,7 @@ class FollowedPartitionTest {
 
     assertThat(partition.position().nextOffset()).isZero();
 
-    assertThat(partition.cuts()).isGreaterThan(before);
+    assertThat(partition.truncations()).isGreaterThan(before);
     assertReason(partition, ErrorReason.NOT_READY);
     TestPartitions.catchUp(partition, leader);
     assertThat(partition.snapshot().highWatermark()).isEqualTo(3);
@@ -143,53 +143,53 @@ class FollowedPartitionTest {
     FollowedPartition late = maker.make(name);
     late.unchanged(new FetchedBounds(0, 0, 0, 0, System.nanoTime() - TimeUnit.MINUTES.toNanos(1)));
     assertReason(late, ErrorReason.LEADER_UNAVAILABLE);
-    List<Boolean> looks = new ArrayList<>();
-    late.log().watch(40, () -> looks.add(isServing(late)));
+    List<Boolean> notifications = new ArrayList<>();
+    late.log().watch(40, () -> notifications.add(isServing(late)));
     leader.add(40);
 
     TestPartitions.catchUp(late, leader);
 
-    assertThat(looks).endsWith(true);
-    looks.clear();
+    assertThat(notifications).endsWith(true);
+    notifications.clear();
     TestPartitions.catchUp(late, leader);
-    assertThat(looks).as("the replica was never stale").isEmpty();
+    assertThat(notifications).as("the replica was never stale").isEmpty();
   }
 
   @Test
   void initialCatchUp_notifiesWatchersOnceItServes() {
     TopicPartition name = new TopicPartition("new", 0);
     FollowedPartition first = maker.make(name);
-    List<Boolean> looks = new ArrayList<>();
-    first.log().watch(40, () -> looks.add(isServing(first)));
+    List<Boolean> notifications = new ArrayList<>();
+    first.log().watch(40, () -> notifications.add(isServing(first)));
     FakeLeaders.Log leader = leaders.log(name);
     leader.add(50);
 
     TestPartitions.catchUp(first, leader);
 
-    assertThat(looks).endsWith(true);
+    assertThat(notifications).endsWith(true);
   }
 
   @Test
   void onlyPermanentFaults_notifyWatchersRepeatedly() {
-    List<Boolean> looks = new ArrayList<>();
-    partition.log().watch(40, () -> looks.add(true));
+    List<Boolean> notifications = new ArrayList<>();
+    partition.log().watch(40, () -> notifications.add(true));
     partition.notifyOfPermanentFault();
-    partition.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is away"));
+    partition.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is unreachable"));
     partition.notifyOfPermanentFault();
-    assertThat(looks).isEmpty();
+    assertThat(notifications).isEmpty();
 
     partition.failed(new KafkaFault(ErrorReason.NOT_AUTHORIZED, "may not be read"));
     partition.notifyOfPermanentFault();
     partition.notifyOfPermanentFault();
 
-    assertThat(looks).hasSize(2);
+    assertThat(notifications).hasSize(2);
   }
 
   @Test
   void beforeCatchUp_failsWithAPermanentReasonOrNotReady() {
     FollowedPartition first = maker.make(new TopicPartition("new", 0));
     assertReason(first, ErrorReason.NOT_READY);
-    first.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is away"));
+    first.failed(new KafkaFault(ErrorReason.LEADER_UNAVAILABLE, "is unreachable"));
     assertReason(first, ErrorReason.NOT_READY);
     first.failed(new KafkaFault(ErrorReason.UNSUPPORTED_FORMAT, "is too old"));
     assertReason(first, ErrorReason.UNSUPPORTED_FORMAT);
@@ -198,8 +198,8 @@ class FollowedPartitionTest {
   @Test
   void slowWrite_doesNotBlockAConfirmationBeyondItsTimeout() throws Exception {
     FetchedBounds bounds = new FetchedBounds(1, 3, 3, 0, System.nanoTime());
-    Thread lane = new Thread(() -> partition.unchanged(bounds));
-    lane.start();
+    Thread fetcher = new Thread(() -> partition.unchanged(bounds));
+    fetcher.start();
     try {
       assertThat(trimming.await(1, TimeUnit.MINUTES)).isTrue();
       LeaderOffset end = new LeaderOffset(9, -1, 0);
@@ -207,7 +207,7 @@ class FollowedPartitionTest {
           .isFalse();
     } finally {
       mayTrim.countDown();
-      lane.join();
+      fetcher.join();
     }
   }
 

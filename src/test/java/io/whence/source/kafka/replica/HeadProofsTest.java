@@ -24,7 +24,7 @@ class HeadProofsTest {
 
   @TempDir private Path directory;
   private final FakeLeaders leaders = new FakeLeaders();
-  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
+  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private TestPartitions maker;
 
@@ -147,16 +147,16 @@ class HeadProofsTest {
     int first = passWhileTheLogGrows(proofs, partition, log);
     assertThat(first).as("probes in the first pass").isBetween(2, 60);
 
-    int asking = 0;
-    for (int look = 1; look < 1_000; look++) {
-      asking += passWhileTheLogGrows(proofs, partition, log) > 0 ? 1 : 0;
+    int probing = 0;
+    for (int pass = 1; pass < 1_000; pass++) {
+      probing += passWhileTheLogGrows(proofs, partition, log) > 0 ? 1 : 0;
     }
-    assertThat(asking).as("passes with a probe, out of 999").isBetween(8, 14);
+    assertThat(probing).as("passes with a probe, out of 999").isBetween(8, 14);
     assertThat(leaders.requests()).hasSizeLessThan(15 * 60);
     assertThat(belowMs(partition)).as("an empty result proves nothing").isEqualTo(Long.MAX_VALUE);
 
     leaders.heal();
-    for (int look = 0; look <= 128; look++) {
+    for (int pass = 0; pass <= 128; pass++) {
       passWhileTheLogGrows(proofs, partition, log);
     }
     assertThat(belowMs(partition)).isEqualTo(1_001_001);
@@ -186,7 +186,7 @@ class HeadProofsTest {
     log.add(1_000_500);
     FollowedPartition partition = maker.following(A, log, 500);
     HeadProofs proofs = proofs(List.of(partition));
-    for (int look = 0; look < 20; look++) {
+    for (int pass = 0; pass < 20; pass++) {
       assertThat(passWhileTheLogGrows(proofs, partition, log)).isLessThanOrEqualTo(1);
     }
     assertThat(belowMs(partition)).isEqualTo(Long.MAX_VALUE);

@@ -55,7 +55,7 @@ class SmallHeapTest {
     }
 
     assertThat(Files.readAllLines(output))
-        .containsExactly("UNSUPPORTED", "UNSUPPORTED", "UNSUPPORTED", "1 looks");
+        .containsExactly("UNSUPPORTED", "UNSUPPORTED", "UNSUPPORTED", "1  notifications");
   }
 
   /** Replicates the batch in a separate JVM. */
@@ -73,8 +73,8 @@ class SmallHeapTest {
               TestPartitions.LIMIT);
       FollowedPartition partition =
           new TestPartitions(Path.of(args[1]), rule, none).make(new TopicPartition("t", 0));
-      AtomicInteger looks = new AtomicInteger();
-      partition.log().watch(40, looks::incrementAndGet);
+      AtomicInteger notifications = new AtomicInteger();
+      partition.log().watch(40, notifications::incrementAndGet);
       FetchedBounds bounds = new FetchedBounds(0, 1, 1, 0, System.nanoTime());
       String thrown = reasonOf(() -> partition.fetched(batch, bounds));
       partition.notifyOfPermanentFault();
@@ -84,7 +84,7 @@ class SmallHeapTest {
               thrown,
               partition.fault().map(KafkaFault::reason).orElseThrow().name(),
               reasonOf(partition::snapshot),
-              looks + " looks"));
+              notifications + "  notifications"));
     }
 
     private static String reasonOf(Runnable failing) {

@@ -26,7 +26,7 @@ class StartsTest {
   private final FakeLeaders leaders = new FakeLeaders();
   private final ManualClock clock = new ManualClock(100_000);
   private final List<FollowedPartition> followed = new ArrayList<>();
-  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleLane()));
+  private final ReplicaFetchers idle = new ReplicaFetchers(List.of(KafkaSourceRig.idleFetcher()));
 
   @AfterEach
   void close() {
@@ -80,13 +80,13 @@ class StartsTest {
     List.of(a, b, c).forEach(starts::follow);
     assertThat(followed).isEmpty();
 
-    starts.ask();
+    starts.lookUpOffsets();
     assertThat(followed).containsExactlyInAnyOrder(a, b, c);
     assertThat(a.position().nextOffset()).isEqualTo(3);
     assertThat(b.position().nextOffset()).isEqualTo(1);
     assertThat(c.position().nextOffset()).isZero();
     assertThat(leaders.requests()).as("one request for each of two leaders").hasSize(2);
-    starts.ask();
+    starts.lookUpOffsets();
     assertThat(leaders.requests()).hasSize(2);
   }
 
@@ -99,13 +99,13 @@ class StartsTest {
     FollowedPartition c = partition(C, point);
     Starts starts = starts(point);
     List.of(a, c).forEach(starts::follow);
-    starts.ask();
+    starts.lookUpOffsets();
 
     assertThat(a.position().nextOffset()).isEqualTo(2);
     assertThat(c.position().nextOffset()).as("the end").isEqualTo(1);
     assertThat(leaders.requests())
         .as("ends before times")
-        .extracting(question -> question.get(A))
+        .extracting(request -> request.get(A))
         .containsExactly(new Position.Latest(), new Position.AtOrAfter(90_000));
     TestPartitions.catchUp(a, leaders.log(A));
     assertThat(a.log().snapshot().head().belowMs()).isEqualTo(90_000);
@@ -138,7 +138,7 @@ class StartsTest {
     List<FollowedPartition> all =
         List.of(A, B, C, d).stream().map(p -> partition(p, point)).toList();
     all.forEach(starts::follow);
-    starts.ask();
+    starts.lookUpOffsets();
 
     assertThat(followed).containsExactly(all.get(0));
     assertThat(all.get(1).fault())
@@ -152,15 +152,15 @@ class StartsTest {
         .isEqualTo(ErrorReason.NOT_AUTHORIZED);
     assertThat(leaders.requests())
         .as("omits the partition without a leader")
-        .allSatisfy(question -> assertThat(question).doesNotContainKey(B));
+        .allSatisfy(request -> assertThat(request).doesNotContainKey(B));
 
     int before = leaders.requests().size();
-    starts.ask();
+    starts.lookUpOffsets();
     assertThat(leaders.requests().subList(before, leaders.requests().size()))
         .as("omits the partition whose lookup is in flight")
-        .allSatisfy(question -> assertThat(question).containsOnlyKeys(C));
+        .allSatisfy(request -> assertThat(request).containsOnlyKeys(C));
     leaders.heal();
-    starts.ask();
+    starts.lookUpOffsets();
     assertThat(followed).containsExactlyInAnyOrderElementsOf(all.subList(0, 3));
     assertThat(all.get(1).fault()).isEmpty();
   }
@@ -173,7 +173,7 @@ class StartsTest {
     List<Runnable> tasks = new ArrayList<>();
     Starts starts = new Starts(leaders, rule(point), new Recorder(), tasks::add);
     starts.follow(partition);
-    starts.ask();
+    starts.lookUpOffsets();
     starts.unfollow(partition);
     tasks.forEach(Runnable::run);
 

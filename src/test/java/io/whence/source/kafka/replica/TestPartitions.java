@@ -24,19 +24,19 @@ public final class TestPartitions {
 
   private final Path directory;
   private final StartOffsets rule;
-  private final ReplicaFetchers lanes;
+  private final ReplicaFetchers fetchers;
   private final LogEnvironment environment;
 
-  TestPartitions(Path directory, StartOffsets rule, ReplicaFetchers lanes) {
-    this(directory, rule, lanes, LogEvents.NOOP);
+  TestPartitions(Path directory, StartOffsets rule, ReplicaFetchers fetchers) {
+    this(directory, rule, fetchers, LogEvents.NOOP);
   }
 
-  TestPartitions(Path directory, StartOffsets rule, ReplicaFetchers lanes, LogEvents events) {
+  TestPartitions(Path directory, StartOffsets rule, ReplicaFetchers fetchers, LogEvents events) {
     this.environment =
         new LogEnvironment(InstantSource.system(), Runnable::run, deletion -> {}, 1 << 20, events);
     this.directory = directory;
     this.rule = rule;
-    this.lanes = lanes;
+    this.fetchers = fetchers;
   }
 
   public static TopicId id(String topic) {
@@ -58,7 +58,7 @@ public final class TestPartitions {
           "cluster",
           id(name.topic()),
           log,
-          new ResetOffsetLookup(rule, lanes),
+          new ResetOffsetLookup(rule, fetchers),
           Duration.ofSeconds(30));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
