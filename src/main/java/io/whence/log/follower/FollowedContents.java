@@ -142,7 +142,9 @@ final class FollowedContents {
   /** Applies the leader's offsets; returns whether anything changed. */
   boolean note(FollowedEnds ends) {
     boolean changed = false;
-    if (!decided && ends.lastStableOffset() >= followedFrom) {
+    if (!decided
+        && ends.provesCompletedBelow(ends.lastStableOffset())
+        && ends.lastStableOffset() >= followedFrom) {
       decided = true;
       stateChanged = true;
       changed = true;
@@ -167,7 +169,7 @@ final class FollowedContents {
       stableOffset = Math.min(stableOffset, earlier.lastStableOffset());
     }
     long endOffset = segments.endOffset();
-    if (endOffset < highWatermark) {
+    if (endOffset < highWatermark || !ends.provesCompletedBelow(stableOffset)) {
       return false;
     }
     List<Damage> found =

@@ -19,4 +19,13 @@ public record FollowedEnds(long logStartOffset, long highWatermark, long lastSta
               + ": none may be negative");
     }
   }
+
+  /**
+   * Returns whether a last stable offset proves that all transactions begun below it have
+   * completed. When DeleteRecords removes the beginning of an open transaction, Kafka moves the
+   * last stable offset up to the log start, or to the start of the batch that contains it.
+   */
+  boolean provesCompletedBelow(long stableOffset) {
+    return logStartOffset == 0 || stableOffset > logStartOffset;
+  }
 }

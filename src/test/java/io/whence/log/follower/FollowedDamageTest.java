@@ -141,7 +141,7 @@ class FollowedDamageTest {
       assertThat(follower.offsets(READ_COMMITTED)).isEmpty();
       assertThat(follower.reopen().offsets(READ_COMMITTED)).isEmpty();
 
-      follower.log().confirm(new FollowedEnds(10, 12, 10));
+      follower.log().confirm(new FollowedEnds(10, 12, 11));
 
       assertThat(follower.offsets(READ_COMMITTED)).containsExactly(10L, 11L);
       assertThat(follower.reopen().offsets(READ_COMMITTED)).containsExactly(10L, 11L);
@@ -181,6 +181,37 @@ class FollowedDamageTest {
       follower.log().snapshot().requireReadable(7, 8, READ_COMMITTED);
       follower.reopen();
       assertThat(unknownFates(follower)).containsExactly(new OffsetRange(0, 5));
+    }
+  }
+
+  @Test
+  void recordsDeletedInsideAnOpenTransaction_transactionStaysOpen() throws IOException {
+    try (Follower follower = Follower.open(directory, 0)) {
+      follower.appendWith(0, transactional(0, 7, 1, 2), batch(2, 3, 4), transactional(4, 7, 5));
+      follower.log().raiseStart(3);
+      for (int i = 0; i < 3; i++) {
+        follower.log().confirm(new FollowedEnds(3, 5, 2));
+      }
+      assertThat(follower.log().snapshot().lastStableOffset()).isEqualTo(3);
+
+      follower
+          .log()
+          .append(Follower.joined(BatchBuilder.commit(5, 7, 0, 6)), new FollowedEnds(3, 6, 6));
+      assertThat(unknownFates(follower)).isEmpty();
+      assertThat(follower.offsets(READ_COMMITTED)).containsExactly(3L, 4L);
+    }
+  }
+
+  @Test
+  void replicaStartsInsideADeletedOpenTransaction_hidesRecordsUntilItEnds() throws IOException {
+    try (Follower follower = Follower.open(directory, 2)) {
+      follower.log().append(Follower.joined(batch(2, 3, 4)), new FollowedEnds(2, 4, 2));
+      assertThat(follower.offsets(READ_COMMITTED)).isEmpty();
+
+      follower
+          .log()
+          .append(Follower.joined(BatchBuilder.commit(4, 7, 0, 6)), new FollowedEnds(2, 5, 5));
+      assertThat(follower.offsets(READ_COMMITTED)).containsExactly(2L, 3L);
     }
   }
 

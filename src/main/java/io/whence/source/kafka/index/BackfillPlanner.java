@@ -202,7 +202,8 @@ public final class BackfillPlanner {
     lookups.forEach(
         lookup ->
             positions.put(lookup.partition().partition(), new Position.AtOrAfter(lookup.fromMs())));
-    var responses = new HashMap<>(leaders.listOffsets(positions, IsolationLevel.READ_UNCOMMITTED, timeout));
+    var responses =
+        new HashMap<>(leaders.listOffsets(positions, IsolationLevel.READ_UNCOMMITTED, timeout));
     responses.replaceAll(
         (name, response) -> response.orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS));
     for (Lookup lookup : lookups) {
