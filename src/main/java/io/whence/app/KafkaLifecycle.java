@@ -145,7 +145,8 @@ final class KafkaLifecycle implements SourceLifecycle {
                 unwatchCluster =
                     metrics.watchCluster(
                         name, cluster, membership.orElseThrow().replicationFactor()));
-    KafkaGroupOffsets offsets = KafkaGroupOffsets.open(groupOptions(client), sharing(opened));
+    KafkaGroupOffsets offsets =
+        KafkaGroupOffsets.open(groupOptions(client), opened.clients(), sharing(opened));
     groups = offsets;
     lagLooks = config.lagInterval().isZero() ? null : lagLooks(opened, offsets);
     return opened;

@@ -136,7 +136,7 @@ class FrameworksTest {
           .that()
           .resideInAnyPackage(KAFKA_CLIENTS, SOURCE_KAFKA, COMMIT_KAFKA)
           .and()
-          .resideOutsideOfPackages(CLIENT, PROTOCOL, "io.whence.commit.kafka.protocol")
+          .resideOutsideOfPackages(CLIENT, PROTOCOL)
           .should()
           .dependOnClassesThat(
               resideInAPackage(KAFKA)
@@ -160,7 +160,7 @@ class FrameworksTest {
   static final ArchRule rawClients_areUsedOnlyByTheProtocolPackages =
       noClasses()
           .that()
-          .resideOutsideOfPackages(CLIENT, PROTOCOL, "io.whence.commit.kafka.protocol")
+          .resideOutsideOfPackages(CLIENT, PROTOCOL)
           .should()
           .dependOnClassesThat(resideInAPackage(CLIENT).and(not(simpleName("ClientFactory"))));
 

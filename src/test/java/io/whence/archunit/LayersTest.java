@@ -67,8 +67,8 @@ class LayersTest {
       commit.format: commit
       commit.rules: commit.format
       commit.local: commit.rules
-      commit.kafka.protocol: kafka.client
-      commit.kafka.cluster: commit.kafka.protocol commit.rules
+      kafka.protocol.commit: kafka.client
+      commit.kafka.cluster: kafka.protocol.commit commit.rules
       commit.kafka: commit.kafka.cluster
       commit.lag: commit resolve
       commit.reset: commit.format resolve

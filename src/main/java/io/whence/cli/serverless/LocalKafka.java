@@ -84,7 +84,9 @@ final class LocalKafka implements LocalSource {
                     Clock.systemUTC(),
                     threads.workers,
                     KafkaGroupOptions.usualTransactionPrefix(name),
-                    new KafkaGroupOptions.RequestMemory(UNLIMITED, MAX_REQUEST_IDS)));
+                    new KafkaGroupOptions.RequestMemory(UNLIMITED, MAX_REQUEST_IDS)),
+                opened.clients(),
+                Optional.empty());
       }
       listing.await(opened);
       return new OpenSources(

@@ -4,7 +4,6 @@ import io.whence.kafka.ClientTimeouts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Settings of Kafka's clients: those of the operator before those that are chosen here. */
 final class ClientSettings {
@@ -33,12 +32,11 @@ final class ClientSettings {
   }
 
   /** Returns the settings of the connections that carry commits. */
-  static Map<String, Object> producer(KafkaGroupOptions options) {
+  static Map<String, Object> commits(KafkaGroupOptions options) {
     Map<String, Object> settings = common(options, "transactions");
     settings.put("transaction.timeout.ms", (int) TRANSACTION_LIMIT.toMillis());
     settings.putAll(options.clientConfig());
-    settings.put("key.serializer", ByteArraySerializer.class);
-    settings.put("value.serializer", ByteArraySerializer.class);
+
     return settings;
   }
 

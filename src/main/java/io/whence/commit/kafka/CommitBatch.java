@@ -1,8 +1,8 @@
 package io.whence.commit.kafka;
 
 import io.whence.commit.CommitEntry;
-import io.whence.commit.kafka.protocol.OffsetBatches;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.protocol.commit.OffsetBatches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,10 +4,11 @@ import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.Group;
-import io.whence.commit.kafka.protocol.OffsetRequests;
 import io.whence.commit.rules.EntryFacts;
-import io.whence.kafka.Backoff;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaErrors;
+import io.whence.kafka.protocol.commit.Backoff;
+import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -229,7 +230,7 @@ final class CommitWork {
   }
 
   private WhenceException groupFailure(KafkaException failure, String group, Deadline deadline) {
-    return switch (GroupFailures.reasonOf(failure)) {
+    return switch (KafkaErrors.GROUP.reason(failure)) {
       case GROUP_ACTIVE -> guarded.members().active(group, deadline);
       // A commit creates a missing group, so this one exists with another type.
       case UNKNOWN_GROUP ->

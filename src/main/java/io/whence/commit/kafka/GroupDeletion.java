@@ -5,11 +5,12 @@ import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
 import io.whence.commit.Group;
 import io.whence.commit.PartialDeletion;
-import io.whence.commit.kafka.protocol.OffsetBatches;
 import io.whence.commit.rules.CommitFailures;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaErrors;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.protocol.commit.OffsetBatches;
 import io.whence.model.TopicName;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -112,7 +113,7 @@ final class GroupDeletion {
   }
 
   private WhenceException refusal(RuntimeException failure, String group, Deadline deadline) {
-    return switch (GroupFailures.reasonOf(failure)) {
+    return switch (KafkaErrors.GROUP.reason(failure)) {
       case GROUP_ACTIVE -> members.active(group, deadline);
       case LEADER_UNAVAILABLE -> failures.untoldRemoval(failure, group);
       default -> failures.ofGroup(failure, group);

@@ -1,8 +1,9 @@
 package io.whence.commit.kafka;
 
-import io.whence.commit.kafka.protocol.GroupProducer;
-import io.whence.commit.kafka.protocol.ProtocolClient;
-import io.whence.kafka.LruCache;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.whence.kafka.protocol.commit.GroupProducer;
+import io.whence.kafka.protocol.commit.ProtocolClient;
 
 /**
  * Keeps each active group's producer between commits. All releases use the transactional ID {@code
@@ -11,7 +12,8 @@ import io.whence.kafka.LruCache;
 final class GroupProducers {
   private static final int MAX_GROUPS = 20_000;
 
-  private final LruCache<String, GroupProducer> producers = new LruCache<>(MAX_GROUPS);
+  private final Cache<String, GroupProducer> producers =
+      CacheBuilder.newBuilder().maximumSize(MAX_GROUPS).build();
   private final ProtocolClient client;
   private final String prefix;
 
@@ -22,11 +24,9 @@ final class GroupProducers {
 
   /** The caller must hold the group's lane. */
   GroupProducer of(String group) {
-    GroupProducer producer = producers.get(group);
-    if (producer == null) {
-      producer = new GroupProducer(client, prefix + group, group);
-      producers.put(group, producer);
-    }
-    return producer;
+
+    return producers
+        .asMap()
+        .computeIfAbsent(group, key -> new GroupProducer(client, prefix + group, group));
   }
 }

@@ -3,9 +3,10 @@ package io.whence.commit.kafka;
 import io.whence.commit.Expected;
 import io.whence.commit.Group;
 import io.whence.commit.kafka.cluster.ResultStore;
-import io.whence.commit.kafka.protocol.GroupProducer;
-import io.whence.kafka.Backoff;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaErrors;
+import io.whence.kafka.protocol.commit.Backoff;
+import io.whence.kafka.protocol.commit.GroupProducer;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -15,7 +16,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
@@ -40,12 +40,9 @@ final class GuardedCommit {
   /** A live server completes its transaction sooner; a dead server's must be aborted. */
   private static final Duration PATIENCE = Duration.ofMillis(50);
 
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
-
   /** Leaves time for one more backoff and response. */
   private static final int LAST_READ_MS = 250;
 
-  private static final int MAX_PAUSE_SHIFT = 5;
   private static final int MAX_FAULTS = 3;
 
   private final GuardedCommits with;
@@ -54,6 +51,7 @@ final class GuardedCommit {
   private final GroupProducer producer;
   private final Deadline deadline;
   private final Backoff failureBackoff = Backoff.forFailures();
+  private final Backoff fencedBackoff = Backoff.forFencing();
 
   /** One per commit, from the latest attempt. */
   private final List<CommitDecision> judgements = new ArrayList<>();
@@ -63,7 +61,6 @@ final class GuardedCommit {
   /** The writes of a transaction whose outcome is unknown. */
   private @Nullable CommitDecision undecided;
 
-  private int fenced;
   private int faults;
   private boolean rejectedWhileEmpty;
   private boolean committed;
@@ -281,7 +278,7 @@ final class GuardedCommit {
     } catch (KafkaException e) {
       if (isFenced(e)) {
         undecided = null;
-        giveWay();
+        fencedBackoff.pause(deadline);
       } else if (++faults > MAX_FAULTS) {
         throw e;
       } else {
@@ -309,9 +306,9 @@ final class GuardedCommit {
 
   /** Rethrows a failed write unless another attempt may succeed. */
   private void recover(RuntimeException failure) {
-    ErrorReason reason = GroupFailures.reasonOf(failure);
+    ErrorReason reason = KafkaErrors.GROUP.reason(failure);
     if (isFenced(failure)) {
-      giveWay();
+      fencedBackoff.pause(deadline);
     } else if (reason == ErrorReason.GROUP_ACTIVE || reason == ErrorReason.UNKNOWN_GROUP) {
       membershipRejected();
     } else if (failure instanceof RetriableException
@@ -332,13 +329,6 @@ final class GuardedCommit {
     return failure instanceof ProducerFencedException
         || failure instanceof InvalidProducerEpochException
         || failure instanceof InvalidTxnStateException;
-  }
-
-  /** Lets the server that fenced this one go first; the two must not go on in step. */
-  private void giveWay() {
-    fenced++;
-    long bound = PAUSE_NANOS << Math.min(fenced, MAX_PAUSE_SHIFT);
-    deadline.pause(Math.floorMod(System.nanoTime(), bound));
   }
 
   private RuntimeException failureOf(RuntimeException failure) {

@@ -19,10 +19,11 @@ import io.whence.commit.kafka.cluster.ResultStore;
 import io.whence.commit.kafka.cluster.SharingOptions;
 import io.whence.commit.kafka.cluster.StateTopic;
 import io.whence.commit.kafka.cluster.StateTopicSetup;
-import io.whence.commit.kafka.protocol.OffsetRequests;
-import io.whence.commit.kafka.protocol.ProtocolClient;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.client.ClientFactory;
+import io.whence.kafka.protocol.commit.OffsetRequests;
+import io.whence.kafka.protocol.commit.ProtocolClient;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.KafkaWait;
@@ -77,6 +78,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   private KafkaGroupOffsets(
       KafkaGroupOptions options,
+      ClientFactory clients,
       RenewedAdmin readAdmin,
       RenewedAdmin commitAdmin,
       Optional<SharingOptions> cluster) {
@@ -90,7 +92,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     directory =
         new GroupDirectory(
             readAdmin, failures, new OffsetsLeaders(readAdmin, failures, options.source()));
-    client = new ProtocolClient(ClientSettings.producer(options), options.requestTimeout());
+    client = new ProtocolClient(clients, ClientSettings.commits(options), options.requestTimeout());
     OffsetRequests requests = new OffsetRequests(client);
     state = cluster.map(shared -> stateTopic(options, shared, commitAdmin, client));
     forwarder = cluster.map(shared -> forwarder(options, shared, this::enqueue));
@@ -111,35 +113,32 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
         new CommitWork(
             requests, new TopicChecks(commitAdmin, requests, failures), guarded, transactions);
     deletion = new GroupDeletion(commitAdmin, guarded);
-    history = new OffsetsHistory(readAdmin, options, failures);
+    history = new OffsetsHistory(readAdmin, clients, options, failures);
+  }
+
+  /** Opens the offsets outside cluster mode, without a source's knowledge of the brokers. */
+  public static KafkaGroupOffsets open(KafkaGroupOptions options) {
+    return open(options, new ClientFactory(options.clientConfig()), Optional.empty());
   }
 
   /**
-   * Makes the clients; doesn't wait for the cluster, which may be away.
+   * Creates the clients without waiting for the brokers.
    *
-   * @throws IllegalArgumentException if Kafka's client doesn't take the settings
+   * @param clients the source's factory, which knows its brokers
+   * @param cluster present in cluster mode
+   * @throws IllegalArgumentException if a client setting is invalid
    */
-  public static KafkaGroupOffsets open(KafkaGroupOptions options) {
-    return open(options, Optional.empty());
-  }
-
-  /** Like {@link #open(KafkaGroupOptions)}, optionally as a node of a cluster. */
   public static KafkaGroupOffsets open(
-      KafkaGroupOptions options, Optional<SharingOptions> cluster) {
+      KafkaGroupOptions options, ClientFactory clients, Optional<SharingOptions> cluster) {
     List<RenewedAdmin> admins = new ArrayList<>();
     try {
-      admins.add(admin(options, "groups"));
-      admins.add(admin(options, "commits"));
+      admins.add(admin(options, clients, "groups"));
+      admins.add(admin(options, clients, "commits"));
       KafkaGroupOffsets offsets =
-          new KafkaGroupOffsets(options, admins.get(0), admins.get(1), cluster);
-      offsets.state.ifPresent(
-          topic ->
-              cluster
-                  .orElseThrow()
-                  .threads()
-                  .newThread(() -> topic.follow(cluster.get().cluster()))
-                  .start());
+          new KafkaGroupOffsets(options, clients, admins.get(0), admins.get(1), cluster);
+      offsets.state.ifPresent(StateTopic::start);
       return offsets;
+
     } catch (RuntimeException e) {
       admins.forEach(RenewedAdmin::close);
       throw e;
@@ -152,7 +151,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
         new StateTopicSetup(
             admin, options.source(), shared.cluster().name(), limits(options, shared).longest());
     return new StateTopic(
-        setup, client, options.clock(), options.executor(), options.requestTimeout());
+        setup, client, options.clock(), options.executor(), options.requestTimeout(), shared);
   }
 
   private static CommitForwarder forwarder(
@@ -169,9 +168,11 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
         options.requestTimeout());
   }
 
-  private static RenewedAdmin admin(KafkaGroupOptions options, String role) {
+  private static RenewedAdmin admin(KafkaGroupOptions options, ClientFactory clients, String role) {
     try {
-      return RenewedAdmin.create(ClientSettings.admin(options, role), options.requestTimeout());
+      return RenewedAdmin.create(
+          () -> clients.withKnownBrokers(ClientSettings.admin(options, role)),
+          options.requestTimeout());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "source '" + options.source() + "': " + e.getMessage(), e.getCause());

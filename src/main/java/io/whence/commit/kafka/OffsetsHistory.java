@@ -5,6 +5,7 @@ import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.GrouplessConsumer;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.client.ClientFactory;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
@@ -46,12 +47,18 @@ final class OffsetsHistory {
   private static final Duration SETTLING = Duration.ofMillis(250);
 
   private final RenewedAdmin admin;
+  private final ClientFactory clients;
   private final KafkaGroupOptions options;
   private final GroupFailures failures;
   private final Semaphore readers = new Semaphore(MAX_READERS);
 
-  OffsetsHistory(RenewedAdmin admin, KafkaGroupOptions options, GroupFailures failures) {
+  OffsetsHistory(
+      RenewedAdmin admin,
+      ClientFactory clients,
+      KafkaGroupOptions options,
+      GroupFailures failures) {
     this.admin = admin;
+    this.clients = clients;
     this.options = options;
     this.failures = failures;
   }
@@ -98,7 +105,7 @@ final class OffsetsHistory {
 
   private Map<String, Object> settings() {
     return GrouplessConsumer.settings(
-        ClientSettings.admin(options, "history"),
+        clients.withKnownBrokers(ClientSettings.admin(options, "history")),
         IsolationLevel.READ_COMMITTED,
         MAX_POLL_RECORDS,
         options.requestTimeout());

@@ -8,6 +8,7 @@ import io.whence.commit.CommitRequest;
 import io.whence.commit.CommitResult;
 import io.whence.commit.rules.CommitFailures;
 import io.whence.commit.rules.CommitRules;
+import io.whence.kafka.KafkaErrors;
 import io.whence.model.Cancellation;
 import io.whence.model.WhenceException;
 import java.time.InstantSource;
@@ -176,7 +177,7 @@ final class RequestIdCache {
       List<CommitResult> all;
       synchronized (lock) {
         waited = results;
-        all = all(done, failure == null ? null : GroupFailures.causeOf(failure));
+        all = all(done, failure == null ? null : KafkaErrors.cause(failure));
         told = done == null ? told : all;
         // Before anybody is told, and may send it again.
         isBeingDone = false;

@@ -1,17 +1,18 @@
 package io.whence.commit.kafka;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.whence.commit.CommitEntry;
 import io.whence.commit.CommitRequest;
 import io.whence.commit.Expected;
 import io.whence.commit.Group;
-import io.whence.commit.kafka.protocol.OffsetRequests;
 import io.whence.commit.rules.CommitRules;
 import io.whence.commit.rules.EntryFacts;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.LruCache;
 import io.whence.kafka.RenewedAdmin;
 import io.whence.kafka.TopicIds;
+import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
 import io.whence.model.TopicPartition;
@@ -52,7 +53,8 @@ final class TopicChecks {
   private final RenewedAdmin admin;
   private final OffsetRequests requests;
   private final GroupFailures failures;
-  private final LruCache<String, TopicDescription> cache = new LruCache<>(MAX_CACHED_TOPICS);
+  private final Cache<String, TopicDescription> cache =
+      CacheBuilder.newBuilder().maximumSize(MAX_CACHED_TOPICS).build();
 
   /**
    * The facts of each entry, in order.
@@ -80,7 +82,7 @@ final class TopicChecks {
     List<EntryFacts> facts = new ArrayList<>(entries.size());
     Map<Node, List<org.apache.kafka.common.TopicPartition>> leaders = new HashMap<>();
     for (CommitEntry entry : entries) {
-      TopicDescription topic = cache.get(entry.partition().topic());
+      TopicDescription topic = cache.getIfPresent(entry.partition().topic());
       if (topic == null || needsFreshDescription(entry)) {
         return Optional.empty();
       }
@@ -179,8 +181,8 @@ final class TopicChecks {
             topics.failed().put(topic, failures.ofTopic(e, topic));
           }
         });
-    topics.described().forEach(cache::put);
-    topics.failed().keySet().forEach(cache::remove);
+    cache.putAll(topics.described());
+    cache.invalidateAll(topics.failed().keySet());
     requireSome(topics);
     return topics;
   }

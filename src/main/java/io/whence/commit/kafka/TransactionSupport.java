@@ -1,6 +1,7 @@
 package io.whence.commit.kafka;
 
 import io.whence.kafka.Deadline;
+import io.whence.kafka.KafkaErrors;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.time.Duration;
@@ -41,7 +42,7 @@ final class TransactionSupport {
 
   /** Returns whether a failure means that the cluster denies or lacks transactional commits. */
   static boolean isRejection(KafkaException failure) {
-    Throwable cause = GroupFailures.causeOf(failure);
+    Throwable cause = KafkaErrors.cause(failure);
     return cause instanceof TransactionalIdAuthorizationException
         || cause instanceof UnsupportedVersionException
         || cause instanceof UnsupportedForMessageFormatException;
@@ -53,7 +54,7 @@ final class TransactionSupport {
   }
 
   void rejected(KafkaException failure) {
-    Throwable cause = GroupFailures.causeOf(failure);
+    Throwable cause = KafkaErrors.cause(failure);
     String problem =
         cause instanceof TransactionalIdAuthorizationException
             ? "not authorized to use transactional IDs with prefix '"

@@ -1,11 +1,11 @@
 package io.whence.commit.reset;
 
 import io.whence.model.ErrorReason;
+import io.whence.model.Failures;
 import io.whence.model.WhenceException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -76,18 +76,14 @@ final class KeptPlan {
     }
     // An outdated plan stays outdated, and the rejection is stored under its request ID.
     Throwable failure = known.handle((result, thrown) -> thrown).join();
-    return !(causeOf(failure) instanceof WhenceException rejection
+    return !(Failures.unwrap(failure) instanceof WhenceException rejection
         && rejection.reason() == ErrorReason.PLAN_OUTDATED);
   }
 
   private static boolean isOutcomeUnknownAfter(Throwable failure) {
-    return !(causeOf(failure) instanceof WhenceException known)
+    return !(Failures.unwrap(failure) instanceof WhenceException known)
         || known.isOutcomeUnknown()
         || known.reason() == ErrorReason.INTERNAL;
-  }
-
-  private static @Nullable Throwable causeOf(Throwable failure) {
-    return failure instanceof CompletionException ? failure.getCause() : failure;
   }
 
   private void run(

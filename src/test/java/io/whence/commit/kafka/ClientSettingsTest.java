@@ -3,12 +3,12 @@ package io.whence.commit.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whence.kafka.client.ClientFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +31,8 @@ class ClientSettingsTest {
     AdminClientConfig admin = new AdminClientConfig(ClientSettings.admin(options, "groups"));
     assertThat(admin.getInt("default.api.timeout.ms")).isEqualTo(700);
     assertThat(admin.getString("client.id")).isEqualTo("whence-prod-groups");
-    ProducerConfig producer = new ProducerConfig(ClientSettings.producer(options));
-    assertThat(producer.getInt("transaction.timeout.ms")).isEqualTo(10_000);
+    AbstractConfig producer = ClientFactory.parse(ClientSettings.commits(options));
+    assertThat(producer.originals().get("transaction.timeout.ms")).isEqualTo(10_000);
     assertThat(producer.getInt("request.timeout.ms")).isEqualTo(700);
   }
 
@@ -41,7 +41,7 @@ class ClientSettingsTest {
     KafkaGroupOptions options =
         options(Duration.ofSeconds(6), Map.of("bootstrap.servers", "127.0.0.1:1"));
     AdminClientConfig admin = new AdminClientConfig(ClientSettings.admin(options, "groups"));
-    ProducerConfig producer = new ProducerConfig(ClientSettings.producer(options));
+    AbstractConfig producer = ClientFactory.parse(ClientSettings.commits(options));
     assertThat(admin.getInt("default.api.timeout.ms")).isEqualTo(6_000);
     for (AbstractConfig client : List.of(admin, producer)) {
       assertThat(client.getInt("request.timeout.ms")).isEqualTo(6_000);
@@ -70,7 +70,7 @@ class ClientSettingsTest {
         .containsEntry("request.timeout.ms", 20_000)
         .containsEntry("security.protocol", "SASL_SSL")
         .doesNotContainKey("default.api.timeout.ms");
-    assertThat(ClientSettings.producer(options)).containsEntry("security.protocol", "SASL_SSL");
+    assertThat(ClientSettings.commits(options)).containsEntry("security.protocol", "SASL_SSL");
   }
 
   @Test

@@ -10,6 +10,8 @@ import io.whence.commit.CommitResult;
 import io.whence.commit.CommitTransport;
 import io.whence.commit.CommittedOffset;
 import io.whence.commit.kafka.cluster.SharingOptions;
+import io.whence.kafka.KafkaErrors;
+import io.whence.kafka.client.ClientFactory;
 import io.whence.model.Cancellation;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -174,6 +176,7 @@ final class GroupBroker implements AutoCloseable {
                 workers,
                 transactionPrefix,
                 new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(10), 100)),
+            new ClientFactory(settings),
             sharing);
     opened.add(offsets);
     return offsets;
@@ -250,7 +253,7 @@ final class GroupBroker implements AutoCloseable {
     try {
       return stage.toCompletableFuture().get(60, SECONDS);
     } catch (ExecutionException e) {
-      if (GroupFailures.causeOf(e) instanceof WhenceException told) {
+      if (KafkaErrors.cause(e) instanceof WhenceException told) {
         throw told;
       }
       throw new AssertionError(e.getCause());

@@ -3,6 +3,7 @@ package io.whence.commit.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.whence.kafka.KafkaErrors;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -74,15 +75,15 @@ class GroupFailuresTest {
   @ParameterizedTest
   @MethodSource("reasons")
   void failure_hasItsReasonHoweverItIsWrapped(RuntimeException failure, ErrorReason reason) {
-    assertThat(GroupFailures.reasonOf(failure)).isEqualTo(reason);
-    assertThat(GroupFailures.reasonOf(new ExecutionException(failure))).isEqualTo(reason);
-    assertThat(GroupFailures.reasonOf(new CompletionException(new CompletionException(failure))))
+    assertThat(KafkaErrors.GROUP.reason(failure)).isEqualTo(reason);
+    assertThat(KafkaErrors.GROUP.reason(new ExecutionException(failure))).isEqualTo(reason);
+    assertThat(KafkaErrors.GROUP.reason(new CompletionException(new CompletionException(failure))))
         .isEqualTo(reason);
     WhenceException told = failures.ofGroup(new ExecutionException(failure), "g");
     assertThat(told.reason()).isEqualTo(reason);
     assertThat(told)
         .hasMessageContaining("group 'g'")
-        .hasMessageContaining(GroupFailures.causeOf(failure).getMessage());
+        .hasMessageContaining(KafkaErrors.cause(failure).getMessage());
     assertThat(told.metadata()).containsEntry("source", "prod").containsEntry("group", "g");
   }
 

@@ -2,11 +2,11 @@ package io.whence.bench.commit;
 
 import io.whence.bench.Caller;
 import io.whence.bench.Session;
-import io.whence.commit.kafka.protocol.GroupProducer;
-import io.whence.commit.kafka.protocol.OffsetRequests;
-import io.whence.commit.kafka.protocol.ProtocolClient;
-import io.whence.kafka.Backoff;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.protocol.commit.Backoff;
+import io.whence.kafka.protocol.commit.GroupProducer;
+import io.whence.kafka.protocol.commit.OffsetRequests;
+import io.whence.kafka.protocol.commit.ProtocolClient;
 import io.whence.testkit.KafkaBroker;
 import java.time.Duration;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.whence.commit.format.CommitCodec;
 import io.whence.kafka.Deadline;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
+import io.whence.model.Failures;
 import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -106,7 +107,8 @@ public final class CommitForwarder {
   private CompletableFuture<CommitCall.Result> takeOver(
       CommitCall call, Cancellation cancellation) {
     return runLocally(call, cancellation)
-        .exceptionallyCompose(e -> CompletableFuture.failedFuture(call.qualify(unwrap(e))));
+        .exceptionallyCompose(
+            e -> CompletableFuture.failedFuture(call.qualify(Failures.unwrap(e))));
   }
 
   /** Returns the owner's result or rejection, or a local run after its temporary failure. */
@@ -176,8 +178,8 @@ public final class CommitForwarder {
   }
 
   private static byte[] encodeFailure(Throwable failure) {
-    if (!(unwrap(failure) instanceof WhenceException known)) {
-      throw new CompletionException(unwrap(failure));
+    if (!(Failures.unwrap(failure) instanceof WhenceException known)) {
+      throw new CompletionException(Failures.unwrap(failure));
     }
     BytesWriter out = new BytesWriter(256).writeBoolean(false);
     CommitCodec.writeFailure(known, out);
@@ -191,11 +193,5 @@ public final class CommitForwarder {
     } catch (WhenceException e) {
       return CompletableFuture.failedFuture(e);
     }
-  }
-
-  private static Throwable unwrap(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 }

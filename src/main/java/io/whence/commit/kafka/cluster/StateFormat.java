@@ -2,8 +2,8 @@ package io.whence.commit.kafka.cluster;
 
 import io.whence.commit.format.BytesReader;
 import io.whence.commit.format.BytesWriter;
-import io.whence.commit.kafka.protocol.KeyValue;
-import io.whence.commit.kafka.protocol.PartitionClient;
+import io.whence.kafka.protocol.commit.KeyValue;
+import io.whence.kafka.protocol.commit.PartitionClient;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.io.ByteArrayOutputStream;

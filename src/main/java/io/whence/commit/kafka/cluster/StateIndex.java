@@ -1,7 +1,7 @@
 package io.whence.commit.kafka.cluster;
 
-import io.whence.commit.kafka.protocol.KeyValue;
-import io.whence.commit.kafka.protocol.PartitionClient;
+import io.whence.kafka.protocol.commit.KeyValue;
+import io.whence.kafka.protocol.commit.PartitionClient;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Iterator;

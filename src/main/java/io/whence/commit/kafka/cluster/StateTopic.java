@@ -3,12 +3,13 @@ package io.whence.commit.kafka.cluster;
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
 import io.whence.commit.SharedState;
-import io.whence.commit.kafka.protocol.Endpoint;
-import io.whence.commit.kafka.protocol.GroupProducer;
-import io.whence.commit.kafka.protocol.KeyValue;
-import io.whence.commit.kafka.protocol.PartitionClient;
-import io.whence.commit.kafka.protocol.ProtocolClient;
+import io.whence.kafka.BackgroundTask;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.protocol.commit.Endpoint;
+import io.whence.kafka.protocol.commit.GroupProducer;
+import io.whence.kafka.protocol.commit.KeyValue;
+import io.whence.kafka.protocol.commit.PartitionClient;
+import io.whence.kafka.protocol.commit.ProtocolClient;
 import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import java.time.Duration;
@@ -19,14 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -40,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateTopic implements SharedState, AutoCloseable {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
-  private static final long REFRESH_MS = 5_000;
-  private static final long SHORT_WAIT_MS = 100;
+  private static final Duration REFRESH = Duration.ofSeconds(5);
+  private static final Duration SHORT_WAIT = Duration.ofMillis(100);
   private static final int FETCH_BYTES = 1 << 20;
 
   private final StateTopicSetup setup;
@@ -49,13 +48,13 @@ public final class StateTopic implements SharedState, AutoCloseable {
   private final InstantSource clock;
   private final Executor executor;
   private final Duration timeout;
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final BackgroundTask follower;
 
   /** Guards the following three fields. */
   private final ReentrantLock reading = new ReentrantLock();
 
   private StateIndex index;
-  private Uuid topicId = Uuid.ZERO_UUID;
+  private @Nullable Endpoint indexedLeader;
   private volatile long position;
 
   private final ReentrantLock probing = new ReentrantLock();
@@ -73,31 +72,33 @@ public final class StateTopic implements SharedState, AutoCloseable {
       ProtocolClient client,
       InstantSource clock,
       Executor executor,
-      Duration timeout) {
+      Duration timeout,
+      SharingOptions shared) {
     this.setup = setup;
     this.clock = clock;
     this.executor = executor;
     this.timeout = timeout;
     partition = new PartitionClient(client, setup.topic());
     index = new StateIndex(clock);
+    follower = new BackgroundTask(shared.threads(), () -> follow(shared.cluster()));
+  }
+
+  public void start() {
+    follower.start();
   }
 
   /**
-   * Follows the topic on the calling thread until closed. It waits for this node to join, which
-   * proves that enough brokers have started to create a replicated topic.
+   * Waits for this node to join, which proves that enough brokers have started to create a
+   * replicated topic, and then follows the topic until closed.
    */
-  public void follow(Cluster cluster) {
-    try {
-      boolean joined = false;
-      do {
-        joined = joined || !cluster.members().isEmpty();
-        if (joined) {
-          refresh();
-        }
-      } while (!closed.await(joined ? REFRESH_MS : SHORT_WAIT_MS, TimeUnit.MILLISECONDS));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  private void follow(Cluster cluster) throws InterruptedException {
+    boolean joined = false;
+    do {
+      joined = joined || !cluster.members().isEmpty();
+      if (joined) {
+        refresh();
+      }
+    } while (follower.pause(joined ? REFRESH : SHORT_WAIT));
   }
 
   private void refresh() {
@@ -105,7 +106,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
       catchUp(Deadline.in(timeout));
       warnings = List.of();
     } catch (RuntimeException e) {
-      if (warnings.isEmpty() && closed.getCount() > 0) {
+      if (warnings.isEmpty() && !follower.isStopped()) {
         LOG.warn(e.getMessage());
       }
       warnings = List.of(String.valueOf(e.getMessage()));
@@ -164,13 +165,13 @@ public final class StateTopic implements SharedState, AutoCloseable {
       throw new TimeoutException("still loading");
     }
     try {
-      if (end < known || !leader.topicId().equals(topicId)) {
+      if (end < known || !leader.hasSameTopicAs(indexedLeader)) {
         // The topic is new, or an unclean election truncated it.
         long oldestLiveMs =
             clock.millis() - setup.lifetime().plus(CommitForwarder.MAX_AGE).toMillis();
         long first = partition.listOffset(leader, Math.max(0, oldestLiveMs), deadline);
         index = new StateIndex(clock);
-        topicId = leader.topicId();
+        indexedLeader = leader;
         position = first < 0 ? end : first;
       }
       if (position == known) {
@@ -248,7 +249,7 @@ public final class StateTopic implements SharedState, AutoCloseable {
    * commits.
    */
   private <T> T access(Deadline deadline, Supplier<T> work) {
-    boolean probes = outage != null && tryLock(probing, SHORT_WAIT_MS);
+    boolean probes = outage != null && tryLock(probing, SHORT_WAIT.toMillis());
     WhenceException known = outage;
     if (known != null && !probes) {
       throw known;
@@ -278,6 +279,6 @@ public final class StateTopic implements SharedState, AutoCloseable {
 
   @Override
   public void close() {
-    closed.countDown();
+    follower.stop();
   }
 }

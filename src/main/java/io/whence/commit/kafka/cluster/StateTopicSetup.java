@@ -2,11 +2,11 @@ package io.whence.commit.kafka.cluster;
 
 import io.whence.cluster.Cluster;
 import io.whence.commit.format.OffsetsTopic;
-import io.whence.commit.kafka.protocol.PartitionClient;
 import io.whence.kafka.AdminFutures;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.KafkaText;
 import io.whence.kafka.RenewedAdmin;
+import io.whence.kafka.protocol.commit.PartitionClient;
 import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.whence.commit.kafka.protocol;
+package io.whence.kafka.protocol.commit;
 
 import java.util.List;
 import org.apache.kafka.common.Node;

@@ -1,6 +1,7 @@
-package io.whence.commit.kafka.protocol;
+package io.whence.kafka.protocol.commit;
 
 import io.whence.kafka.Deadline;
+import io.whence.kafka.client.ProtocolVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,7 @@ public final class PartitionClient {
     short version =
         leader.topicId().equals(Uuid.ZERO_UUID)
             ? LAST_VERSION_BY_NAME
-            : ApiKeys.FETCH.latestVersion();
+            : ProtocolVersions.newest(ApiKeys.FETCH);
     var range =
         new FetchRequest.PartitionData(
             leader.topicId(),

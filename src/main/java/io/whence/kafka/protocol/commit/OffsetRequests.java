@@ -1,4 +1,4 @@
-package io.whence.commit.kafka.protocol;
+package io.whence.kafka.protocol.commit;
 
 import io.whence.kafka.Deadline;
 import java.util.ArrayList;
@@ -57,12 +57,11 @@ public final class OffsetRequests {
    */
   public Map<TopicPartition, OffsetAndMetadata> fetch(
       String group, List<TopicPartition> partitions, boolean stable, Deadline deadline) {
-    return client.retry(
+    return client.read(
         Route.group(group),
+        offsetFetch(group, partitions, stable),
         deadline,
-        coordinator ->
-            committed(
-                group, client.send(coordinator, offsetFetch(group, partitions, stable), deadline)));
+        response -> committed(group, response));
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.whence.commit.kafka.protocol;
+package io.whence.kafka.protocol.commit;
 
 import io.whence.kafka.Deadline;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.whence.commit.kafka.protocol;
+package io.whence.kafka.protocol.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,19 +1,23 @@
-package io.whence.commit.kafka.protocol;
+package io.whence.kafka.protocol.commit;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.whence.kafka.Backoff;
 import io.whence.kafka.ClientTimeouts;
 import io.whence.kafka.Deadline;
-import io.whence.kafka.LruCache;
+import io.whence.kafka.client.ClientFactory;
+import io.whence.kafka.client.Connector;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.ConcurrentTransactionsException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -29,12 +33,14 @@ import org.apache.kafka.common.requests.AbstractResponse;
 public final class ProtocolClient implements AutoCloseable {
   private static final int MAX_ROUTES = 40_000;
 
-  /** Below the idle timeouts of brokers and common load balancers. */
+  /** Releases the sessions that a burst of commits opened. */
   private static final Duration MAX_IDLE = Duration.ofMinutes(3);
 
-  private final AbstractConfig config;
+  private final Connector connector;
+  private final int transactionTimeoutMs;
   private final Duration attemptTimeout;
-  private final LruCache<Route, Endpoint> routes = new LruCache<>(MAX_ROUTES);
+  private final Cache<Route, Endpoint> routes =
+      CacheBuilder.newBuilder().maximumSize(MAX_ROUTES).build();
 
   /** Most recently used first. */
   @GuardedBy("this")
@@ -44,14 +50,19 @@ public final class ProtocolClient implements AutoCloseable {
 
   private record Idle(BrokerSession session, Deadline expiry) {}
 
-  /** Takes producer settings. Connects on first use. */
-  public ProtocolClient(Map<String, Object> settings, Duration requestTimeout) {
-    config = new AbstractConfig(ProducerConfig.configDef(), settings, false);
+  /** Connects on first use. The settings must include {@code transaction.timeout.ms}. */
+  public ProtocolClient(
+      ClientFactory clients, Map<String, Object> settings, Duration requestTimeout) {
+    connector = clients.connector(settings);
     attemptTimeout = ClientTimeouts.attempt(requestTimeout);
+    String key = ProducerConfig.TRANSACTION_TIMEOUT_CONFIG;
+    transactionTimeoutMs =
+        (Integer)
+            ConfigDef.parseType(key, connector.config().originals().get(key), ConfigDef.Type.INT);
   }
 
   int transactionTimeoutMs() {
-    return config.getInt(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG);
+    return transactionTimeoutMs;
   }
 
   /** Shortens a deadline so that time remains to try another broker. */
@@ -81,8 +92,26 @@ public final class ProtocolClient implements AutoCloseable {
     }
   }
 
+  /**
+   * Sends a request that changes nothing. The first attempt gets only part of the time, so that it
+   * can be repeated on a new connection if the old one was dropped silently.
+   */
+  <T> T read(
+      Route route,
+      AbstractRequest.Builder<?> request,
+      Deadline deadline,
+      Function<AbstractResponse, T> parse) {
+    AtomicBoolean repeated = new AtomicBoolean();
+    return retry(
+        route,
+        deadline,
+        to ->
+            parse.apply(
+                send(to, request, repeated.getAndSet(true) ? deadline : oneAttempt(deadline))));
+  }
+
   Endpoint locate(Route route, Deadline deadline) {
-    Endpoint endpoint = routes.get(route);
+    Endpoint endpoint = routes.getIfPresent(route);
     if (endpoint == null) {
       Deadline attempt = oneAttempt(deadline);
       endpoint =
@@ -97,7 +126,7 @@ public final class ProtocolClient implements AutoCloseable {
   }
 
   void invalidate(Route route) {
-    routes.remove(route);
+    routes.invalidate(route);
   }
 
   AbstractResponse send(Endpoint to, AbstractRequest.Builder<?> request, Deadline deadline) {
@@ -113,34 +142,50 @@ public final class ProtocolClient implements AutoCloseable {
   }
 
   <T> T withSession(Function<BrokerSession, T> work) {
-    BrokerSession session = takeIdle().orElseGet(() -> new BrokerSession(config, () -> closed));
+    BrokerSession session = takeIdle().orElseGet(this::open);
+    boolean suspect = false;
     try {
       return work.apply(session);
+    } catch (TimeoutException | AuthenticationException e) {
+      // A load balancer may have dropped the other connections too, and after a rejected login
+      // only new sessions observe the backoff.
+      suspect = true;
+      throw e;
     } finally {
-      release(session);
+      release(session, suspect);
     }
+  }
+
+  private BrokerSession open() {
+    return new BrokerSession(
+        connector.open(),
+        connector.config().getInt(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG),
+        () -> closed);
   }
 
   private synchronized Optional<BrokerSession> takeIdle() {
     while (!idle.isEmpty() && idle.getLast().expiry().isOver()) {
-      idle.removeLast().session().close();
+      idle.removeLast().session().client().close();
     }
     return Optional.ofNullable(idle.pollFirst()).map(Idle::session);
   }
 
-  private synchronized void release(BrokerSession session) {
-    if (closed) {
-      session.close();
-    } else {
-      idle.addFirst(new Idle(session, Deadline.in(MAX_IDLE)));
+  private synchronized void release(BrokerSession session, boolean suspect) {
+    idle.addFirst(new Idle(session, Deadline.in(MAX_IDLE)));
+    if (closed || suspect) {
+      closeIdle();
     }
+  }
+
+  private synchronized void closeIdle() {
+    idle.forEach(entry -> entry.session().client().close());
+    idle.clear();
   }
 
   /** Fails the requests in flight. */
   @Override
   public synchronized void close() {
     closed = true;
-    idle.forEach(entry -> entry.session().close());
-    idle.clear();
+    closeIdle();
   }
 }

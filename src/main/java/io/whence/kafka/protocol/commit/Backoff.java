@@ -1,0 +1,40 @@
+package io.whence.kafka.protocol.commit;
+
+import io.whence.kafka.Deadline;
+import java.util.function.LongUnaryOperator;
+import org.apache.kafka.common.utils.internals.ExponentialBackoff;
+
+/** The pauses between the retries of one blocking operation. Not thread-safe. */
+public final class Backoff {
+  private static final long MAX_NANOS = 100_000_000;
+  private static final ExponentialBackoff FAILURES =
+      new ExponentialBackoff(10_000_000, 2, MAX_NANOS, 0.2);
+  private static final ExponentialBackoff FENCING =
+      new ExponentialBackoff(3_000_000, 2, MAX_NANOS, 1);
+
+  private final LongUnaryOperator nanos;
+  private long attempts;
+
+  private Backoff(LongUnaryOperator nanos) {
+    this.nanos = nanos;
+  }
+
+  /** Transaction markers take about a millisecond, so doubling would overshoot and slow commits. */
+  public static Backoff forMarkers() {
+    return new Backoff(
+        attempt -> (long) Math.min(MAX_NANOS, 150_000 * Math.pow(1.5, (double) attempt)));
+  }
+
+  public static Backoff forFailures() {
+    return new Backoff(FAILURES::backoff);
+  }
+
+  /** Full jitter keeps two servers from fencing each other in lockstep. */
+  public static Backoff forFencing() {
+    return new Backoff(FENCING::backoff);
+  }
+
+  public void pause(Deadline deadline) {
+    deadline.pause(nanos.applyAsLong(attempts++));
+  }
+}
