@@ -14,10 +14,12 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.Watch;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
+import io.whence.v1.PartitionLag;
 import io.whence.v1.TopicPartitions;
 import java.time.Duration;
 import java.util.List;
@@ -214,11 +216,24 @@ public final class LagCommand implements Callable<Integer> {
         .anyMatch(group -> group.getSum().getPartitionsUncounted() > 0)) {
       output.note(ScanBudgetOption.UNKNOWN_NOTE);
     }
+    warnOfCompaction(response);
     tally.printFailures(output);
     boolean found =
         response.getResultsList().stream()
             .anyMatch(group -> group.getExists() || group.getPartitionsCount() > 0);
     return found || tally.hasFailures() ? tally.exitCodeOfDoing() : ExitCode.NOTHING_FOUND;
+  }
+
+  private void warnOfCompaction(GetGroupLagResponse response) {
+    StalenessNotes notes = new StalenessNotes();
+    response.getResultsList().stream()
+        .flatMap(group -> group.getPartitionsList().stream())
+        .filter(PartitionLag::hasCompactionCheckAgeMs)
+        .forEach(
+            lag ->
+                notes.addCompacted(
+                    lag.getTopic(), lag.getPartition(), lag.getCompactionCheckAgeMs()));
+    notes.print(output);
   }
 
   private void printResults(LagReport report, LagTable table) {

@@ -186,6 +186,17 @@ class AllGroupsTest extends CommandFixture {
         .endsWith(32L << 20, 32L << 20);
   }
 
+  @Test
+  void lagInACompactedPartition_warnsWithTheAgeOfTheLastCheck() {
+    GroupLag.Builder busy = lag("busy", 900, 10).toBuilder();
+    busy.getPartitionsBuilder(0).setCompactionCheckAgeMs(5_000);
+    respond(busy.build(), lag("stuck", 5, 60_000));
+
+    assertThat(run("lag", "--all-groups")).isZero();
+
+    assertThat(err.toString()).containsOnlyOnce("compaction").contains("t partition 0", "up to 5");
+  }
+
   private void respond(GroupLag... groups) {
     server.answer(GetGroupLagResponse.newBuilder().addAllResults(List.of(groups)).build());
   }
