@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Settings of Kafka's clients: those of the operator before those that are chosen here. */
+/** The settings of the group clients. The operator's settings override these defaults. */
 final class ClientSettings {
-  /** How long an offset stays undecided, to everybody, after a server died in the middle. */
+  /** How long readers wait for an offset after a server dies during its transaction. */
   private static final Duration TRANSACTION_LIMIT = Duration.ofSeconds(10);
 
   private static final String REQUEST_TIMEOUT = "request.timeout.ms";
@@ -15,17 +15,14 @@ final class ClientSettings {
 
   private ClientSettings() {}
 
-  /**
-   * Returns the settings of a client for administration.
-   *
-   * @param role what it is for
-   */
+  /** Returns the settings of an admin client, whose client ID ends with {@code role}. */
   static Map<String, Object> admin(KafkaGroupOptions options, String role) {
     Map<String, Object> settings = common(options, role);
-    // Questions about a group are put to one protocol after the other, with this pause between.
+    // Describing a group tries one group protocol after another, with this backoff in between.
     settings.put("retry.backoff.ms", ADMIN_PAUSE_MS);
     if (!options.clientConfig().containsKey(REQUEST_TIMEOUT)) {
-      settings.put("default.api.timeout.ms", timeoutMs(options)); // Not below the other one.
+      settings.put(
+          "default.api.timeout.ms", timeoutMs(options)); // Must not be below the request timeout.
     }
     settings.putAll(options.clientConfig());
     return settings;

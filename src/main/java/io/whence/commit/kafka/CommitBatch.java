@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Consecutive commits of one group that share a lane task and a transaction. Commits are added
- * under the lanes' lock, before the task starts.
+ * Consecutive commits of one group that share a queued task and a transaction. Commits are added
+ * under the lock of {@link GroupQueues}, before the task starts.
  */
 final class CommitBatch implements Supplier<Boolean> {
   private static final int MAX_COMMITS = 128;

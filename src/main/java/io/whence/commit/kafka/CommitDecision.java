@@ -22,12 +22,12 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
- * What a request comes to, given what is committed: a result for each entry, and what is to be
- * written. Thread safety: immutable.
+ * The result of checking a request's guards against the committed offsets. Thread safety:
+ * immutable.
  *
- * @param before the group that it was judged by
- * @param results one for each entry, in order
- * @param writes what is to be committed, by partition
+ * @param before the offsets that the guards were checked against
+ * @param results one per entry, in order
+ * @param writes the entries to commit, by partition
  */
 record CommitDecision(
     Group before, List<CommitResult> results, Map<TopicPartition, CommitEntry> writes) {
@@ -36,9 +36,9 @@ record CommitDecision(
       CommitRequest request, List<EntryFacts> facts, Group before, long nowMs) {
     List<CommitResult> results = new ArrayList<>(facts.size());
     Map<TopicPartition, CommitEntry> writes = new LinkedHashMap<>();
-    List<CommitResult> judged = CommitRules.judge(request, facts, before, nowMs);
-    for (int i = 0; i < judged.size(); i++) {
-      CommitResult result = judged.get(i);
+    List<CommitResult> checked = CommitRules.judge(request, facts, before, nowMs);
+    for (int i = 0; i < checked.size(); i++) {
+      CommitResult result = checked.get(i);
       CommitEntry entry = request.entries().get(i);
       if (result.outcome() == CommitOutcome.COMMITTED) {
         writes.put(facts.get(i).partition(), entry);
@@ -61,7 +61,7 @@ record CommitDecision(
         && entry.metadata().equals(stored.metadata());
   }
 
-  /** Returns the partitions of which the cluster can say what is committed. */
+  /** Returns the partitions whose committed offsets the coordinator can report. */
   static List<TopicPartition> readable(List<EntryFacts> facts) {
     return facts.stream().filter(CommitDecision::isReadable).map(EntryFacts::partition).toList();
   }
@@ -75,19 +75,18 @@ record CommitDecision(
         };
   }
 
-  /** Returns whether nothing is to be written. */
   boolean isEmpty() {
     return writes.isEmpty();
   }
 
-  /** Returns whether another reading shows the same for everything that is to be written. */
-  boolean holdsFor(Group again) {
+  /** Returns whether a later read shows the same offsets in all partitions to write. */
+  boolean holdsFor(Group later) {
     return writes.keySet().stream()
-        .allMatch(partition -> again.offset(partition).equals(before.offset(partition)));
+        .allMatch(partition -> later.offset(partition).equals(before.offset(partition)));
   }
 
-  /** Returns whether a reading shows everything that was to be written. */
-  boolean isMadeIn(Group now) {
+  /** Returns whether a later read shows all of the writes. */
+  boolean isAppliedIn(Group now) {
     return writes.entrySet().stream()
         .allMatch(
             write ->
@@ -109,19 +108,18 @@ record CommitDecision(
     return before.with(changes);
   }
 
-  /** Returns the net writes of consecutive judgements, without their results. */
+  /** Returns the net writes of consecutive decisions, without their results. */
   static CommitDecision combine(List<CommitDecision> sequence) {
     Map<TopicPartition, CommitEntry> writes = new LinkedHashMap<>();
-    sequence.forEach(judgement -> writes.putAll(judgement.writes()));
+    sequence.forEach(decision -> writes.putAll(decision.writes()));
     return new CommitDecision(sequence.get(0).before(), List.of(), writes);
   }
 
-  /** Returns the partitions to write. */
   Set<TopicPartition> partitions() {
     return writes.keySet();
   }
 
-  /** Returns what is to be written, for Kafka's client. */
+  /** Returns the writes in Kafka's types. */
   Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets() {
     Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     writes.forEach(
@@ -129,17 +127,18 @@ record CommitDecision(
     return offsets;
   }
 
-  /** Returns the results, where the cluster refused some of the writes. */
-  List<CommitResult> without(List<EntryFacts> facts, Map<TopicPartition, WhenceException> refused) {
-    List<CommitResult> told = new ArrayList<>(results);
-    for (int i = 0; i < told.size(); i++) {
+  /** Returns the results after the coordinator has rejected some of the writes. */
+  List<CommitResult> withRejections(
+      List<EntryFacts> facts, Map<TopicPartition, WhenceException> rejected) {
+    List<CommitResult> updated = new ArrayList<>(results);
+    for (int i = 0; i < updated.size(); i++) {
       TopicPartition partition = facts.get(i).partition();
-      if (writes.containsKey(partition) && refused.containsKey(partition)) {
-        long stored = told.get(i).before();
-        WhenceException refusal = Objects.requireNonNull(refused.get(partition));
-        told.set(i, new CommitResult(CommitOutcome.FAILED, stored, stored, refusal));
+      if (writes.containsKey(partition) && rejected.containsKey(partition)) {
+        long stored = updated.get(i).before();
+        WhenceException refusal = Objects.requireNonNull(rejected.get(partition));
+        updated.set(i, new CommitResult(CommitOutcome.FAILED, stored, stored, refusal));
       }
     }
-    return List.copyOf(told);
+    return List.copyOf(updated);
   }
 }

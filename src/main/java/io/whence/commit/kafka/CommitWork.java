@@ -99,7 +99,7 @@ final class CommitWork {
     if (!transact(commits, checked.committed(), deadline).isEmpty()) {
       commits.stream()
           .filter(commit -> !commit.isDone())
-          .forEach(commit -> attempt(List.of(commit), () -> isolate(commit, deadline)));
+          .forEach(commit -> attempt(List.of(commit), () -> retryAlone(commit, deadline)));
     }
   }
 
@@ -107,7 +107,7 @@ final class CommitWork {
    * Repeats one commit of a rejected transaction with fresh topic checks, failing only the rejected
    * entries.
    */
-  private void isolate(PendingCommit commit, Deadline deadline) {
+  private void retryAlone(PendingCommit commit, Deadline deadline) {
     Map<TopicPartition, WhenceException> failed = new HashMap<>();
     Backoff backoff = Backoff.forFailures();
     while (true) {
@@ -163,14 +163,14 @@ final class CommitWork {
             // Without a transaction, an outdated description would apply the request partially.
             ? new TopicChecks.Checked(checks.facts(request, deadline), Optional.empty())
             : checks.check(request, deadline);
-    CommitDecision judgement = judge(request, checked, deadline);
+    CommitDecision decision = judge(request, checked, deadline);
     Map<TopicPartition, WhenceException> rejected;
     try {
       rejected =
-          judgement.isEmpty()
+          decision.isEmpty()
               ? Map.of()
               : explain(
-                  request.group(), requests.commit(request.group(), judgement.offsets(), deadline));
+                  request.group(), requests.commit(request.group(), decision.offsets(), deadline));
     } catch (KafkaException e) {
       throw groupFailure(e, request.group(), deadline);
     }
@@ -178,10 +178,10 @@ final class CommitWork {
       transactions.fellBack();
     }
     if (rejected.isEmpty()) {
-      return judgement.results();
+      return decision.results();
     }
     refine(request, rejected, deadline);
-    return judgement.without(checked.facts(), rejected);
+    return decision.withRejections(checked.facts(), rejected);
   }
 
   /** Refreshes the topic cache, and distinguishes a deleted topic from a missing partition. */
@@ -223,7 +223,7 @@ final class CommitWork {
           explained.put(
               partition,
               failure instanceof TimeoutException
-                  ? guarded.failures().untold(failure, group)
+                  ? guarded.failures().unknownCommit(failure, group)
                   : guarded.failures().ofPartition(failure, partition));
         });
     return explained;
@@ -238,7 +238,7 @@ final class CommitWork {
               .members()
               .explainRejection(group, deadline)
               .orElseGet(() -> guarded.failures().ofGroup(failure, group));
-      case LEADER_UNAVAILABLE -> guarded.failures().untold(failure, group);
+      case LEADER_UNAVAILABLE -> guarded.failures().unknownCommit(failure, group);
       default -> guarded.failures().ofGroup(failure, group);
     };
   }

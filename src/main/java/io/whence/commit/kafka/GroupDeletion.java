@@ -25,7 +25,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes committed offsets, and groups. Waits for the cluster. Thread safety: thread-safe, but one
+ * Deletes committed offsets and groups. Blocking. Thread safety: thread-safe, but one call per
  * group at a time.
  */
 final class GroupDeletion {
@@ -34,19 +34,14 @@ final class GroupDeletion {
   private final GroupMembers members;
   private final GroupFailures failures;
 
-  GroupDeletion(RenewedAdmin admin, GuardedCommits with) {
+  GroupDeletion(RenewedAdmin admin, GuardedCommits context) {
     this.admin = admin;
-    reads = with.reads();
-    members = with.members();
-    failures = with.failures();
+    reads = context.reads();
+    members = context.members();
+    failures = context.failures();
   }
 
-  /**
-   * Removes offsets.
-   *
-   * @throws WhenceException if the cluster keeps at least one of them; says what became of the
-   *     others
-   */
+  /** Deletes offsets. If the coordinator rejects any, the error lists those that it deleted. */
   List<DeletedOffset> offsets(String group, List<TopicPartition> partitions, Deadline deadline) {
     try {
       Group before = reads.settled(group, partitions, deadline);
@@ -83,7 +78,7 @@ final class GroupDeletion {
       }
     }
     if (first != null) {
-      throw PartialDeletion.annotate(refusal(first, group, deadline), removed);
+      throw PartialDeletion.annotate(explain(first, group, deadline), removed);
     }
   }
 
@@ -101,31 +96,30 @@ final class GroupDeletion {
   }
 
   private static @Nullable RuntimeException failure(
-      DeleteConsumerGroupOffsetsResult answer, TopicPartition partition, Deadline deadline) {
+      DeleteConsumerGroupOffsetsResult response, TopicPartition partition, Deadline deadline) {
     try {
-      AdminFutures.await(answer.partitionResult(KafkaTypes.kafka(partition)), deadline);
+      AdminFutures.await(response.partitionResult(KafkaTypes.kafka(partition)), deadline);
       return null;
     } catch (GroupIdNotFoundException e) {
-      return null; // Somebody else removed all of it.
+      return null; // Another client deleted the whole group.
     } catch (RuntimeException e) {
       return e;
     }
   }
 
-  private WhenceException refusal(RuntimeException failure, String group, Deadline deadline) {
+  private WhenceException explain(RuntimeException failure, String group, Deadline deadline) {
     return switch (KafkaErrors.GROUP.reason(failure)) {
       case GROUP_ACTIVE -> members.active(group, deadline);
-      case LEADER_UNAVAILABLE -> failures.untoldRemoval(failure, group);
+      case LEADER_UNAVAILABLE -> failures.unknownDeletion(failure, group);
       default -> failures.ofGroup(failure, group);
     };
   }
 
   /**
-   * Removes a group.
+   * Deletes a group and returns how many offsets it had.
    *
-   * @return how many offsets it had
-   * @throws WhenceException {@code UNKNOWN_GROUP} if there is none, {@code GROUP_ACTIVE} if it has
-   *     members
+   * @throws WhenceException {@code UNKNOWN_GROUP} if it does not exist, or {@code GROUP_ACTIVE} if
+   *     it has members
    */
   int group(String group, Deadline deadline) {
     int count = count(group, deadline);
@@ -142,7 +136,7 @@ final class GroupDeletion {
     } catch (GroupIdNotFoundException e) {
       throw CommitFailures.unknownGroup(group);
     } catch (RuntimeException e) {
-      throw refusal(e, group, deadline);
+      throw explain(e, group, deadline);
     }
   }
 

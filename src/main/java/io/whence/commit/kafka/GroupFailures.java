@@ -7,7 +7,8 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 
 /**
- * What a client is told when the cluster refuses something, or is away. Thread safety: immutable.
+ * Converts Kafka's exceptions to client errors that name their group, topic or partition. Thread
+ * safety: immutable.
  */
 final class GroupFailures {
 
@@ -17,28 +18,27 @@ final class GroupFailures {
     this.source = source;
   }
 
-  /** Returns the failure of a question about a group, or of a change of it. */
   WhenceException ofGroup(Throwable failure, String group) {
     return of(failure, "group '" + group + "'", "source", source, "group", group);
   }
 
-  /** Returns the failure of a commit that may have been made all the same. */
-  WhenceException untold(Throwable failure, String group) {
-    return untold(failure, group, "the commit succeeded");
+  /** Returns the error for a commit whose outcome is unknown. */
+  WhenceException unknownCommit(Throwable failure, String group) {
+    return unknownOutcome(failure, group, "the commit succeeded");
   }
 
-  /** Returns the failure of a removal which nobody said whether it was made. */
-  WhenceException untoldRemoval(Throwable failure, String group) {
-    return untold(failure, group, "the deletion succeeded");
+  /** Returns the error for a deletion whose outcome is unknown. */
+  WhenceException unknownDeletion(Throwable failure, String group) {
+    return unknownOutcome(failure, group, "the deletion succeeded");
   }
 
-  private WhenceException untold(Throwable failure, String group, String what) {
+  private WhenceException unknownOutcome(Throwable failure, String group, String subject) {
     return WhenceException.of(
         ErrorReason.LEADER_UNAVAILABLE,
         "group '"
             + group
             + "': it is unknown whether "
-            + what
+            + subject
             + "; check the committed offsets or retry the request ("
             + KafkaText.of(KafkaErrors.cause(failure))
             + ")",
@@ -50,7 +50,6 @@ final class GroupFailures {
         WhenceException.UNKNOWN);
   }
 
-  /** Returns the failure of a question about a topic. */
   WhenceException ofTopic(Throwable failure, String topic) {
     ErrorReason reason = KafkaErrors.GROUP.reason(failure);
     return reason == ErrorReason.UNKNOWN_PARTITION
@@ -62,7 +61,6 @@ final class GroupFailures {
         : of(failure, "topic '" + topic + "'", "source", source, "topic", topic);
   }
 
-  /** Returns the failure of a question about a partition, or of a change of its offset. */
   WhenceException ofPartition(Throwable failure, TopicPartition partition) {
     return of(
         failure,
@@ -75,18 +73,17 @@ final class GroupFailures {
         partition.partition());
   }
 
-  /** Returns the failure of a question about the cluster. */
   WhenceException ofCluster(Throwable failure) {
     return of(failure, "the cluster", "source", source);
   }
 
-  private static WhenceException of(Throwable failure, String what, Object... facts) {
+  private static WhenceException of(Throwable failure, String subject, Object... facts) {
     Throwable cause = KafkaErrors.cause(failure);
     if (cause instanceof WhenceException known) {
       return known;
     }
     ErrorReason reason = KafkaErrors.GROUP.reason(cause);
-    String message = what + ": " + advice(reason) + " (" + KafkaText.of(cause) + ")";
+    String message = subject + ": " + advice(reason) + " (" + KafkaText.of(cause) + ")";
     return reason == ErrorReason.INTERNAL
         ? WhenceException.causedBy(cause, reason, message, facts)
         : WhenceException.of(reason, message, facts);

@@ -22,7 +22,7 @@ final class GroupProducers {
     this.prefix = prefix;
   }
 
-  /** The caller must hold the group's lane. */
+  /** Call this only from a task in the group's queue. */
   GroupProducer of(String group) {
 
     return producers

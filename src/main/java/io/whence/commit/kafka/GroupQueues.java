@@ -18,22 +18,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs work on groups: that of one group in order, one after the other; that of several groups at
- * once. A group without work takes no memory. Thread safety: thread-safe.
+ * Runs the tasks of each group sequentially in order, and those of different groups concurrently.
+ * An idle group uses no memory. Thread safety: thread-safe.
  */
 final class GroupQueues implements AutoCloseable {
-  /** A cluster that stands still must not fill the memory. */
+  /** Bounds memory while the brokers do not respond. */
   static final int MAX_WAITING = 10_000;
 
   private final Object lock = new Object();
   private final Executor executor;
 
-  /** The work of the groups of which some is being done; that itself is not in it. */
+  /** A queue for each group with a running task, which is not in the queue itself. */
   @GuardedBy("lock")
-  private final Map<String, Deque<Task<?>>> lanes = new HashMap<>();
+  private final Map<String, Deque<Task<?>>> queues = new HashMap<>();
 
   @GuardedBy("lock")
-  private int waiting;
+  private int queued;
 
   @GuardedBy("lock")
   private boolean closed;
@@ -42,9 +42,10 @@ final class GroupQueues implements AutoCloseable {
     this.executor = executor;
   }
 
-  /** A piece of work, and who waits for it. */
   private record Task<T>(Supplier<T> work, CompletableFuture<T> result) {
-    /** Does the work; what waits for it goes on afterwards, so that the group isn't held up. */
+    /**
+     * Runs the work and returns its completion, so that callbacks run after the group is released.
+     */
     Runnable run() {
       try {
         T value = work.get();
@@ -60,22 +61,23 @@ final class GroupQueues implements AutoCloseable {
   }
 
   /**
-   * Runs work when its turn comes.
+   * Queues a task.
    *
-   * @return completes with what it returns, on a thread of the executor
-   * @throws WhenceException {@code OVERLOADED} if too much waits, {@code DRAINING} after the close
+   * @return completes on a thread of the executor
+   * @throws WhenceException {@code OVERLOADED} if too many tasks are queued, or {@code DRAINING}
+   *     after {@link #close}
    */
   <T> CompletableFuture<T> run(String group, Supplier<T> work) {
     Task<T> task = new Task<>(work, new CompletableFuture<>());
     synchronized (lock) {
       requireOpen();
-      Deque<Task<?>> lane = lanes.get(group);
-      if (lane != null) {
-        lane.add(task);
-        waiting++;
+      Deque<Task<?>> queue = queues.get(group);
+      if (queue != null) {
+        queue.add(task);
+        queued++;
         return task.result();
       }
-      lanes.put(group, new ArrayDeque<>());
+      queues.put(group, new ArrayDeque<>());
     }
     try {
       executor.execute(() -> run(group, task));
@@ -94,8 +96,8 @@ final class GroupQueues implements AutoCloseable {
   Optional<CompletableFuture<?>> merge(String group, Predicate<Supplier<?>> accepts) {
     synchronized (lock) {
       requireOpen();
-      Deque<Task<?>> lane = lanes.get(group);
-      Task<?> last = lane == null ? null : lane.peekLast();
+      Deque<Task<?>> queue = queues.get(group);
+      Task<?> last = queue == null ? null : queue.peekLast();
       return last != null && accepts.test(last.work())
           ? Optional.of(last.result())
           : Optional.empty();
@@ -107,7 +109,7 @@ final class GroupQueues implements AutoCloseable {
     if (closed) {
       throw WhenceException.of(ErrorReason.DRAINING, "the source is shutting down");
     }
-    if (waiting >= MAX_WAITING) {
+    if (queued >= MAX_WAITING) {
       throw overloaded();
     }
   }
@@ -117,14 +119,14 @@ final class GroupQueues implements AutoCloseable {
         ErrorReason.OVERLOADED, "too many pending commits for this cluster; retry later");
   }
 
-  /** Work may have come for a group while it was being rejected. */
+  /** Also fails the tasks that were queued while the executor rejected the first. */
   private void reject(String group) {
     List<Task<?>> rejected = new ArrayList<>();
     synchronized (lock) {
-      Deque<Task<?>> lane = lanes.remove(group);
-      if (lane != null) {
-        rejected.addAll(lane);
-        waiting -= lane.size();
+      Deque<Task<?>> queue = queues.remove(group);
+      if (queue != null) {
+        rejected.addAll(queue);
+        queued -= queue.size();
       }
     }
     rejected.forEach(task -> task.fail(overloaded()));
@@ -133,29 +135,29 @@ final class GroupQueues implements AutoCloseable {
   private void run(String group, Task<?> first) {
     Task<?> task = first;
     while (task != null) {
-      Runnable told = task.run();
+      Runnable completion = task.run();
       task = next(group);
       if (task != null && handOver(group, task)) {
         task = null;
       }
-      told.run();
+      completion.run();
     }
   }
 
   private @Nullable Task<?> next(String group) {
     synchronized (lock) {
-      Deque<Task<?>> lane = lanes.get(group);
-      Task<?> next = lane == null ? null : lane.poll();
+      Deque<Task<?>> queue = queues.get(group);
+      Task<?> next = queue == null ? null : queue.poll();
       if (next == null) {
-        lanes.remove(group);
+        queues.remove(group);
       } else {
-        waiting--;
+        queued--;
       }
       return next;
     }
   }
 
-  /** Other groups have their turn, too; where there is no room, this thread goes on. */
+  /** Resubmits for fairness among groups. If the executor is full, this thread continues. */
   private boolean handOver(String group, Task<?> task) {
     try {
       executor.execute(() -> run(group, task));
@@ -165,22 +167,22 @@ final class GroupQueues implements AutoCloseable {
     }
   }
 
-  /** Refuses more work, and what waits; what is being done goes on. */
+  /** Rejects new and queued tasks. Running tasks finish. */
   @Override
   public void close() {
-    List<Task<?>> refused = new ArrayList<>();
+    List<Task<?>> rejected = new ArrayList<>();
     synchronized (lock) {
       closed = true;
-      lanes
+      queues
           .values()
           .forEach(
-              lane -> {
-                refused.addAll(lane);
-                lane.clear();
+              queue -> {
+                rejected.addAll(queue);
+                queue.clear();
               });
-      waiting = 0;
+      queued = 0;
     }
-    refused.forEach(
+    rejected.forEach(
         task -> task.fail(WhenceException.of(ErrorReason.DRAINING, "the source is shutting down")));
   }
 }

@@ -5,18 +5,17 @@ import io.whence.model.TopicPartition;
 import java.util.Set;
 
 /**
- * What was read of a group. Thread safety: immutable.
+ * The result of a stable OffsetFetch. Thread safety: immutable.
  *
- * @param group what is committed
- * @param undecided partitions of which the group says nothing because a transaction that commits
- *     for them has not ended: that is unknown, not none
+ * @param pending partitions with an open transactional commit. They are missing from {@code group},
+ *     although they may have an offset.
  */
-record GroupRead(Group group, Set<TopicPartition> undecided) {
+record GroupRead(Group group, Set<TopicPartition> pending) {
   GroupRead {
-    undecided = Set.copyOf(undecided);
+    pending = Set.copyOf(pending);
   }
 
-  boolean isDecided() {
-    return undecided.isEmpty();
+  boolean isStable() {
+    return pending.isEmpty();
   }
 }

@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class GuardedCommit {
   /** A live server completes its transaction sooner; a dead server's must be aborted. */
-  private static final Duration PATIENCE = Duration.ofMillis(50);
+  private static final Duration FENCE_AFTER = Duration.ofMillis(50);
 
   /** Leaves time for one more backoff and response. */
   private static final int LAST_READ_MS = 250;
 
   private static final int MAX_FAULTS = 3;
 
-  private final GuardedCommits with;
+  private final GuardedCommits context;
   private final String group;
   private final List<PendingCommit> commits;
   private final GroupProducer producer;
@@ -54,29 +54,29 @@ final class GuardedCommit {
   private final Backoff fencedBackoff = Backoff.forFencing();
 
   /** One per commit, from the latest attempt. */
-  private final List<CommitDecision> judgements = new ArrayList<>();
+  private final List<CommitDecision> decisions = new ArrayList<>();
 
   private Map<org.apache.kafka.common.TopicPartition, KafkaException> rejected = Map.of();
 
   /** The writes of a transaction whose outcome is unknown. */
-  private @Nullable CommitDecision undecided;
+  private @Nullable CommitDecision inDoubt;
 
   private int faults;
   private boolean rejectedWhileEmpty;
   private boolean committed;
 
-  GuardedCommit(GuardedCommits with, List<PendingCommit> commits, Deadline deadline) {
-    this.with = with;
+  GuardedCommit(GuardedCommits context, List<PendingCommit> commits, Deadline deadline) {
+    this.context = context;
     this.commits = new ArrayList<>(commits);
     this.deadline = deadline;
     group = commits.get(0).request().group();
-    producer = with.producers().of(group);
+    producer = context.producers().of(group);
   }
 
   /**
    * Completes the commits, unless the coordinator rejects single partitions.
    *
-   * @param prefetched stable offsets that were read while holding the group's lane
+   * @param prefetched stable offsets that were read by the same task of the group's queue
    * @return the rejected partitions; if there are any, nothing was written
    * @throws KafkaException if nothing was committed because the cluster denies or lacks
    *     transactions
@@ -99,20 +99,20 @@ final class GuardedCommit {
   }
 
   private void attempt(Optional<Group> prefetched) {
-    ResultStore.Session store = with.results().map(this::deduplicate).orElse(null);
-    if (commits.isEmpty() || (with.results().isPresent() && store == null)) {
+    ResultStore.Session store = context.results().map(this::deduplicate).orElse(null);
+    if (commits.isEmpty() || (context.results().isPresent() && store == null)) {
       return;
     }
     Group before = prefetched.or(this::readStable).orElse(null);
     if (before == null) {
       return;
     }
-    CommitDecision unknown = undecided;
+    CommitDecision unknown = inDoubt;
     if (unknown != null && !unknown.holdsFor(before)) {
       inferOutcome(unknown, before);
       return;
     }
-    undecided = null;
+    inDoubt = null;
     CommitDecision combined = judge(before);
     if (combined.isEmpty() && store == null) {
       succeed();
@@ -138,7 +138,7 @@ final class GuardedCommit {
             .orElse(null);
     if (store != null) {
       commits.forEach(commit -> commit.deduplicate(store));
-      undecided = null;
+      inDoubt = null;
       awaitVisible(partitions(commits.stream().filter(PendingCommit::isDone).toList()));
       commits.removeIf(PendingCommit::isDone);
     }
@@ -150,9 +150,9 @@ final class GuardedCommit {
     AtomicReference<TopicPartition> blocked = new AtomicReference<>();
     return awaitTransaction(
         () -> {
-          GroupRead read = with.reads().stable(group, partitions, deadline);
-          read.undecided().stream().findFirst().ifPresent(blocked::set);
-          return Optional.of(read).filter(GroupRead::isDecided).map(GroupRead::group);
+          GroupRead read = context.reads().stable(group, partitions, deadline);
+          read.pending().stream().findFirst().ifPresent(blocked::set);
+          return Optional.of(read).filter(GroupRead::isStable).map(GroupRead::group);
         },
         () -> "the committed offset of " + blocked.get());
   }
@@ -163,7 +163,7 @@ final class GuardedCommit {
    * fence.
    */
   private <T> Optional<T> awaitTransaction(Supplier<Optional<T>> read, Supplier<String> subject) {
-    Deadline patience = deadline.within(PATIENCE);
+    Deadline fenceAt = deadline.within(FENCE_AFTER);
     Backoff backoff = Backoff.forMarkers();
     boolean fencedOthers = false;
     while (true) {
@@ -171,10 +171,10 @@ final class GuardedCommit {
       if (value.isPresent()) {
         return fencedOthers ? Optional.empty() : value;
       }
-      if (patience.isOver() && deadline.remainingMs() < LAST_READ_MS) {
+      if (fenceAt.isOver() && deadline.remainingMs() < LAST_READ_MS) {
         throw stuck(subject.get());
       }
-      if (patience.isOver() && !fencedOthers) {
+      if (fenceAt.isOver() && !fencedOthers) {
         producer.init(deadline);
         fencedOthers = true;
       }
@@ -191,15 +191,14 @@ final class GuardedCommit {
 
   /** Checks each commit against the offsets that its predecessors leave. */
   private CommitDecision judge(Group before) {
-    judgements.clear();
-    long nowMs = with.clock().millis();
+    decisions.clear();
+    long nowMs = context.clock().millis();
     for (PendingCommit commit : commits) {
-      judgements.add(
+      decisions.add(
           commit.judge(
-              judgements.isEmpty() ? before : judgements.get(judgements.size() - 1).after(),
-              nowMs));
+              decisions.isEmpty() ? before : decisions.get(decisions.size() - 1).after(), nowMs));
     }
-    return CommitDecision.combine(judgements);
+    return CommitDecision.combine(decisions);
   }
 
   /**
@@ -208,10 +207,10 @@ final class GuardedCommit {
    */
   private void inferOutcome(CommitDecision unknown, Group now) {
     boolean exclusive =
-        judgements.stream()
-            .flatMap(judgement -> judgement.writes().values().stream())
+        decisions.stream()
+            .flatMap(decision -> decision.writes().values().stream())
             .anyMatch(entry -> !(entry.expected() instanceof Expected.Anything));
-    if (exclusive || !unknown.isMadeIn(now)) {
+    if (exclusive || !unknown.isAppliedIn(now)) {
       throw new TimeoutException("the response was lost");
     }
     succeed();
@@ -219,7 +218,7 @@ final class GuardedCommit {
 
   private void succeed() {
     for (int i = 0; i < commits.size(); i++) {
-      commits.get(i).succeed(judgements.get(i).results());
+      commits.get(i).succeed(decisions.get(i).results());
     }
     commits.clear();
   }
@@ -230,16 +229,16 @@ final class GuardedCommit {
       if (!combined.isEmpty()) {
         rejected =
             producer.sendOffsets(
-                judgements.stream().map(CommitDecision::offsets).toList(), deadline);
+                decisions.stream().map(CommitDecision::offsets).toList(), deadline);
       }
       if (!rejected.isEmpty()
-          || !combined.holdsFor(with.reads().latest(group, combined.partitions(), deadline))) {
+          || !combined.holdsFor(context.reads().latest(group, combined.partitions(), deadline))) {
         producer.abort(deadline);
         return false;
       }
       if (store != null) {
         for (int i = 0; i < commits.size(); i++) {
-          store.add(commits.get(i).call(), judgements.get(i).results());
+          store.add(commits.get(i).call(), decisions.get(i).results());
         }
         store.writeTo(producer);
       }
@@ -261,7 +260,7 @@ final class GuardedCommit {
    * is the evidence.
    */
   private void membershipRejected() {
-    Optional<WhenceException> explained = with.members().explainRejection(group, deadline);
+    Optional<WhenceException> explained = context.members().explainRejection(group, deadline);
     if (explained.isPresent()) {
       throw explained.get();
     }
@@ -272,12 +271,12 @@ final class GuardedCommit {
   }
 
   private void end(CommitDecision combined) {
-    undecided = combined;
+    inDoubt = combined;
     try {
       producer.commit(deadline);
     } catch (KafkaException e) {
       if (isFenced(e)) {
-        undecided = null;
+        inDoubt = null;
         fencedBackoff.pause(deadline);
       } else if (++faults > MAX_FAULTS) {
         throw e;
@@ -298,7 +297,7 @@ final class GuardedCommit {
    */
   private void awaitVisible(Collection<TopicPartition> partitions) {
     try {
-      Group unused = with.reads().settled(group, partitions, deadline);
+      Group unused = context.reads().settled(group, partitions, deadline);
     } catch (RuntimeException e) {
       // The commit is durable even if it cannot be read yet.
     }
@@ -322,8 +321,8 @@ final class GuardedCommit {
   }
 
   /**
-   * Returns whether another server has ended the transaction. A broker that has just done that for
-   * it says that there is none in this state.
+   * Returns whether another producer has fenced this one. A coordinator that has just aborted the
+   * transaction for that reason returns INVALID_TXN_STATE.
    */
   private static boolean isFenced(Throwable failure) {
     return failure instanceof ProducerFencedException
@@ -332,17 +331,17 @@ final class GuardedCommit {
   }
 
   private RuntimeException failureOf(RuntimeException failure) {
-    if (undecided != null) {
-      return with.failures().untold(failure, group);
+    if (inDoubt != null) {
+      return context.failures().unknownCommit(failure, group);
     }
     return failure instanceof KafkaException kafka && !TransactionSupport.isRejection(kafka)
-        ? with.failures().ofGroup(failure, group)
+        ? context.failures().ofGroup(failure, group)
         : failure;
   }
 
   private void requireTime() {
     if (deadline.isOver()) {
-      throw undecided == null
+      throw inDoubt == null
           ? unavailable(
               "repeated conflicts with concurrent commits; nothing was committed, retry later")
           : new TimeoutException("request timed out");
@@ -361,7 +360,7 @@ final class GuardedCommit {
         ErrorReason.LEADER_UNAVAILABLE,
         "group '" + group + "': " + problem,
         "source",
-        with.source(),
+        context.source(),
         "group",
         group);
   }

@@ -42,29 +42,28 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * The offsets of the groups of a Kafka cluster, which keeps them: every read asks the coordinator
- * of the group, so that nothing here is ever out of date. Commits and deletions of one group are
- * done one after the other, in the order of the calls, on the executor; nothing waits for longer
- * than the time-out, and what nobody waits for any more when its turn comes is not begun.
+ * The group offsets of a Kafka cluster. Every read goes to the group's coordinator, so nothing is
+ * cached. Commits and deletions of one group run sequentially on the executor, in call order. Every
+ * wait is bounded by the request timeout, and work that is cancelled while queued never starts.
  *
- * <p>A guarded commit is a compare-and-set in a transaction of Kafka, which fences other servers
- * that do the same and sees what anybody else commits meanwhile. Two races remain: a transaction of
- * somebody else that is open all the time and ends afterwards writes over it; and where the cluster
- * allows this server no transactions, so does any commit between the reading and the writing; then
- * {@link #warnings} says so.
+ * <p>A guarded commit is a compare-and-set in a Kafka transaction; see {@link GuardedCommit}.
+ * Another application's transaction that stays open throughout can still overwrite it. If
+ * transactions are denied, it can also overwrite a concurrent commit, and {@link #warnings} reports
+ * that.
  *
- * <p>What the cluster doesn't tell is not made up: neither when an offset was committed, for which
- * topic id, or by whom, nor when it expires. Answers to requests with an id are remembered in
- * memory, or in the state topic in cluster mode, which never falls back to plain commits.
+ * <p>The coordinator does not report an offset's commit time, topic ID, writer or expiry, so these
+ * are absent. Results of requests with an ID are cached in memory, or in the state topic in cluster
+ * mode, which never falls back to plain commits.
  *
- * <p>Thread safety: thread-safe. Reading waits for the cluster: not for an event loop.
+ * <p>Thread safety: thread-safe. Methods without a {@link BrokerWait} may block on the brokers, so
+ * do not call them on an event loop.
  */
 public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   private final KafkaGroupOptions options;
   private final RenewedAdmin readAdmin;
   private final RenewedAdmin commitAdmin;
-  private final GroupQueues lanes;
-  private final RequestIdCache answered;
+  private final GroupQueues queues;
+  private final RequestIdCache requestIds;
   private final GroupFailures failures;
 
   private final GroupDirectory directory;
@@ -85,8 +84,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     this.options = options;
     this.readAdmin = readAdmin;
     this.commitAdmin = commitAdmin;
-    lanes = new GroupQueues(options.executor());
-    answered = new RequestIdCache(options.requests(), options.clock());
+    queues = new GroupQueues(options.executor());
+    requestIds = new RequestIdCache(options.requests(), options.clock());
     failures = new GroupFailures(options.source());
 
     directory =
@@ -204,8 +203,8 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Returns a group as it is now. What a transaction has yet to decide is as it was before it,
-   * after a short wait for its end. Waits for the cluster.
+   * Reads a group. It waits briefly for an open transactional commit, and then returns the offsets
+   * from before it.
    *
    * @throws WhenceException {@code LEADER_UNAVAILABLE} or {@code NOT_AUTHORIZED}
    */
@@ -252,10 +251,9 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Returns all groups that the cluster shows to this server, also those that have committed
-   * nothing. Waits for the cluster.
+   * Reads all groups that the ACLs allow, including those without offsets.
    *
-   * @throws WhenceException {@code LEADER_UNAVAILABLE} if some of the groups can't be told
+   * @throws WhenceException {@code LEADER_UNAVAILABLE} if any group cannot be read
    */
   @Override
   public Collection<Group> groups() {
@@ -263,23 +261,23 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Reads some groups: one request to each coordinator for hundreds of them. A coordinator that
-   * doesn't answer fails its own groups only. Waits for the cluster.
+   * Reads the matching groups with one request per coordinator and batch. An unreachable
+   * coordinator fails only its own groups.
    *
-   * @throws WhenceException {@code LEADER_UNAVAILABLE} if the cluster can't be asked for its groups
+   * @throws WhenceException {@code LEADER_UNAVAILABLE} if the groups cannot be listed
    */
   @Override
   public GroupsRead groups(Predicate<String> wanted) {
     return BrokerWait.block(Cancellation.NONE, wait -> directory.groups(wanted, deadline(), wait));
   }
 
-  /** Returns nothing: the cluster doesn't tell. */
+  /** Kafka does not report expiry times. */
   @Override
   public OptionalLong expiresAtMs(Group group, CommittedOffset offset) {
     return OptionalLong.empty();
   }
 
-  /** Returns changes as {@link #histories} does; for several partitions, that is one read. */
+  /** Use {@link #histories} for several partitions, which then share one read. */
   @Override
   public List<OffsetChange> history(
       String group, TopicPartition partition, int limit, Cancellation cancellation) {
@@ -287,12 +285,11 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Reads the partition of the cluster's offsets topic that keeps the group, once and whole. Who
-   * committed is not in it, and changes that the log cleaner has removed are not either. Waits for
-   * the cluster.
+   * Reads the group's entire partition of the offsets topic once. The history lacks the writer, and
+   * the changes that compaction removed.
    *
-   * @throws WhenceException {@code NOT_AUTHORIZED} if this server may not read that topic, {@code
-   *     LEADER_UNAVAILABLE}, or {@code OVERLOADED} while others are read
+   * @throws WhenceException {@code NOT_AUTHORIZED} without the Read ACL on that topic, {@code
+   *     LEADER_UNAVAILABLE}, or {@code OVERLOADED} if too many histories are being read
    */
   @Override
   public Function<TopicPartition, List<OffsetChange>> histories(
@@ -301,10 +298,10 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   /**
-   * Commits when the turn of the group comes; returns at once. The whole request fails with {@code
-   * GROUP_ACTIVE} if the group has members, with {@code NOT_AUTHORIZED} if the group may not be
-   * committed for, and with {@code LEADER_UNAVAILABLE} if the cluster doesn't answer in time: the
-   * commits may be made all the same where {@link WhenceException#isOutcomeUnknown} says so.
+   * Queues a commit without blocking. The whole request fails with {@code GROUP_ACTIVE} if the
+   * group has members, {@code NOT_AUTHORIZED} without an ACL on the group, and {@code
+   * LEADER_UNAVAILABLE} after a timeout. It may still have been applied if {@link
+   * WhenceException#isOutcomeUnknown}.
    */
   @Override
   public CommitReply commit(CommitRequest request, Cancellation cancellation) {
@@ -316,7 +313,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     }
     boolean remembered = !request.requestId().isEmpty() && !request.dryRun();
     return remembered
-        ? answered.answer(request, cancellation, this::committed)
+        ? requestIds.commit(request, cancellation, this::committed)
         : CommitReply.later(committed(request, cancellation), false);
   }
 
@@ -330,38 +327,39 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     PendingCommit commit = new PendingCommit(call, whileQueued(group, cancellation));
     CommitBatch batch = new CommitBatch(commit, commits, options.requestTimeout());
     return commit.outcomeAfter(
-        lanes
+        queues
             .merge(group, queued -> queued instanceof CommitBatch last && last.absorb(batch))
-            .orElseGet(() -> lanes.run(group, batch)));
+            .orElseGet(() -> queues.run(group, batch)));
   }
 
   /**
-   * Removes offsets when the turn of the group comes. Fails with {@code GROUP_ACTIVE} if members of
-   * the group read one of the topics; those of other topics are removed all the same.
+   * Queues a deletion. It fails with {@code GROUP_ACTIVE} if the group subscribes to one of the
+   * topics, but still deletes the offsets of the others.
    */
   @Override
   public CompletionStage<List<DeletedOffset>> deleteOffsets(
       String group, List<TopicPartition> partitions, Cancellation cancellation) {
-    return inTurn(group, cancellation, deadline -> deletion.offsets(group, partitions, deadline));
+    return runQueued(
+        group, cancellation, deadline -> deletion.offsets(group, partitions, deadline));
   }
 
   /**
-   * Removes a group when its turn comes. Fails with {@code GROUP_ACTIVE} if it has members, and
-   * with {@code UNKNOWN_GROUP} if there is none.
+   * Queues the deletion of a group. It fails with {@code GROUP_ACTIVE} if the group has members,
+   * and with {@code UNKNOWN_GROUP} if it does not exist.
    */
   @Override
   public CompletionStage<Integer> deleteGroup(String group, Cancellation cancellation) {
-    return inTurn(group, cancellation, deadline -> deletion.group(group, deadline));
+    return runQueued(group, cancellation, deadline -> deletion.group(group, deadline));
   }
 
   /**
-   * Runs work with a time-out of its own, but not after what asked for it has lost patience. What
-   * is begun is ended, whoever waits: half a change would help nobody.
+   * Queues work with its own timeout. Cancellation applies only until it starts, so that no change
+   * is left half done.
    */
-  private <T> CompletableFuture<T> inTurn(
+  private <T> CompletableFuture<T> runQueued(
       String group, Cancellation cancellation, Function<Deadline, T> work) {
     Cancellation queued = whileQueued(group, cancellation);
-    return lanes.run(
+    return queues.run(
         group,
         () -> {
           queued.check();
@@ -371,10 +369,10 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
 
   /** Also cancels work that has been queued for longer than the request timeout. */
   private Cancellation whileQueued(String group, Cancellation cancellation) {
-    Deadline turn = deadline();
+    Deadline queueDeadline = deadline();
     return () -> {
       cancellation.check();
-      if (turn.isOver()) {
+      if (queueDeadline.isOver()) {
         throw WhenceException.of(
             ErrorReason.OVERLOADED,
             "group '"
@@ -390,10 +388,10 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
     return Deadline.in(options.requestTimeout());
   }
 
-  /** Refuses what waits, and closes the clients; takes a few seconds at the most. */
+  /** Rejects queued work and closes the clients, within a few seconds. */
   @Override
   public void close() {
-    lanes.close();
+    queues.close();
     state.ifPresent(StateTopic::close);
     client.close();
     commitAdmin.close();

@@ -6,20 +6,15 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
- * How the group offsets of a cluster are read and written. Thread safety: immutable.
+ * The settings of {@link KafkaGroupOffsets}. Thread safety: immutable.
  *
- * @param source the name of the source, for messages
- * @param clientConfig settings of Kafka's client by its own names, such as {@code
- *     bootstrap.servers}; they go before those that this package would choose
- * @param requestTimeout how long a read, or a commit from its turn on, may wait for the cluster;
- *     positive
- * @param clock the time
- * @param executor runs what waits for the cluster, never for longer than the time-out; one commit
- *     holds one of its threads, so it bounds how many groups are committed for at once
- * @param transactionPrefix what the ids of transactions begin with, followed by the group; must be
- *     the same on all servers that commit to the cluster. Empty: no transactions, so that guards
- *     hold only among the commits of this server
- * @param requests how answers to requests with an id are remembered
+ * @param source the source name, for messages
+ * @param clientConfig Kafka client settings, which override this package's defaults
+ * @param requestTimeout limits a read, or a commit once it leaves the queue
+ * @param executor runs blocking broker requests. A commit holds one thread, so the pool size limits
+ *     how many groups commit concurrently.
+ * @param transactionPrefix precedes the group ID in transactional IDs, and must be the same on all
+ *     servers. Empty disables transactions, so guards hold only among this server's commits.
  */
 public record KafkaGroupOptions(
     String source,
@@ -31,13 +26,12 @@ public record KafkaGroupOptions(
     RequestMemory requests) {
 
   /**
-   * How answers are remembered.
+   * Limits the cache of request results.
    *
-   * @param window for how long; positive
-   * @param limit how many at the most; positive
+   * @param window how long a result is kept; positive
+   * @param limit the maximum number of results; positive
    */
   public record RequestMemory(Duration window, int limit) {
-    /** Rejects what would remember nothing. */
     public RequestMemory {
       if (window.isNegative() || window.isZero() || limit < 1) {
         throw new IllegalArgumentException(limit + " requests in " + window + ": must be positive");
@@ -45,7 +39,6 @@ public record KafkaGroupOptions(
     }
   }
 
-  /** Copies the settings; rejects a time-out that isn't positive, or of more than an hour. */
   public KafkaGroupOptions {
     clientConfig = Map.copyOf(clientConfig);
     if (requestTimeout.toMillis() < 1 || requestTimeout.toHours() > 1) {
@@ -54,7 +47,7 @@ public record KafkaGroupOptions(
     }
   }
 
-  /** Returns the usual prefix of the transactions of a source. */
+  /** Returns a source's default transactional ID prefix. */
   public static String usualTransactionPrefix(String source) {
     return "whence-" + source + "-";
   }

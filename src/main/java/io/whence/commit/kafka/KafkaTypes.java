@@ -6,9 +6,9 @@ import io.whence.model.TopicPartition;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
-/** Our values as Kafka's client has them, and the other way round. */
+/** Converts between Whence's and Kafka's value types. */
 final class KafkaTypes {
-  /** What the protocol doesn't tell of an offset. */
+  /** Marks a field that OffsetFetch does not report. */
   private static final long UNKNOWN = -1;
 
   private KafkaTypes() {}
@@ -27,7 +27,6 @@ final class KafkaTypes {
     return new OffsetAndMetadata(entry.nextOffset(), epoch, entry.metadata());
   }
 
-  /** Returns an offset as far as the cluster tells: neither when nor for which topic id. */
   static CommittedOffset committed(OffsetAndMetadata offset) {
     return new CommittedOffset(
         offset.offset(),

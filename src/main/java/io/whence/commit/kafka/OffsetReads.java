@@ -24,17 +24,18 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /**
- * Reads what groups have committed from their coordinators. Waits for answers; throws what Kafka's
- * client throws. Thread safety: thread-safe.
+ * Reads committed offsets from group coordinators. Blocks, and throws Kafka's exceptions. Thread
+ * safety: thread-safe.
  */
 final class OffsetReads {
-  /** A transaction that takes longer than this to end may take minutes. */
+  /** A transaction that stays open for longer may stay open for minutes. */
   static final Duration SETTLING = Duration.ofMillis(250);
 
   static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** Nothing is known of the members: that would be another question, and a slow one. */
-  private static final GroupState UNTOLD = new GroupState(GroupState.SIMPLE.kind(), -1, -1);
+  /** The membership is left unknown, because it needs a separate, slow request. */
+  private static final GroupState UNKNOWN_MEMBERS =
+      new GroupState(GroupState.SIMPLE.kind(), -1, -1);
 
   private final RenewedAdmin admin;
   private final OffsetRequests requests;
@@ -52,35 +53,35 @@ final class OffsetReads {
         .group(group);
   }
 
-  /** Reads some partitions; what transactions have yet to decide is undecided. */
+  /** Reads stable offsets, and reports the partitions with an open transaction as pending. */
   GroupRead stable(String group, Collection<TopicPartition> partitions, Deadline deadline) {
     if (partitions.isEmpty()) {
       return new GroupRead(Group.empty(group), Set.of());
     }
-    Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> answer =
+    Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets =
         fetch(group, partitions, true, deadline);
-    Set<TopicPartition> undecided = new HashSet<>(partitions);
-    answer.keySet().forEach(partition -> undecided.remove(KafkaTypes.partition(partition)));
-    return new GroupRead(group(group, answer), undecided);
+    Set<TopicPartition> pending = new HashSet<>(partitions);
+    offsets.keySet().forEach(partition -> pending.remove(KafkaTypes.partition(partition)));
+    return new GroupRead(group(group, offsets), pending);
   }
 
-  /** Reads some partitions; what transactions have yet to decide is as it was before. */
+  /** Reads the last committed offsets, ignoring open transactions. */
   Group latest(String group, Collection<TopicPartition> partitions, Deadline deadline) {
     return partitions.isEmpty()
         ? Group.empty(group)
         : group(group, fetch(group, partitions, false, deadline));
   }
 
-  /** Reads some partitions; waits a little for transactions to end, and then does without. */
+  /** Waits briefly for open transactions, and then ignores them. */
   Group settled(String group, Collection<TopicPartition> partitions, Deadline deadline) {
     Deadline settling = deadline.within(SETTLING);
     GroupRead read = stable(group, partitions, deadline);
     Backoff backoff = Backoff.forMarkers();
-    while (!read.isDecided() && !settling.isOver()) {
+    while (!read.isStable() && !settling.isOver()) {
       backoff.pause(settling);
       read = stable(group, partitions, deadline);
     }
-    return read.isDecided() ? read.group() : latest(group, partitions, deadline);
+    return read.isStable() ? read.group() : latest(group, partitions, deadline);
   }
 
   static ListConsumerGroupOffsetsOptions options(boolean stable, Deadline deadline) {
@@ -95,16 +96,16 @@ final class OffsetReads {
       return requests.fetch(
           group, partitions.stream().map(KafkaTypes::kafka).toList(), stable, deadline);
     } catch (GroupIdNotFoundException e) {
-      return Map.of(); // It has committed nothing.
+      return Map.of(); // The group has no offsets.
     }
   }
 
   static Group group(
       String name, Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets) {
-    return group(name, UNTOLD, offsets);
+    return group(name, UNKNOWN_MEMBERS, offsets);
   }
 
-  /** Returns a group with what an answer tells; a partition with nothing is there with null. */
+  /** Converts an OffsetFetch result, in which a partition without an offset maps to null. */
   static Group group(
       String name,
       GroupState state,

@@ -29,9 +29,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Reads what became of the offsets of a group from the topic that the cluster keeps them in: by a
- * consumer without a group, made for it. Only what is committed counts, as for the coordinator.
- * Thread safety: thread-safe.
+ * Reads a group's offset history from the offsets topic with a temporary consumer. Like the
+ * coordinator, it ignores open and aborted transactions. Thread safety: thread-safe.
  */
 final class OffsetsHistory {
   static final String TOPIC = "__consumer_offsets";
@@ -40,10 +39,10 @@ final class OffsetsHistory {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
 
-  /** Kafka's client takes less for a mistake. */
-  private static final Duration MIN_PATIENCE = Duration.ofMillis(1);
+  /** Kafka's clients reject a shorter timeout. */
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
-  /** A transaction that takes longer than this to end may take minutes. */
+  /** A transaction that stays open for longer may stay open for minutes. */
   private static final Duration SETTLING = Duration.ofMillis(250);
 
   private final RenewedAdmin admin;
@@ -64,9 +63,9 @@ final class OffsetsHistory {
   }
 
   /**
-   * Reads all that is there of a group at this moment, for as long as it goes on coming.
+   * Reads up to the current log end, and fails if no record arrives within the request timeout.
    *
-   * @param limit how many changes to keep of each partition
+   * @param limit the number of changes to keep per partition
    */
   OffsetChanges read(String group, int limit, Cancellation cancellation) {
     if (!readers.tryAcquire()) {
@@ -114,45 +113,46 @@ final class OffsetsHistory {
   private OffsetChanges read(
       KafkaConsumer<byte[], byte[]> consumer, String group, int limit, Cancellation cancellation) {
     OffsetChanges changes = new OffsetChanges(group, limit);
-    int count = consumer.partitionsFor(TOPIC, patience(cancellation)).size();
+    int count = consumer.partitionsFor(TOPIC, timeout(cancellation)).size();
     if (count == 0) {
-      return changes; // Nobody has committed anything yet.
+      return changes; // No group has committed yet.
     }
-    TopicPartition kept = new TopicPartition(TOPIC, partitionOf(group, count));
-    long end = end(kept, Deadline.in(patience(cancellation)));
-    long decidedEnd =
+    TopicPartition partition = new TopicPartition(TOPIC, partitionOf(group, count));
+    long end = end(partition, Deadline.in(timeout(cancellation)));
+    long stableEnd =
         Objects.requireNonNull(
-            consumer.endOffsets(List.of(kept), patience(cancellation)).get(kept), "an end");
-    consumer.assign(List.of(kept));
-    consumer.seekToBeginning(List.of(kept));
+            consumer.endOffsets(List.of(partition), timeout(cancellation)).get(partition),
+            "an end");
+    consumer.assign(List.of(partition));
+    consumer.seekToBeginning(List.of(partition));
     Deadline settling = Deadline.in(SETTLING);
     Deadline silence = Deadline.in(options.requestTimeout());
     for (long position = 0; position < end; ) {
       cancellation.check();
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL).records(kept)) {
-        changes.add(KafkaTypes.partition(kept), record.offset(), record.key(), record.value());
+      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL).records(partition)) {
+        changes.add(KafkaTypes.partition(partition), record.offset(), record.key(), record.value());
       }
       long before = position;
-      position = consumer.position(kept, patience(cancellation));
+      position = consumer.position(partition, timeout(cancellation));
       if (position > before) {
         settling = Deadline.in(SETTLING);
         silence = Deadline.in(options.requestTimeout());
-      } else if (position >= decidedEnd && settling.isOver()) {
-        return changes; // The rest is of a transaction that may take minutes to end.
+      } else if (position >= stableEnd && settling.isOver()) {
+        return changes; // The rest is blocked by an open transaction.
       } else if (silence.isOver()) {
-        throw new TimeoutException("timed out fetching " + kept + " from offset " + position);
+        throw new TimeoutException("timed out fetching " + partition + " from offset " + position);
       }
     }
     return changes;
   }
 
-  /** Returns how long one answer may take. */
-  private Duration patience(Cancellation cancellation) {
-    long left = Math.max(MIN_PATIENCE.toNanos(), cancellation.remainingNanos());
+  /** Returns the timeout of one broker request. */
+  private Duration timeout(Cancellation cancellation) {
+    long left = Math.max(MIN_TIMEOUT.toNanos(), cancellation.remainingNanos());
     return Duration.ofNanos(Math.min(left, options.requestTimeout().toNanos()));
   }
 
-  /** Returns the end of what is there, decided or not: what has just been committed is not yet. */
+  /** Returns the high watermark, because the last stable offset can lag an acknowledged commit. */
   private long end(TopicPartition partition, Deadline deadline) {
     ListOffsetsOptions within = new ListOffsetsOptions().timeoutMs(deadline.remainingMs());
     return AdminFutures.await(
@@ -164,7 +164,7 @@ final class OffsetsHistory {
         .offset();
   }
 
-  /** As the brokers place groups. */
+  /** Matches the brokers' assignment of groups to partitions of the offsets topic. */
   static int partitionOf(String group, int count) {
     int hash = group.hashCode();
     return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % count;

@@ -15,9 +15,9 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Tells whether all groups of a cluster can be told. Brokers list the groups of which they lead the
- * partition of {@code __consumer_offsets}: one without leader is on no list. Thread safety:
- * thread-safe.
+ * Detects an incomplete group listing. A broker lists only the groups in the partitions of {@code
+ * __consumer_offsets} that it leads, so those in a leaderless partition are silently missing.
+ * Thread safety: thread-safe.
  */
 final class OffsetsLeaders {
   private final RenewedAdmin admin;
@@ -41,7 +41,7 @@ final class OffsetsLeaders {
     }
   }
 
-  /** Asks which partitions have a leader now. */
+  /** Requests the current leaders of the offsets topic. */
   KafkaFuture<TopicDescription> describe(Deadline deadline) {
     var options = new DescribeTopicsOptions().timeoutMs(deadline.remainingMs());
     return Objects.requireNonNull(
@@ -50,7 +50,7 @@ final class OffsetsLeaders {
             .describeTopics(List.of(OffsetsHistory.TOPIC), options)
             .topicNameValues()
             .get(OffsetsHistory.TOPIC),
-        "what was asked for");
+        "the requested topic");
   }
 
   private Optional<WhenceException> missing(TopicDescription topic) {

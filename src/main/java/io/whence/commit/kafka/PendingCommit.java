@@ -19,9 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A commit from its arrival in the group's lane until its outcome. Used by one thread at a time.
- */
+/** A commit from the time it is queued until its outcome. Used by one thread at a time. */
 final class PendingCommit {
   private final CommitCall call;
   private final Cancellation cancellation;
@@ -131,7 +129,7 @@ final class PendingCommit {
     }
   }
 
-  /** Reports the outcome once the commit's batch has left the lane. */
+  /** Reports the outcome once the commit's batch has finished. */
   CompletableFuture<CommitCall.Result> outcomeAfter(CompletableFuture<?> batch) {
     return batch.handle(
         (ignored, thrown) -> {

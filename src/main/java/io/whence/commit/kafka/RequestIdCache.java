@@ -24,10 +24,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests with an id that were answered not long ago, in memory: a restart forgets them.
- * Invariant: none is forgotten before its time; where there is no room, new ones are refused. Those
- * that came to nothing, and may come to something later, are forgotten at once; of those that came
- * to something, what failed for the moment is tried again when they are sent again, and only that.
+ * The results of recent requests by group and request ID, in memory only. Requests that fail
+ * entirely with retriable errors are not cached. A retry of a partly applied request runs only the
+ * entries with a retriable error.
+ *
+ * <p>Invariant: no result is evicted within the window; a full cache rejects new IDs instead.
  * Thread safety: thread-safe.
  */
 final class RequestIdCache {
@@ -37,118 +38,116 @@ final class RequestIdCache {
 
   /** Oldest first. */
   @GuardedBy("lock")
-  private final Map<Key, Answer> answers = new LinkedHashMap<>();
+  private final Map<Key, CachedRequest> requests = new LinkedHashMap<>();
 
   RequestIdCache(KafkaGroupOptions.RequestMemory memory, InstantSource clock) {
     this.memory = memory;
     this.clock = clock;
   }
 
-  /** Does requests. */
+  /** Runs a commit request. */
   @FunctionalInterface
   interface Work {
-    /**
-     * Begins one, unless nobody waits for it.
-     *
-     * @return what became of each entry, in order
-     */
+    /** Starts the request unless it is cancelled, and returns one result per entry. */
     CompletableFuture<List<CommitResult>> begin(CommitRequest request, Cancellation cancellation);
   }
 
   private record Key(String group, String requestId) {}
 
   /**
-   * Answers a request, or gives the answer to the first one of its id.
+   * Runs a request, or returns the result of an earlier one with the same ID.
    *
-   * @param cancellation of the call; what several calls wait for goes on as long as one of them
-   *     does
-   * @param work begins what a request asks for: this one, or what is open of it
+   * @param cancellation shared work is cancelled only when all of its calls are
+   * @param work runs the request, or its retriable entries
    * @throws WhenceException {@code REQUEST_ID_REUSED} or {@code OVERLOADED}
    */
-  CommitReply answer(CommitRequest request, Cancellation cancellation, Work work) {
+  CommitReply commit(CommitRequest request, Cancellation cancellation, Work work) {
     Key key = new Key(request.group(), request.requestId());
     long fingerprint = CommitRules.fingerprint(request);
-    Answer answer;
+    CachedRequest cached;
     boolean known;
-    boolean begins;
+    boolean starts;
     CompletableFuture<List<CommitResult>> results;
     synchronized (lock) {
-      forgetOld();
-      known = answers.containsKey(key);
-      if (!known && answers.size() >= memory.limit()) {
+      evictExpired();
+      known = requests.containsKey(key);
+      if (!known && requests.size() >= memory.limit()) {
         throw CommitFailures.tooManyRequests(memory.limit());
       }
-      answer = answers.computeIfAbsent(key, k -> new Answer(k, fingerprint, clock.millis()));
-      if (answer.fingerprint != fingerprint) {
+      cached =
+          requests.computeIfAbsent(key, k -> new CachedRequest(k, fingerprint, clock.millis()));
+      if (cached.fingerprint != fingerprint) {
         throw CommitFailures.reused(request.group(), request.requestId());
       }
-      begins = answer.join(cancellation);
-      results = answer.results;
+      starts = cached.join(cancellation);
+      results = cached.results;
     }
-    if (begins) {
-      answer.begin(request, work);
+    if (starts) {
+      cached.begin(request, work);
     }
     return CommitReply.later(results.copy(), known);
   }
 
   /**
-   * What is known of one request, and who waits for what is being done of it. State changes under
-   * the lock. Thread safety: thread-safe.
+   * The results of one request ID, and the calls that wait for its running attempt. State changes
+   * under the cache's lock. Thread safety: thread-safe.
    */
-  private final class Answer implements Cancellation {
+  private final class CachedRequest implements Cancellation {
     private final Key key;
     private final long fingerprint;
-    private final long askedMs;
+    private final long receivedMs;
 
-    /** The calls that wait for what is being done; nobody otherwise. */
+    /** The calls that wait for the running attempt. */
     private final Queue<Cancellation> calls = new ConcurrentLinkedQueue<>();
 
-    /** What became of each entry; empty as long as that was never told. */
-    private volatile List<CommitResult> told = List.of();
+    /** The last result of each entry; empty until an attempt returns results. */
+    private volatile List<CommitResult> lastResults = List.of();
 
-    /** What is told next, or was told last where nothing is being done. */
+    /** The running attempt, or else the last one. */
     private volatile CompletableFuture<List<CommitResult>> results = new CompletableFuture<>();
 
-    private volatile boolean isBeingDone;
+    private volatile boolean running;
 
-    Answer(Key key, long fingerprint, long askedMs) {
+    CachedRequest(Key key, long fingerprint, long receivedMs) {
       this.key = key;
       this.fingerprint = fingerprint;
-      this.askedMs = askedMs;
+      this.receivedMs = receivedMs;
     }
 
-    /** It is over for the work when it is for all of the calls that wait. */
+    /** Throws only if every waiting call is cancelled. */
     @Override
     public void check() {
-      WhenceException over = null;
+      WhenceException cancelled = null;
       for (Cancellation call : calls) {
         try {
           call.check();
           return;
         } catch (WhenceException e) {
-          over = e;
+          cancelled = e;
         }
       }
-      if (over != null) {
-        throw over;
+      if (cancelled != null) {
+        throw cancelled;
       }
     }
 
-    /** Lets a call wait, under the lock; returns whether it has to begin what it waits for. */
+    /** Adds a call, under the lock, and returns whether it must start an attempt. */
     boolean join(Cancellation call) {
-      boolean begins =
-          !isBeingDone && (told.isEmpty() || told.stream().anyMatch(CommitResult::isRetriable));
-      if (begins) {
-        isBeingDone = true;
+      boolean starts =
+          !running
+              && (lastResults.isEmpty()
+                  || lastResults.stream().anyMatch(CommitResult::isRetriable));
+      if (starts) {
+        running = true;
         results = new CompletableFuture<>();
       }
-      if (isBeingDone) {
+      if (running) {
         calls.add(call);
       }
-      return begins;
+      return starts;
     }
 
-    /** Begins what is open of the request. */
+    /** Starts an attempt for the entries that have no final result. */
     void begin(CommitRequest request, Work work) {
       try {
         CompletableFuture<Boolean> unused = work.begin(rest(request), this).handle(this::settle);
@@ -159,63 +158,67 @@ final class RequestIdCache {
     }
 
     private CommitRequest rest(CommitRequest request) {
-      if (told.isEmpty()) {
+      if (lastResults.isEmpty()) {
         return request;
       }
-      List<CommitEntry> open = new ArrayList<>();
-      for (int i = 0; i < told.size(); i++) {
-        if (told.get(i).isRetriable()) {
-          open.add(request.entries().get(i));
+      List<CommitEntry> retriable = new ArrayList<>();
+      for (int i = 0; i < lastResults.size(); i++) {
+        if (lastResults.get(i).isRetriable()) {
+          retriable.add(request.entries().get(i));
         }
       }
-      return request.withEntries(open);
+      return request.withEntries(retriable);
     }
 
-    /** Tells what came of it. Where it failed as a whole, what was known before still holds. */
+    /** Completes the attempt. If it failed as a whole, the earlier results stay cached. */
     private boolean settle(@Nullable List<CommitResult> done, @Nullable Throwable failure) {
-      CompletableFuture<List<CommitResult>> waited;
+      CompletableFuture<List<CommitResult>> attempt;
       List<CommitResult> all;
       synchronized (lock) {
-        waited = results;
+        attempt = results;
         all = all(done, failure == null ? null : KafkaErrors.cause(failure));
-        told = done == null ? told : all;
-        // Before anybody is told, and may send it again.
-        isBeingDone = false;
+        lastResults = done == null ? lastResults : all;
+        // Update the state first, because a notified client may retry immediately.
+        running = false;
         calls.clear();
-        if (told.stream().noneMatch(CommitResult::isApplied)
-            && (done == null || told.stream().anyMatch(CommitResult::isRetriable))) {
-          answers.remove(key);
+        if (lastResults.stream().noneMatch(CommitResult::isApplied)
+            && (done == null || lastResults.stream().anyMatch(CommitResult::isRetriable))) {
+          requests.remove(key);
         }
       }
       if (done != null || !all.isEmpty()) {
-        return waited.complete(all);
+        return attempt.complete(all);
       }
-      return waited.completeExceptionally(
+      return attempt.completeExceptionally(
           failure == null ? new IllegalStateException("neither results nor a failure") : failure);
     }
 
-    /** Returns the results of the whole request; none where there is only a failure. */
+    /** Merges an attempt into the earlier results. Returns none if the first attempt failed. */
     private List<CommitResult> all(@Nullable List<CommitResult> done, @Nullable Throwable failure) {
       if (done != null) {
-        return told.isEmpty() ? List.copyOf(done) : withOpen(done.iterator()::next);
+        return lastResults.isEmpty()
+            ? List.copyOf(done)
+            : replacingRetriable(done.iterator()::next);
       }
-      return failure instanceof WhenceException why
-          ? withOpen(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, why))
+      return failure instanceof WhenceException cause
+          ? replacingRetriable(() -> new CommitResult(CommitOutcome.FAILED, -1, -1, cause))
           : List.of();
     }
 
-    private List<CommitResult> withOpen(Supplier<CommitResult> next) {
-      return told.stream().map(before -> before.isRetriable() ? next.get() : before).toList();
+    private List<CommitResult> replacingRetriable(Supplier<CommitResult> next) {
+      return lastResults.stream()
+          .map(before -> before.isRetriable() ? next.get() : before)
+          .toList();
     }
   }
 
   @GuardedBy("lock")
-  private void forgetOld() {
+  private void evictExpired() {
     long nowMs = clock.millis();
-    for (Iterator<Answer> oldest = answers.values().iterator(); oldest.hasNext(); ) {
-      Answer answer = oldest.next();
-      boolean old = nowMs - answer.askedMs >= memory.window().toMillis();
-      if (!old || answer.isBeingDone) {
+    for (Iterator<CachedRequest> oldest = requests.values().iterator(); oldest.hasNext(); ) {
+      CachedRequest cached = oldest.next();
+      boolean old = nowMs - cached.receivedMs >= memory.window().toMillis();
+      if (!old || cached.running) {
         return;
       }
       oldest.remove();

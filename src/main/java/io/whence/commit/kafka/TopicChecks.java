@@ -42,11 +42,11 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * repeats its checks (existence and the Read ACL) on every write. Blocking and thread-safe.
  */
 final class TopicChecks {
-  /** What brokers allow unless offset.metadata.max.bytes says otherwise; then they refuse it. */
+  /** The default of the brokers' offset.metadata.max.bytes. */
   static final int METADATA_MAX_CHARS = 4096;
 
-  /** Of those that may lie outside the log. */
-  private static final LogBounds EVERYWHERE = new LogBounds(0, Long.MAX_VALUE);
+  /** The bounds of an entry whose range is not checked. */
+  private static final LogBounds UNBOUNDED = new LogBounds(0, Long.MAX_VALUE);
 
   private static final int MAX_CACHED_TOPICS = 2_000;
 
@@ -131,7 +131,7 @@ final class TopicChecks {
   /**
    * Returns the facts of each entry, in order, from fresh topic descriptions.
    *
-   * @throws WhenceException {@code LEADER_UNAVAILABLE} if nothing can be told of any topic
+   * @throws WhenceException {@code LEADER_UNAVAILABLE} if no topic can be described
    */
   List<EntryFacts> facts(CommitRequest request, Deadline deadline) {
     List<CommitEntry> entries = request.entries();
@@ -149,21 +149,21 @@ final class TopicChecks {
       Bounds bounds = new Bounds(bounded, deadline);
       for (int i = 0; i < facts.size(); i++) {
         if (facts.get(i).refusal() == null && !entries.get(i).allowOutOfRange()) {
-          facts.set(i, bounds.added(facts.get(i)));
+          facts.set(i, bounds.addTo(facts.get(i)));
         }
       }
     }
     return facts;
   }
 
-  /** What the cluster said of topics, by name; of each, one of both. */
+  /** The DescribeTopics results by name. Each topic is in exactly one map. */
   private record Topics(
       Map<String, TopicDescription> described, Map<String, WhenceException> failed) {}
 
   private Topics topics(List<CommitEntry> entries, Deadline deadline) {
     Set<String> names =
         entries.stream().map(entry -> entry.partition().topic()).collect(Collectors.toSet());
-    Map<String, KafkaFuture<TopicDescription>> answers =
+    Map<String, KafkaFuture<TopicDescription>> responses =
         admin
             .client()
             .describeTopics(
@@ -173,10 +173,10 @@ final class TopicChecks {
                     .timeoutMs(deadline.remainingMs()))
             .topicNameValues();
     Topics topics = new Topics(new HashMap<>(), new HashMap<>());
-    answers.forEach(
-        (topic, answer) -> {
+    responses.forEach(
+        (topic, response) -> {
           try {
-            topics.described().put(topic, AdminFutures.await(answer, deadline));
+            topics.described().put(topic, AdminFutures.await(response, deadline));
           } catch (RuntimeException e) {
             topics.failed().put(topic, failures.ofTopic(e, topic));
           }
@@ -187,13 +187,13 @@ final class TopicChecks {
     return topics;
   }
 
-  /** A request is refused as a whole where the cluster is away: clients retry by that. */
+  /** An outage fails the whole request, so that status-based client retries apply. */
   private static void requireSome(Topics topics) {
-    boolean away =
+    boolean unavailable =
         topics.described().isEmpty()
             && topics.failed().values().stream()
                 .allMatch(failure -> failure.reason() == ErrorReason.LEADER_UNAVAILABLE);
-    if (away) {
+    if (unavailable) {
       throw topics.failed().values().iterator().next();
     }
   }
@@ -231,7 +231,7 @@ final class TopicChecks {
       CommitRules.check(entry, TopicIds.of(topic), Integer.MAX_VALUE);
       requireMetadataLength(entry);
 
-      return new EntryFacts(partition, TopicIds.of(topic), EVERYWHERE, null);
+      return new EntryFacts(partition, TopicIds.of(topic), UNBOUNDED, null);
     } catch (WhenceException e) {
       return EntryFacts.refused(partition, e);
     }
@@ -298,19 +298,19 @@ final class TopicChecks {
     }
   }
 
-  /** One entry without the right would spoil the transaction of all. */
+  /** One entry without the Read ACL would abort the transaction for all. */
   private static boolean mayRead(TopicDescription topic) {
     Set<AclOperation> allowed = topic.authorizedOperations();
     return allowed == null || allowed.isEmpty() || allowed.contains(AclOperation.READ);
   }
 
-  /** Kafka's client looks for a leader without a pause where there is none: it isn't asked. */
+  /** The admin client retries without backoff while a partition has no leader. */
   private static boolean hasNoLeader(TopicDescription topic, int partition) {
     Node leader = topic.partitions().get(partition).leader();
     return leader == null || leader.isEmpty();
   }
 
-  /** Both ends of some partitions, asked for at once. Thread safety: single-writer. */
+  /** Requests the start and end offsets of partitions concurrently. Not thread-safe. */
   private final class Bounds {
     private final Deadline deadline;
     private final ListOffsetsResult earliest;
@@ -318,19 +318,19 @@ final class TopicChecks {
 
     Bounds(List<TopicPartition> partitions, Deadline deadline) {
       this.deadline = deadline;
-      earliest = ask(partitions, OffsetSpec.earliest());
-      latest = ask(partitions, OffsetSpec.latest());
+      earliest = request(partitions, OffsetSpec.earliest());
+      latest = request(partitions, OffsetSpec.latest());
     }
 
-    private ListOffsetsResult ask(List<TopicPartition> partitions, OffsetSpec spec) {
-      Map<org.apache.kafka.common.TopicPartition, OffsetSpec> asked = new HashMap<>();
-      partitions.forEach(partition -> asked.put(KafkaTypes.kafka(partition), spec));
+    private ListOffsetsResult request(List<TopicPartition> partitions, OffsetSpec spec) {
+      Map<org.apache.kafka.common.TopicPartition, OffsetSpec> specs = new HashMap<>();
+      partitions.forEach(partition -> specs.put(KafkaTypes.kafka(partition), spec));
       return admin
           .client()
-          .listOffsets(asked, new ListOffsetsOptions().timeoutMs(deadline.remainingMs()));
+          .listOffsets(specs, new ListOffsetsOptions().timeoutMs(deadline.remainingMs()));
     }
 
-    EntryFacts added(EntryFacts facts) {
+    EntryFacts addTo(EntryFacts facts) {
       try {
         LogBounds bounds = new LogBounds(end(earliest, facts), end(latest, facts));
         return new EntryFacts(facts.partition(), facts.id(), bounds, null);

@@ -25,7 +25,7 @@ class ClientSettingsTest {
   }
 
   @Test
-  void settings_areOnesThatKafkasClientTakes() {
+  void settings_areValidForKafkasClients() {
     KafkaGroupOptions options =
         options(Duration.ofMillis(700), Map.of("bootstrap.servers", "127.0.0.1:1"));
     AdminClientConfig admin = new AdminClientConfig(ClientSettings.admin(options, "groups"));
@@ -37,7 +37,7 @@ class ClientSettingsTest {
   }
 
   @Test
-  void aBrokerThatDoesNotConnect_leavesTimeForAnother_oneThatIsAskedHasAllOfIt() {
+  void connectionTimeout_isAThirdOfTheRequestTimeout() {
     KafkaGroupOptions options =
         options(Duration.ofSeconds(6), Map.of("bootstrap.servers", "127.0.0.1:1"));
     AdminClientConfig admin = new AdminClientConfig(ClientSettings.admin(options, "groups"));
@@ -51,7 +51,7 @@ class ClientSettingsTest {
   }
 
   @Test
-  void settingsOfTheOperator_comeFirst() {
+  void operatorSettings_overrideTheDefaults() {
     KafkaGroupOptions options =
         options(
             Duration.ofSeconds(5),
@@ -74,7 +74,7 @@ class ClientSettingsTest {
   }
 
   @Test
-  void settingsThatMakeNoSense_areRejectedAtTheStart() {
+  void invalidSettings_areRejectedAtStartup() {
     assertThatThrownBy(() -> options(Duration.ZERO, Map.of()))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new KafkaGroupOptions.RequestMemory(Duration.ofMinutes(1), 0))

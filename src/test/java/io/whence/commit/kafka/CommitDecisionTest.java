@@ -97,15 +97,15 @@ class CommitDecisionTest {
     assertThat(judgement.holdsFor(group(Map.of(P0, at(5), P1, at(9))))).isTrue();
     assertThat(judgement.holdsFor(group(Map.of(P0, at(9), P1, at(5))))).isFalse();
     assertThat(judgement.holdsFor(group(Map.of(P1, at(5))))).isFalse();
-    assertThat(judgement.isMadeIn(group(Map.of(P0, at(6), P1, at(5))))).isTrue();
-    assertThat(judgement.isMadeIn(group(Map.of(P0, at(5))))).isFalse();
+    assertThat(judgement.isAppliedIn(group(Map.of(P0, at(6), P1, at(5))))).isTrue();
+    assertThat(judgement.isAppliedIn(group(Map.of(P0, at(5))))).isFalse();
   }
 
   @Test
   void coordinatorRejection_failsThatEntryOnly() {
     CommitRequest request = request("g", write(0, 6), write(1, 7));
     CommitDecision judgement = judge(request, group(Map.of(P0, at(5))));
-    List<CommitResult> results = judgement.without(facts(request), Map.of(P0, REJECTION));
+    List<CommitResult> results = judgement.withRejections(facts(request), Map.of(P0, REJECTION));
     assertThat(results.get(0).outcome()).isEqualTo(CommitOutcome.FAILED);
     assertThat(results.get(0).error()).isSameAs(REJECTION);
     assertThat(results.get(0).now()).isEqualTo(5);

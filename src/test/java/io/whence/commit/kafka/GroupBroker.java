@@ -46,7 +46,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
-/** A broker with a topic of three partitions of ten records, and what tests do with its groups. */
+/** A broker with a topic of three partitions of ten records, and helpers for group tests. */
 final class GroupBroker implements AutoCloseable {
   static final int PARTITIONS = 3;
   static final int RECORDS = 10;
@@ -64,14 +64,14 @@ final class GroupBroker implements AutoCloseable {
 
   static GroupBroker start(Map<String, String> overrides) {
     GroupBroker cluster = new GroupBroker(KafkaBroker.start(overrides));
-    cluster.enableWhatClustersHave();
+    cluster.enableFeatures();
     KafkaCoordinators.await(cluster.admin);
     cluster.createTopic(Writes.TOPIC);
     return cluster;
   }
 
-  /** The new protocol of groups and that of transactions, which formatting turns on elsewhere. */
-  private void enableWhatClustersHave() {
+  /** Enables the group and transaction features that formatting a real cluster enables. */
+  private void enableFeatures() {
     await(
         admin
             .updateFeatures(
@@ -248,13 +248,13 @@ final class GroupBroker implements AutoCloseable {
         .orElse(-1L);
   }
 
-  /** Waits; throws what a client would be told. */
+  /** Waits for a result, and throws the client's error. */
   static <T> T await(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get(60, SECONDS);
     } catch (ExecutionException e) {
-      if (KafkaErrors.cause(e) instanceof WhenceException told) {
-        throw told;
+      if (KafkaErrors.cause(e) instanceof WhenceException failure) {
+        throw failure;
       }
       throw new AssertionError(e.getCause());
     } catch (InterruptedException | TimeoutException e) {

@@ -79,32 +79,32 @@ class GroupFailuresTest {
     assertThat(KafkaErrors.GROUP.reason(new ExecutionException(failure))).isEqualTo(reason);
     assertThat(KafkaErrors.GROUP.reason(new CompletionException(new CompletionException(failure))))
         .isEqualTo(reason);
-    WhenceException told = failures.ofGroup(new ExecutionException(failure), "g");
-    assertThat(told.reason()).isEqualTo(reason);
-    assertThat(told)
+    WhenceException error = failures.ofGroup(new ExecutionException(failure), "g");
+    assertThat(error.reason()).isEqualTo(reason);
+    assertThat(error)
         .hasMessageContaining("group 'g'")
         .hasMessageContaining(KafkaErrors.cause(failure).getMessage());
-    assertThat(told.metadata()).containsEntry("source", "prod").containsEntry("group", "g");
+    assertThat(error.metadata()).containsEntry("source", "prod").containsEntry("group", "g");
   }
 
   @Test
   void unknownTopic_isNamed() {
-    WhenceException told = failures.ofTopic(new UnknownTopicOrPartitionException("u"), "orders");
-    assertThat(told.reason()).isEqualTo(ErrorReason.UNKNOWN_TOPIC);
-    assertThat(told.metadata()).containsEntry("topic", "orders");
+    WhenceException error = failures.ofTopic(new UnknownTopicOrPartitionException("u"), "orders");
+    assertThat(error.reason()).isEqualTo(ErrorReason.UNKNOWN_TOPIC);
+    assertThat(error.metadata()).containsEntry("topic", "orders");
   }
 
   @Test
   void partition_isNamed() {
-    WhenceException told =
+    WhenceException error =
         failures.ofPartition(
             new UnknownTopicOrPartitionException("u"), new TopicPartition("orders", 3));
-    assertThat(told.reason()).isEqualTo(ErrorReason.UNKNOWN_PARTITION);
-    assertThat(told.metadata()).containsEntry("topic", "orders").containsEntry("partition", "3");
+    assertThat(error.reason()).isEqualTo(ErrorReason.UNKNOWN_PARTITION);
+    assertThat(error.metadata()).containsEntry("topic", "orders").containsEntry("partition", "3");
   }
 
   @Test
-  void ownFailure_staysAsItIs() {
+  void whenceException_isPassedThrough() {
     WhenceException own = WhenceException.of(ErrorReason.CONFLICT, "c");
     assertThat(failures.ofGroup(new CompletionException(own), "g")).isSameAs(own);
     assertThat(failures.ofCluster(own)).isSameAs(own);

@@ -38,7 +38,7 @@ class RequestIdCacheTest {
   }
 
   private CommitReply submit(CommitRequest request, Cancellation cancellation) {
-    return requests.answer(
+    return requests.commit(
         request,
         cancellation,
         (rest, waiting) -> {
@@ -182,7 +182,7 @@ class RequestIdCacheTest {
     WhenceException rejection = WhenceException.of(ErrorReason.OVERLOADED, "full");
     assertThatThrownBy(
             () ->
-                requests.answer(
+                requests.commit(
                     REQUEST,
                     Cancellation.NONE,
                     (rest, waiting) -> {
