@@ -3,6 +3,7 @@ package io.whence.bench.commit;
 import io.whence.bench.Caller;
 import io.whence.bench.Session;
 import io.whence.kafka.Deadline;
+import io.whence.kafka.client.ClientFactory;
 import io.whence.kafka.protocol.commit.Backoff;
 import io.whence.kafka.protocol.commit.GroupProducer;
 import io.whence.kafka.protocol.commit.OffsetRequests;
@@ -16,7 +17,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Sends the Kafka requests of a commit straight to the broker, without a server or gRPC. That is a
@@ -42,13 +42,10 @@ final class BrokerRequests implements Session, Caller {
     try (Admin admin = broker.admin()) {
       leader = admin.describeCluster().nodes().get().iterator().next();
     }
-    client =
-        new ProtocolClient(
-            Map.of(
-                "bootstrap.servers", broker.bootstrapServers(),
-                "key.serializer", ByteArraySerializer.class,
-                "value.serializer", ByteArraySerializer.class),
-            TIMEOUT);
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", broker.bootstrapServers(), "transaction.timeout.ms", 60_000);
+    client = new ProtocolClient(new ClientFactory(settings), settings, TIMEOUT);
+
     requests = new OffsetRequests(client);
     producer = new GroupProducer(client, group, group);
     producer.init(Deadline.in(TIMEOUT));
