@@ -5,6 +5,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -44,7 +45,12 @@ final class PlanRejections {
       case STALE_TOPIC, UNKNOWN_TOPIC, UNKNOWN_PARTITION ->
           outdated(kept, planned, "the topic was deleted or recreated");
       case OFFSET_OUT_OF_RANGE ->
-          outdated(kept, planned, "the planned offset is out of range: " + failure.getMessage());
+          outdated(
+              kept,
+              planned,
+              "the planned offset "
+                  + Objects.requireNonNull(planned.planned()).offset()
+                  + " is no longer within the log");
       case PARTITION_COUNT_CHANGED -> extended(failure, " as planned" + remedy(kept));
       default -> failure;
     };

@@ -278,6 +278,10 @@ class ResetApplierTest {
 
     WhenceException failure = failure(() -> apply(plan, NONE));
 
+    assertThat(failure)
+        .hasMessageContaining(
+            "the planned offset 2 is no longer within the log; nothing was changed");
+
     assertThat(failure.reason()).isEqualTo(ErrorReason.PLAN_OUTDATED);
     assertNames(failure, plan, P1);
     assertThat(committed(P0).orElseThrow().nextOffset()).isEqualTo(4);
