@@ -96,6 +96,7 @@ final class ResetRun {
     if (!output.json()) {
       output.warn("the reset of group '" + group + "' failed:");
       failure.print(output.commandSpec());
+      output.err().flush();
     }
   }
 
