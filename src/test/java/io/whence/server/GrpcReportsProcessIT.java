@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the packaged server for failures that were publicly reported in other gRPC servers. */
-@Tag(Tags.ENDURANCE)
+@Tag(Tags.SLOW)
 class GrpcReportsProcessIT {
   private static final long T = 1_717_200_000_000L;
   private static final int MANY_PARTITIONS = 20_000;
@@ -52,6 +52,7 @@ class GrpcReportsProcessIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void requestForTwentyThousandPartitions_isServed() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
@@ -74,6 +75,7 @@ class GrpcReportsProcessIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void largeResponseOverHighLatencyLink_isNotLimitedByFlowControl() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
@@ -128,6 +130,7 @@ class GrpcReportsProcessIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void cancelledWatches_areReleased() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {
@@ -152,6 +155,7 @@ class GrpcReportsProcessIT {
    * of three passes.
    */
   @Test
+  @Tag(Tags.ENDURANCE)
   void fiveThousandCallsCancelledAtOnce_blockNoEventLoop() throws Exception {
     int quiet = 0;
     for (int round = 0; round < 3 && quiet == 0; round++) {
@@ -232,6 +236,7 @@ class GrpcReportsProcessIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void startup_logsPortAndMode() throws Exception {
     try (ServerProcess server = ServerProcess.start(data);
         Client client = server.client()) {

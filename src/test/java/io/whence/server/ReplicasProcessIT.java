@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
  * discover a new server when a connection reaches its maximum age, and stop using one that shuts
  * down.
  */
-@Tag(Tags.ENDURANCE)
+@Tag(Tags.SLOW)
 class ReplicasProcessIT {
   private static final long T = 1_717_200_000_000L;
   private static final int CLIENTS = 10;
@@ -100,6 +100,7 @@ class ReplicasProcessIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void stoppedServer_losesItsShareToTheOthers_andNoCallFails() throws Exception {
     begin(3);
     ServerProcess stopped = servers.get(0);

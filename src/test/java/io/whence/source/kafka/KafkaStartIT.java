@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Partial replicas ({@code start=latest} or an age) and the broker fallback, against a real broker.
  */
-@Tag(Tags.ENDURANCE)
+@Tag(Tags.SLOW)
 class KafkaStartIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long MINUTE_MS = 60_000;
@@ -215,6 +215,7 @@ class KafkaStartIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void startAge_indexesFromThatTime_withASafeBoundForTrimmedLogs() throws Exception {
     burst("orders", nowMs - 120 * MINUTE_MS, 0, 1, 2, 3);
     burst("orders", nowMs - 50 * MINUTE_MS, 0, 1, 3);
@@ -255,6 +256,7 @@ class KafkaStartIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void lookupsOutsideTheIndex_equalBruteForce() throws Exception {
     Map<String, Integer> topics = Map.of("orders", PARTITIONS);
     int checked = 0;
