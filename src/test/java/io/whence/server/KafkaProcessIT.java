@@ -1,5 +1,7 @@
 package io.whence.server;
 
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterAll;
 import static io.whence.server.GroupClient.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -52,27 +54,38 @@ import org.junit.jupiter.api.Test;
 
 /** The packaged server against a real broker. */
 class KafkaProcessIT {
-  private static final String TOPIC = "orders";
   private static final int PARTITIONS = 3;
   private static final int RECORDS = 100;
   private static final long BASE_MS = 1_700_000_000_000L;
 
+  private static KafkaBroker broker;
+  private static int tests;
+
   private final Path data = Directories.temporary("whence-kafka");
-  private KafkaBroker broker;
+  private final String topic = "orders-" + tests++;
+  private final String groupId = topic + "-reader";
+
+  @BeforeAll
+  static void startBroker() {
+    broker = KafkaBroker.start(Map.of());
+  }
+
+  @AfterAll
+  static void stopBroker() {
+    broker.close();
+  }
 
   @BeforeEach
-  void start() throws Exception {
-    broker = KafkaBroker.start(Map.of("group.initial.rebalance.delay.ms", "0"));
+  void createTopic() throws Exception {
     try (Admin admin = broker.admin()) {
       KafkaCoordinators.await(admin);
-      KafkaTopics.create(admin, TOPIC, PARTITIONS);
+      KafkaTopics.create(admin, topic, PARTITIONS);
     }
     produce(0, RECORDS);
   }
 
   @AfterEach
-  void stop() {
-    broker.close();
+  void deleteData() {
     Directories.delete(data);
   }
 
@@ -83,7 +96,7 @@ class KafkaProcessIT {
       for (int i = from; i < to; i++) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
           byte[] value = ("v" + i).getBytes(StandardCharsets.UTF_8);
-          producer.send(new ProducerRecord<>(TOPIC, partition, BASE_MS + 1000L * i, null, value));
+          producer.send(new ProducerRecord<>(topic, partition, BASE_MS + 1000L * i, null, value));
         }
       }
     }
@@ -99,7 +112,7 @@ class KafkaProcessIT {
   }
 
   /** Waits until the index, and not the broker fallback, serves every partition. */
-  private static void awaitFollowed(Client client) {
+  private void awaitFollowed(Client client) {
     await()
         .atMost(60, TimeUnit.SECONDS)
         .ignoreException(StatusRuntimeException.class)
@@ -109,14 +122,14 @@ class KafkaProcessIT {
                     .allMatch(a -> a.hasOffset() && a.getOrigin() != Origin.ORIGIN_BROKER));
   }
 
-  private static List<TimestampAnswer> resolve(Client client, long ms) {
+  private List<TimestampAnswer> resolve(Client client, long ms) {
     return client
         .resolver
         .resolveTimestamp(
             ResolveTimestampRequest.newBuilder()
                 .addQueries(
                     TimestampQuery.newBuilder()
-                        .setTopic(TOPIC)
+                        .setTopic(topic)
                         .setPosition(
                             Position.newBuilder()
                                 .setAtOrAfter(TimePoint.newBuilder().setEpochMs(ms))))
@@ -147,13 +160,13 @@ class KafkaProcessIT {
 
       ReadResponse read =
           client.log.read(
-              ReadRequest.newBuilder().setTopic(TOPIC).setPartition(1).setOffset(42).build());
+              ReadRequest.newBuilder().setTopic(topic).setPartition(1).setOffset(42).build());
       assertThat(read.getRecords(0).getValue().toStringUtf8()).isEqualTo("v42");
 
-      GroupClient group = new GroupClient(client, "g");
-      assertThat(group.commit(entry(TOPIC, 1, 42)).getOutcome())
+      GroupClient group = new GroupClient(client, groupId);
+      assertThat(group.commit(entry(topic, 1, 42)).getOutcome())
           .isEqualTo(CommitOutcome.COMMIT_OUTCOME_COMMITTED);
-      assertThat(firstRecordOf("g")).isEqualTo("v42");
+      assertThat(firstRecordOf(groupId)).isEqualTo("v42");
     }
   }
 
@@ -162,8 +175,8 @@ class KafkaProcessIT {
     try (ServerProcess server = server();
         Client client = server.client()) {
       awaitFollowed(client);
-      GroupClient group = new GroupClient(client, "g");
-      group.commit(group.request(entry(TOPIC, 0, 90), entry(TOPIC, 1, 90), entry(TOPIC, 2, 90)));
+      GroupClient group = new GroupClient(client, groupId);
+      group.commit(group.request(entry(topic, 0, 90), entry(topic, 1, 90), entry(topic, 2, 90)));
 
       produce(RECORDS, RECORDS + 5);
       assertThat(lag(client).getPartitionsList())
@@ -177,7 +190,7 @@ class KafkaProcessIT {
       PlanResetResponse plan =
           client.groups.planReset(
               PlanResetRequest.newBuilder()
-                  .setGroup("g")
+                  .setGroup(groupId)
                   .setTarget(
                       ResetTarget.newBuilder()
                           .setAtOrAfter(TimePoint.newBuilder().setEpochMs(BASE_MS + 41_500)))
@@ -189,22 +202,22 @@ class KafkaProcessIT {
       assertThat(applied.getPartitionsList())
           .hasSize(PARTITIONS)
           .allSatisfy(partition -> assertThat(partition.getOffsetAfter()).isEqualTo(42));
-      assertThat(firstRecordOf("g")).isEqualTo("v42");
+      assertThat(firstRecordOf(groupId)).isEqualTo("v42");
 
       assertThat(client.groups.listGroups(ListGroupsRequest.getDefaultInstance()).getGroupsList())
           .extracting(GroupSummary::getGroup)
-          .contains("g");
-      client.groups.deleteGroup(DeleteGroupRequest.newBuilder().setGroup("g").build());
+          .contains(groupId);
+      client.groups.deleteGroup(DeleteGroupRequest.newBuilder().setGroup(groupId).build());
       assertThat(group.fetch().getOffsetsList()).isEmpty();
     }
   }
 
-  private static GroupLag lag(Client client) {
+  private GroupLag lag(Client client) {
     return client
         .groups
         .getGroupLag(
             GetGroupLagRequest.newBuilder()
-                .addQueries(GroupQuery.newBuilder().setGroup("g"))
+                .addQueries(GroupQuery.newBuilder().setGroup(groupId))
                 .build())
         .getResults(0);
   }
@@ -240,7 +253,7 @@ class KafkaProcessIT {
             false);
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-      TopicPartition partition = new TopicPartition(TOPIC, 1);
+      TopicPartition partition = new TopicPartition(topic, 1);
       consumer.assign(List.of(partition));
       List<ConsumerRecord<byte[], byte[]>> records =
           await()
