@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Kafka's command-line tools, each run in a JVM of its own. Thread safety: thread-safe. */
+/** Kafka's command-line tools, each run in a child JVM. Thread-safe. */
 public final class KafkaTools {
   private static final Duration TIME_LIMIT = Duration.ofMinutes(2);
 

@@ -17,7 +17,8 @@ class TagsTest {
   @Test
   void everyInvariant_namesATestClassThatCiRuns() throws IOException {
     String architecture = Files.readString(Build.directory().resolve("docs/ARCHITECTURE.md"));
-    List<String> tests = INVARIANT.matcher(architecture).results().map(row -> row.group(1)).toList();
+    List<String> tests =
+        INVARIANT.matcher(architecture).results().map(row -> row.group(1)).toList();
     List<Path> sources;
     try (Stream<Path> files = Files.walk(Build.directory().resolve("src/test/java"))) {
       sources = files.toList();

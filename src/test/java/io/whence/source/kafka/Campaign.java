@@ -132,7 +132,7 @@ final class Campaign implements AutoCloseable {
       int count = cluster.topics().getOrDefault(topic, 1);
       TopicPartition partition = new TopicPartition(topic, liveRandom.nextInt(count));
       if (topic.equals(lossyTopic) || liveRandom.nextInt(5) > 0) {
-        ask(partition);
+        query(partition);
       } else {
         queryAfterCatchUp(partition);
       }
@@ -152,11 +152,11 @@ final class Campaign implements AutoCloseable {
     }
   }
 
-  private void ask(TopicPartition partition) {
+  private void query(TopicPartition partition) {
     Key key = key(partition);
     LogSnapshot log = followed.source().snapshot(partition);
     if (key(partition).equals(key)) {
-      truth(key).asked(liveQueries.ask(log, 2, () -> someTime(log, liveRandom)));
+      truth(key).enqueue(liveQueries.query(log, 2, () -> someTime(log, liveRandom)));
     }
   }
 
@@ -187,7 +187,7 @@ final class Campaign implements AutoCloseable {
           "%s: the replica ends at %d (stable %d), but the leader at %d (stable %d)"
               .formatted(partition, log.highWatermark(), log.lastStableOffset(), end, stableEnd));
     }
-    truth(key).asked(liveQueries.ask(log, 1, () -> latest(log) + 1));
+    truth(key).enqueue(liveQueries.query(log, 1, () -> latest(log) + 1));
   }
 
   private long stableEnd(TopicPartition partition) {
@@ -251,16 +251,17 @@ final class Campaign implements AutoCloseable {
     settled.forEach(
         (key, log) ->
             truth(key)
-                .asked(checkpointQueries.ask(log, timesEach, () -> settledTime(truth(key), log))));
-    truths.values().forEach(this::judge);
+                .enqueue(
+                    checkpointQueries.query(log, timesEach, () -> settledTime(truth(key), log))));
+    truths.values().forEach(this::verify);
     truths.keySet().retainAll(settled.keySet());
     assertThat(wrong).isEmpty();
     assertThat(traffic.failures()).isEmpty();
   }
 
-  private void judge(PartitionTruth truth) {
-    PartitionTruth.Verdict verdict = truth.judge();
-    answers += verdict.answers();
+  private void verify(PartitionTruth truth) {
+    PartitionTruth.Verdict verdict = truth.verify();
+    answers += verdict.verified();
     wrong.addAll(verdict.wrong());
   }
 

@@ -16,10 +16,10 @@ import java.util.function.Function;
  * Every record that a partition ever had, and the results that are not verified yet. A log only
  * grows, so a result can be verified later against the records within its snapshot's bounds. An
  * unclean election starts a second history, and a result may then match either. Any thread may call
- * {@link #asked}; one thread calls the rest.
+ * {@link #enqueue}; one thread calls the rest.
  */
 final class PartitionTruth {
-  private final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
+  private final Queue<SnapshotResults> pending = new ConcurrentLinkedQueue<>();
 
   /** The last one is current. */
   private final List<History> histories = new ArrayList<>(List.of(new History()));
@@ -33,17 +33,17 @@ final class PartitionTruth {
    * A query and its result.
    *
    * @param what describes the query in messages
-   * @param answer the result, normalized for the oracle
+   * @param result the result, normalized for the oracle
    * @param truth computes the expected result
    */
-  record Question(String what, Object answer, Function<BruteForce, Object> truth) {}
+  record Query(String what, Object result, Function<BruteForce, Object> truth) {}
 
   /** The queries of one snapshot, with its bounds. */
-  record Asked(long logStart, long highWatermark, long lastStable, List<Question> questions) {}
+  record SnapshotResults(long logStart, long highWatermark, long lastStable, List<Query> queries) {}
 
   /** Queues results for verification. */
-  void asked(Asked answers) {
-    asked.add(answers);
+  void enqueue(SnapshotResults results) {
+    pending.add(results);
   }
 
   /**
@@ -81,27 +81,27 @@ final class PartitionTruth {
   }
 
   /** The number of verified results, and the mismatches. */
-  record Verdict(int answers, List<String> wrong) {}
+  record Verdict(int verified, List<String> wrong) {}
 
   /** Verifies all queued results. */
-  Verdict judge() {
-    int answers = 0;
+  Verdict verify() {
+    int verified = 0;
     List<String> wrong = new ArrayList<>();
-    for (Asked next = asked.poll(); next != null; next = asked.poll()) {
-      answers += next.questions().size();
+    for (SnapshotResults next = pending.poll(); next != null; next = pending.poll()) {
+      verified += next.queries().size();
       wrong.addAll(wrong(next));
     }
-    return new Verdict(answers, wrong);
+    return new Verdict(verified, wrong);
   }
 
   /**
    * Returns nothing if the results match any one history, and otherwise the mismatches with the
    * last.
    */
-  private List<String> wrong(Asked answers) {
+  private List<String> wrong(SnapshotResults results) {
     List<String> wrong = new ArrayList<>();
     for (History history : histories) {
-      wrong = wrong(answers, history);
+      wrong = wrong(results, history);
       if (wrong.isEmpty()) {
         return wrong;
       }
@@ -109,15 +109,15 @@ final class PartitionTruth {
     return wrong;
   }
 
-  private static List<String> wrong(Asked answers, History history) {
-    List<OracleRecord> records = records(history, answers.logStart(), answers.highWatermark());
+  private static List<String> wrong(SnapshotResults results, History history) {
+    List<OracleRecord> records = records(history, results.logStart(), results.highWatermark());
     BruteForce oracle =
-        new BruteForce(records, answers.logStart(), answers.highWatermark(), answers.lastStable());
+        new BruteForce(records, results.logStart(), results.highWatermark(), results.lastStable());
     List<String> wrong = new ArrayList<>();
-    for (Question question : answers.questions()) {
-      Object truth = question.truth().apply(oracle);
-      if (!Objects.equals(truth, question.answer())) {
-        wrong.add(question.what() + ": got " + question.answer() + ", expected " + truth);
+    for (Query query : results.queries()) {
+      Object truth = query.truth().apply(oracle);
+      if (!Objects.equals(truth, query.result())) {
+        wrong.add(query.what() + ": got " + query.result() + ", expected " + truth);
       }
     }
     return wrong;

@@ -6,8 +6,8 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.Position;
 import io.whence.model.TimeWindow;
 import io.whence.resolve.LogResolver;
-import io.whence.source.kafka.PartitionTruth.Asked;
-import io.whence.source.kafka.PartitionTruth.Question;
+import io.whence.source.kafka.PartitionTruth.Query;
+import io.whence.source.kafka.PartitionTruth.SnapshotResults;
 import io.whence.testkit.BruteForce;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,23 +37,24 @@ final class SteadyQueries {
    * @param times the number of timestamps to query
    * @param someTime supplies them
    */
-  Asked ask(LogSnapshot log, int times, LongSupplier someTime) {
-    List<Question> questions = new ArrayList<>();
+  SnapshotResults query(LogSnapshot log, int times, LongSupplier someTime) {
+    List<Query> queries = new ArrayList<>();
     for (IsolationLevel isolation : IsolationLevel.values()) {
-      questions.add(ask(log, new Position.Earliest(), isolation));
-      questions.add(ask(log, new Position.Latest(), isolation));
-      questions.add(ask(log, new Position.MaxTimestamp(), isolation));
+      queries.add(run(log, new Position.Earliest(), isolation));
+      queries.add(run(log, new Position.Latest(), isolation));
+      queries.add(run(log, new Position.MaxTimestamp(), isolation));
       for (int i = 0; i < times; i++) {
         long ms = someTime.getAsLong();
-        questions.add(ask(log, new Position.AtOrAfter(ms), isolation));
-        questions.add(ask(log, new Position.AtOrBefore(ms), isolation));
-        questions.add(ask(log, new Position.AllAfter(ms), isolation));
+        queries.add(run(log, new Position.AtOrAfter(ms), isolation));
+        queries.add(run(log, new Position.AtOrBefore(ms), isolation));
+        queries.add(run(log, new Position.AllAfter(ms), isolation));
         long toMs = ms + 1 + random.nextInt(MAX_WINDOW_MS);
-        questions.add(ask(log, new TimeWindow(ms, toMs), isolation));
-        questions.add(ask(log, someOffset(log), isolation));
+        queries.add(run(log, new TimeWindow(ms, toMs), isolation));
+        queries.add(run(log, someOffset(log), isolation));
       }
     }
-    return new Asked(log.logStartOffset(), log.highWatermark(), log.lastStableOffset(), questions);
+    return new SnapshotResults(
+        log.logStartOffset(), log.highWatermark(), log.lastStableOffset(), queries);
   }
 
   /** Picks half of the offsets near the log end, where logs change. */
@@ -64,22 +65,22 @@ final class SteadyQueries {
         : Math.max(0, past - 1 - random.nextInt(NEAR_END));
   }
 
-  private Question ask(LogSnapshot log, Position position, IsolationLevel isolation) {
-    return new Question(
+  private Query run(LogSnapshot log, Position position, IsolationLevel isolation) {
+    return new Query(
         position + " " + isolation,
         BruteForce.comparable(resolver.resolve(log, position, isolation, Cancellation.NONE)),
         oracle -> oracle.resolve(position, isolation));
   }
 
-  private Question ask(LogSnapshot log, TimeWindow window, IsolationLevel isolation) {
-    return new Question(
+  private Query run(LogSnapshot log, TimeWindow window, IsolationLevel isolation) {
+    return new Query(
         window + " " + isolation,
         BruteForce.comparable(resolver.resolveWindow(log, window, isolation, Cancellation.NONE)),
         oracle -> oracle.resolveWindow(window, isolation));
   }
 
-  private Question ask(LogSnapshot log, long offset, IsolationLevel isolation) {
-    return new Question(
+  private Query run(LogSnapshot log, long offset, IsolationLevel isolation) {
+    return new Query(
         "offset " + offset + " " + isolation,
         BruteForce.comparable(resolver.resolveOffset(log, offset, isolation, Cancellation.NONE)),
         oracle -> oracle.resolveOffset(offset, isolation));
