@@ -3,6 +3,7 @@ package io.whence.lookup;
 import io.smallrye.mutiny.Uni;
 import io.whence.log.LogSnapshot;
 import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
 import io.whence.source.BrokerWait;
 import io.whence.source.LogSource;
 import io.whence.source.MetadataCheck;
@@ -259,7 +260,12 @@ public final class PartitionLookups {
       if (rule.isAlways()) {
         views().requireConfirmed(partition);
       }
-      T result = search.search(key, access);
+      T result;
+      try {
+        result = search.search(key, access);
+      } catch (WhenceException e) {
+        throw topic(partition.topic()).explain(e);
+      }
       if (rule.needsLogEnd(key, result)) {
         reads.requireConfirmed(partition);
       }

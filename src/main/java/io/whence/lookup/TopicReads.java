@@ -93,6 +93,16 @@ public final class TopicReads {
     return logs == null ? PartitionLogs.NO_AGE : logs.compactionCheckAgeMs(partition);
   }
 
+  /** Replaces a storage error with its cause if the topic was deleted during the read. */
+  public RuntimeException explain(RuntimeException failed) {
+    WhenceException invalidation = logs == null ? null : logs.invalidation();
+    return invalidation != null
+            && failed instanceof WhenceException known
+            && known.reason() == ErrorReason.STORAGE_ERROR
+        ? invalidation
+        : failed;
+  }
+
   /** Returns a query's cost against the partition limit. An unknown topic costs one error. */
   public int cost(int listedPartitions) {
     if (listedPartitions > 0) {

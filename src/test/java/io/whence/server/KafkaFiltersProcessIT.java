@@ -131,12 +131,16 @@ class KafkaFiltersProcessIT {
   }
 
   @Test
-  void undiscoveredTopic_failsTheReset() throws Exception {
+  void topicCreatedSinceTheLastListing_isPartOfTheReset() throws Exception {
     KafkaTopics.create(admin, "new", 1);
     commit("early", "orders", 30);
     commit("early", "new", 0);
 
-    assertRejected(toEarliest("early"), "new", "new topics are discovered within");
+    PlanResetResponse plan = client.groups.planReset(toEarliest("early"));
+    assertThat(plan.getReady()).isTrue();
+    assertThat(plan.getPartitionsList())
+        .extracting(PlannedReset::getTopic)
+        .contains("new", "orders");
   }
 
   @ParameterizedTest

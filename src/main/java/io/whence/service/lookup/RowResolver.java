@@ -86,7 +86,7 @@ final class RowResolver {
     } catch (RuntimeException e) {
       if (!postpone(topic, partition)
           && (!reads.canFallBack(e) || !deferToBroker(query, partition))) {
-        fail(query, partition, row, e);
+        fail(query, partition, row, topic.explain(e));
       }
       slice.checkNext();
     }
