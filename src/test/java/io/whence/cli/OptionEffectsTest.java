@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.whence.cli.output.Format;
+import io.whence.v1.FetchOffsetResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.HashSet;
@@ -184,6 +185,15 @@ class OptionEffectsTest extends CommandFixture {
     assertThat(observe(command, arguments).exitCode()).as("%s", err).isIn(0, 4);
 
     assertThat(err.toString()).containsOnlyOnce("no effect").contains(option + " has no effect");
+  }
+
+  @Test
+  void sharedPartitionList_warnsInGroupCommandsToo() {
+    server.answer(FetchOffsetResponse.getDefaultInstance());
+
+    run("offsets", "g", "t:0", "--partitions", "1");
+
+    assertThat(err.toString()).containsOnlyOnce("--partitions has no effect");
   }
 
   @Test

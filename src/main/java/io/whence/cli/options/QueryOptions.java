@@ -94,8 +94,7 @@ public final class QueryOptions implements ConditionalOptions {
             excludeInternal && !hasPatterns,
             "--exclude-internal-topics has no effect without a pattern or --all-topics"),
         ConditionalOptions.when(
-            !allTopics && topics.overridesPartitions(arguments),
-            "--partitions has no effect, because every topic has its own list"));
+            !allTopics && topics.overridesPartitions(arguments), TopicOptions.UNUSED_PARTITIONS));
   }
 
   private void addMatches(

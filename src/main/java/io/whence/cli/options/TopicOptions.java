@@ -1,6 +1,7 @@
 package io.whence.cli.options;
 
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.Format;
 import io.whence.v1.TopicPartitions;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /** The topic and partition options that commands share. Filled once by the parser. */
-public final class TopicOptions {
+public final class TopicOptions implements ConditionalOptions {
+  static final String UNUSED_PARTITIONS =
+      "--partitions has no effect, because every topic has its own list";
+
   @Option(
       names = {"--topic", "-t"},
       paramLabel = "TOPIC[:LIST]",
@@ -28,13 +32,21 @@ public final class TopicOptions {
       description = "Partitions for each topic that has no LIST, such as 0-3,7.")
   private List<String> partitions = List.of();
 
+  private boolean partitionsUnused;
+
   /** Returns the topics of the positional arguments and the options. No partitions means all. */
   public List<TopicPartitions> scopes(List<String> arguments) {
     List<TopicPartitions> scopes = named(arguments);
     if (scopes.isEmpty() && !partitions().isEmpty()) {
       throw new BadInputException("--partitions", "--partitions requires a TOPIC");
     }
+    partitionsUnused = overridesPartitions(arguments);
     return scopes;
+  }
+
+  @Override
+  public Stream<String> ineffective(Format format) {
+    return ConditionalOptions.when(partitionsUnused, UNUSED_PARTITIONS);
   }
 
   List<TopicPartitions> named(List<String> arguments) {

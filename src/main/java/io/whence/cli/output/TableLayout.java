@@ -66,7 +66,10 @@ final class TableLayout {
       footnotes.addAll(notes.footnotes());
     }
     gutter = 1;
-    if (used() > width && !liftLongNames() && suitsHeadings(inline.get(0))) {
+    if (used() > width
+        && !liftLongNames()
+        && suitsHeadings(inline.get(0))
+        && !prefersNotesBelow()) {
       headings = inline.remove(0);
     }
     while (used() > width) {
@@ -99,6 +102,17 @@ final class TableLayout {
             first.cells().stream().map(cell -> fits.test(cell) ? EMPTY : cell).toList());
     inline.set(0, narrow);
     return true;
+  }
+
+  /** Returns whether moving the notes is enough, and headings would not save any lines. */
+  private boolean prefersNotesBelow() {
+    TableColumn first = inline.get(0);
+    TableColumn last = inline.get(inline.size() - 1);
+    long notes = last.cells().stream().filter(cell -> !cell.text().isEmpty()).count();
+    return PROSE.contains(last.header())
+        && used() - last.width() - gutter <= width
+        && (used() - first.width() - gutter > width
+            || notes <= first.cells().stream().distinct().count());
   }
 
   private boolean suitsHeadings(TableColumn first) {

@@ -100,6 +100,20 @@ class TableLayoutTest {
   }
 
   @Test
+  void oneLongNote_leavesTheTopicAndTheSumInTheirRows() {
+    TextTable table =
+        new TextTable(
+            TextTable.left("topic"), TextTable.right("partition"), TextTable.left("reason"));
+    table.add("orders", 0, "");
+    table.add("orders", 9, "falls back to the log end offset");
+    table.sum("sum", 2, "");
+
+    assertThat(table.lines(false, 40))
+        .containsSubsequence(
+            "  orders          9", "    └ falls back to the log end offset", "  sum             2");
+  }
+
+  @Test
   void repeatedNote_isPrintedOnce() {
     TextTable table = new TextTable(TextTable.right("partition"), TextTable.left("notes"));
     IntStream.range(0, 4)
