@@ -9,14 +9,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Each framework stays where it belongs, so that the core can be tested and read without it. */
-@AnalyzeClasses(packages = "io.whence", importOptions = ImportOption.DoNotIncludeTests.class)
-class FrameworksTest {
+class FrameworkRules {
   private static final String GENERATED = "io.whence.v1..";
   private static final String APP = "io.whence.app..";
   private static final String GRPC = "io.whence.grpc..";

@@ -2,8 +2,6 @@ package io.whence.archunit;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.FileInputStream;
@@ -25,8 +23,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 
 /** Files, clocks, threads and standard streams are touched in few places. */
-@AnalyzeClasses(packages = "io.whence", importOptions = ImportOption.DoNotIncludeTests.class)
-class EffectsTest {
+class EffectRules {
   private static final String APP = "io.whence.app..";
   private static final String LAUNCH = "io.whence.launch";
   private static final String CLI = "io.whence.cli..";

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.whence.lookup.PartitionLookups;
@@ -25,8 +23,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The allowed dependencies between packages; docs/ARCHITECTURE.md has the diagram. */
-@AnalyzeClasses(packages = "io.whence", importOptions = ImportOption.DoNotIncludeTests.class)
-class LayersTest {
+class LayerRules {
   /** Each package may use the packages after it, and whatever those may use. */
   private static final String MAY_USE =
       """
