@@ -17,9 +17,9 @@ import io.whence.app.config.HttpConfig;
 import io.whence.app.config.HttpExposure;
 import io.whence.app.config.StartupFailure;
 import io.whence.http.HttpApi;
+import io.whence.model.Failures;
 import io.whence.ops.CallMetrics;
 import io.whence.service.Operations;
-import io.whence.service.call.CallErrors;
 import io.whence.service.call.Dispatcher;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
@@ -139,7 +139,7 @@ public class HttpApiServer implements HttpServerOptionsCustomizer {
               + ":"
               + http.tlsPort()
               + ": "
-              + CallErrors.unwrap(e).getMessage());
+              + Failures.unwrap(e).getMessage());
     }
   }
 

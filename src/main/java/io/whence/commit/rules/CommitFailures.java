@@ -2,8 +2,8 @@ package io.whence.commit.rules;
 
 import io.whence.commit.format.OffsetsTopic;
 import io.whence.model.ErrorReason;
+import io.whence.model.Failures;
 import io.whence.model.WhenceException;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /** The errors returned for failed commits and deletions. */
@@ -12,10 +12,7 @@ public final class CommitFailures {
 
   /** Translates a failed append into the error for the committing client. */
   public static RuntimeException reasonOf(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Failures.unwrap(failure);
     if (cause instanceof WhenceException known && known.reason() == ErrorReason.CONFLICT) {
       return WhenceException.of(
           ErrorReason.STORAGE_ERROR,

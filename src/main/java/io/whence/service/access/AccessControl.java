@@ -4,11 +4,11 @@ import io.whence.auth.Authenticator;
 import io.whence.auth.Policy;
 import io.whence.auth.Principal;
 import io.whence.model.ErrorReason;
+import io.whence.model.Failures;
 import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
 import io.whence.source.SourceCatalog;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,7 @@ public final class AccessControl {
   }
 
   private CompletableFuture<Principal> unauthenticated(AccessRequest request, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Failures.unwrap(failure);
     return CompletableFuture.failedFuture(
         cause instanceof WhenceException known && known.reason() == ErrorReason.UNAUTHENTICATED
             ? new CallAccess(request, Principal.ANONYMOUS, null, audit).denied(known)

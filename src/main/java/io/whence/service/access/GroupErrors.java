@@ -6,11 +6,11 @@ import io.whence.commit.CommitReply;
 import io.whence.commit.CommitResult;
 import io.whence.commit.PartialDeletion;
 import io.whence.model.ErrorReason;
+import io.whence.model.Failures;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Removes hidden names from group errors. Thread safety: thread-safe. */
@@ -43,7 +43,7 @@ record GroupErrors(String source, CallAccess access) {
   <T> CompletionStage<T> redact(CompletionStage<T> stage) {
     return stage.exceptionallyCompose(
         failure -> {
-          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          Throwable cause = Failures.unwrap(failure);
           return CompletableFuture.failedFuture(
               cause instanceof WhenceException known ? redact(known) : failure);
         });

@@ -12,13 +12,13 @@ import io.whence.commit.Expected;
 import io.whence.commit.Group;
 import io.whence.commit.PartialDeletion;
 import io.whence.model.ErrorReason;
+import io.whence.model.Failures;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -144,7 +144,7 @@ record OffsetAudit(String source, CallAccess access) {
   private static void writeDeletion(AuditLog.Event event, @Nullable Throwable failure) {
     if (failure == null) {
       event.with("after", Map.of()).write();
-    } else if (unwrap(failure) instanceof WhenceException known
+    } else if (Failures.unwrap(failure) instanceof WhenceException known
         && !PartialDeletion.deleted(known).isEmpty()) {
       event
           .with("before", PartialDeletion.deleted(known))
@@ -162,12 +162,8 @@ record OffsetAudit(String source, CallAccess access) {
     return request.requestId().isEmpty() ? event : event.with("request_id", request.requestId());
   }
 
-  private static @Nullable Throwable unwrap(Throwable failure) {
-    return failure instanceof CompletionException ? failure.getCause() : failure;
-  }
-
   private static boolean mayBeApplied(Throwable failure) {
-    return !(unwrap(failure) instanceof WhenceException known)
+    return !(Failures.unwrap(failure) instanceof WhenceException known)
         || known.isOutcomeUnknown()
         || known.reason() == ErrorReason.INTERNAL;
   }

@@ -1,9 +1,9 @@
 package io.whence.service.call;
 
 import io.whence.model.ErrorReason;
+import io.whence.model.Failures;
 import io.whence.model.WhenceException;
 import io.whence.v1.PartitionError;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.jboss.logging.Logger;
 
@@ -28,16 +28,10 @@ public final class CallErrors {
         "the deadline passed before the request completed; retry with a longer deadline");
   }
 
-  /** Returns the cause of a failed completion stage. */
-  public static Throwable unwrap(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
-  }
-
   /** Counts a failed call, logs it if it is unexpected, and returns the error for the client. */
   static WhenceException report(String rpc, Throwable failure, CallListener listener) {
-    Throwable cause = failure instanceof TimeoutException ? deadlineExceeded() : unwrap(failure);
+    Throwable cause =
+        failure instanceof TimeoutException ? deadlineExceeded() : Failures.unwrap(failure);
     if (cause instanceof WhenceException known) {
       if (known.reason() == ErrorReason.DEADLINE_EXCEEDED) {
         listener.onAbandoned(rpc);

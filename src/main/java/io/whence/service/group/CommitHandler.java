@@ -7,6 +7,7 @@ import io.whence.commit.CommitRequest;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
 import io.whence.model.ErrorReason;
+import io.whence.model.Failures;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
@@ -162,7 +163,7 @@ public final class CommitHandler {
   }
 
   private WhenceException known(CommitBatches.Batch batch, Throwable failure) {
-    Throwable cause = CallErrors.unwrap(failure);
+    Throwable cause = Failures.unwrap(failure);
     if (cause instanceof WhenceException known) {
       return known;
     }

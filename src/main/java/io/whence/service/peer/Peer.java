@@ -4,10 +4,10 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.whence.cluster.Member;
 import io.whence.model.ErrorReason;
+import io.whence.model.Failures;
 import io.whence.model.WhenceException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -62,7 +62,7 @@ public final class Peer {
   }
 
   public static boolean isUnreachable(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Failures.unwrap(failure);
     return cause instanceof WhenceException known && known.metadata().containsKey(PEER);
   }
 

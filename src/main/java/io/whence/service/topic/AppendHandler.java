@@ -3,10 +3,10 @@ package io.whence.service.topic;
 import io.smallrye.mutiny.Uni;
 import io.whence.auth.Resource;
 import io.whence.log.leader.AppendBatch;
+import io.whence.model.Failures;
 import io.whence.model.OffsetRange;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
@@ -109,7 +109,7 @@ public final class AppendHandler {
   }
 
   private static PartitionError error(AppendEntry entry, CallScope scope, Throwable failure) {
-    Throwable cause = CallErrors.unwrap(failure);
+    Throwable cause = Failures.unwrap(failure);
     return PartitionGuard.error(scope, entry.getTopic(), entry.getPartition(), cause);
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Member;
 import io.whence.model.FailureText;
+import io.whence.model.Failures;
 import io.whence.service.call.CallScope;
 import io.whence.service.peer.PeerMethod;
 import io.whence.source.LogSource;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -54,8 +54,6 @@ record PeerReply<R extends Message>(R response, String problem) {
   }
 
   private static String explain(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return FailureText.of(
-        failure instanceof CompletionException && cause != null ? cause : failure);
+    return FailureText.of(Failures.unwrap(failure));
   }
 }

@@ -1,7 +1,7 @@
 package io.whence.service.topic;
 
+import io.whence.model.Failures;
 import io.whence.model.TopicPartition;
-import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
@@ -65,7 +65,7 @@ public final class TrimHandler {
       return result
           .setError(
               PartitionGuard.error(
-                  scope, entry.getTopic(), entry.getPartition(), CallErrors.unwrap(e)))
+                  scope, entry.getTopic(), entry.getPartition(), Failures.unwrap(e)))
           .build();
     }
   }

@@ -16,11 +16,11 @@ import io.whence.log.file.LogEvents;
 import io.whence.log.index.LogMemory;
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.Cancellation;
+import io.whence.model.Failures;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.record.CompressionCodec;
 import io.whence.record.SourceRecord;
-import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.CallScope;
@@ -184,7 +184,7 @@ final class ResetCalls implements AutoCloseable {
 
   WhenceException rejection(String planId, Consumer<ApplyResetRequest.Builder> decision) {
     return (WhenceException)
-        CallErrors.unwrap(
+        Failures.unwrap(
             catchThrowableOfType(RuntimeException.class, () -> apply(planId, decision)));
   }
 
