@@ -77,15 +77,11 @@ public final class RenewedAdmin implements AutoCloseable {
   }
 
   /**
-   * Creates a client, which connects on first use.
+   * Creates a client, which connects on first use. Each replacement reads the settings again, so
+   * that it can start from the known brokers.
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
-  public static RenewedAdmin create(Map<String, Object> settings, Duration requestTimeout) {
-    return create(() -> settings, requestTimeout);
-  }
-
-  /** Reads the settings again for each replacement, which can then start from the known brokers. */
   public static RenewedAdmin create(
       Supplier<Map<String, Object>> settings, Duration requestTimeout) {
     try {
