@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares replicas with brute force over the records that a real log cleaner has left. */
-@Tag(Tags.ENDURANCE)
+@Tag(Tags.SLOW)
 class CompactedTopicIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int QUERIES = 60;
@@ -102,6 +102,7 @@ class CompactedTopicIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void compactedWhileStopped_resultsEqualBruteForce() throws Exception {
     create("compact");
     try (KafkaTraffic traffic = traffic()) {
@@ -116,6 +117,7 @@ class CompactedTopicIT {
   }
 
   @Test
+  @Tag(Tags.ENDURANCE)
   void compactionEnabledAndThenDisabled_resultsEqualBruteForce() throws Exception {
     create("delete");
     try (KafkaTraffic traffic = traffic()) {
