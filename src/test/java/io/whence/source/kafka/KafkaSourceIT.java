@@ -266,7 +266,9 @@ class KafkaSourceIT {
   }
 
   /** Reads every block by resolving each offset, and returns the end offset. */
+  /** Reads the files too, because the lookups are served from memory. */
   private long readAll(LogSnapshot log) {
+    log.readAll(log.logStartOffset(), (batch, record) -> true, Cancellation.NONE);
     for (long offset = log.logStartOffset(); offset < readable(log); offset++) {
       resolver.resolveOffset(log, offset, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
     }
