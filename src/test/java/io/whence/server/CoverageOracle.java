@@ -3,22 +3,14 @@ package io.whence.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whence.model.IsolationLevel;
-import io.whence.model.LogBounds;
-import io.whence.model.OffsetResolution;
 import io.whence.model.Position;
-import io.whence.model.RecordStamp;
-import io.whence.model.Resolution;
 import io.whence.model.TimeWindow;
 import io.whence.model.TopicPartition;
-import io.whence.model.WindowResolution;
-import io.whence.service.request.Protos;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.OracleRecord;
-import io.whence.v1.BoundedResult;
 import io.whence.v1.OffsetAnswer;
 import io.whence.v1.Origin;
 import io.whence.v1.PartitionError;
-import io.whence.v1.RecordInfo;
 import io.whence.v1.ResolveOffsetRequest;
 import io.whence.v1.ResolveTimestampRequest;
 import io.whence.v1.ResolveWindowRequest;
@@ -41,6 +33,7 @@ final class CoverageOracle {
   private final Random random;
   private final Map<String, Integer> counts;
   private final IsolationLevel isolation;
+  private final CoverageTruth expected;
   private final ScanOptions.Builder scan = ScanOptions.newBuilder();
 
   /** Picks an isolation level and scan options. Results are added to {@code counts} by kind. */
@@ -57,6 +50,7 @@ final class CoverageOracle {
     this.counts = counts;
     this.isolation =
         random.nextBoolean() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
+    this.expected = CoverageTruth.of(truth, isolation);
     if (random.nextBoolean()) {
       scan.setMaxBytes(1L << random.nextInt(18)).setAllowBounded(random.nextInt(4) > 0);
     }
@@ -107,22 +101,7 @@ final class CoverageOracle {
       rejected(actual.getError());
       return;
     }
-    long lastMs = position instanceof Position.AllAfter ? targetMs - 1 : targetMs;
-    Resolution expected = searched(actual.getBounded(), lastMs + 1).resolve(position, isolation);
-    // The record at a bounded all_after offset can itself be among the unsearched ones.
-    RecordStamp atOffset =
-        expected.record() == null
-            ? null
-            : truth.resolveOffset(expected.offset(), isolation).record();
-    assertThat(
-            List.<Object>of(
-                actual.getOutcome(), actual.getOffset(), actual.getRecord(), actual.getBounds()))
-        .as("%s %s %s: %s", partition, position, isolation, actual)
-        .containsExactly(
-            Protos.outcome(expected.outcome()),
-            expected.offset(),
-            record(atOffset),
-            Protos.bounds(expected.bounds()));
+    expected.assertPosition(position, targetMs, actual);
     count(actual.getOrigin(), actual.hasBounded());
   }
 
@@ -160,26 +139,7 @@ final class CoverageOracle {
       rejected(actual.getError());
       return;
     }
-    WindowResolution expected =
-        searched(actual.getBounded(), window.toMs()).resolveWindow(window, isolation);
-    boolean counted = !actual.getBounded().getCountsUnknown();
-    assertThat(
-            List.<Object>of(
-                actual.getOutcome(),
-                actual.getFirstRecord(),
-                actual.getLastRecord(),
-                actual.getRecordCount(),
-                actual.getOutsideCount()))
-        .as("%s %s %s: %s", partition, window, isolation, actual)
-        .containsExactly(
-            Protos.outcome(expected.outcome()),
-            record(expected.firstRecord()),
-            record(expected.lastRecord()),
-            counted ? expected.recordCount() : 0,
-            counted ? expected.outsideCount() : 0);
-    if (expected.range() != null) {
-      assertThat(actual.getRange()).isEqualTo(Protos.range(expected.range()));
-    }
+    expected.assertWindow(window, actual);
     count(actual.getOrigin(), actual.hasBounded());
   }
 
@@ -193,38 +153,9 @@ final class CoverageOracle {
     var result = client.resolver.resolveOffset(request.build()).getResults(0);
     assertThat(result.getAnswersList()).as("%s", result.getError()).hasSameSizeAs(offsets);
     for (OffsetAnswer actual : result.getAnswersList()) {
-      OffsetResolution expected = truth.resolveOffset(actual.getOffset(), isolation);
-      assertThat(List.<Object>of(actual.getOutcome(), actual.getExact(), actual.getRecord()))
-          .as("%s %s: %s", partition, isolation, actual)
-          .containsExactly(
-              Protos.outcome(expected.outcome()), expected.exact(), record(expected.record()));
+      expected.assertOffset(actual);
       count(actual.getOrigin(), false);
     }
-  }
-
-  /**
-   * Returns the log that a bounded result assumes: no unsearched record is before {@code
-   * notLateMs}.
-   */
-  private BruteForce searched(BoundedResult bounded, long notLateMs) {
-    if (!bounded.hasUnsearched()) {
-      return truth;
-    }
-    var skipped = bounded.getUnsearched();
-    List<OracleRecord> records =
-        truth.records().stream()
-            .map(
-                r ->
-                    r.offset() < skipped.getStartOffset() || r.offset() >= skipped.getEndOffset()
-                        ? r
-                        : new OracleRecord(
-                            r.offset(),
-                            Math.max(r.timestampMs(), notLateMs),
-                            r.leaderEpoch(),
-                            r.kind()))
-            .toList();
-    LogBounds bounds = truth.bounds(isolation);
-    return new BruteForce(records, bounds.logStartOffset(), bounds.endOffset(), bounds.endOffset());
   }
 
   /** Only a lowered scan budget may fail a lookup. */
@@ -245,10 +176,6 @@ final class CoverageOracle {
 
   private io.whence.v1.IsolationLevel level() {
     return io.whence.v1.IsolationLevel.valueOf("ISOLATION_LEVEL_" + isolation);
-  }
-
-  private static RecordInfo record(RecordStamp stamp) {
-    return stamp == null ? RecordInfo.getDefaultInstance() : Protos.record(stamp);
   }
 
   private static TimePoint time(long epochMs) {

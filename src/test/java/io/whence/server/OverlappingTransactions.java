@@ -16,11 +16,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * Writes out-of-order records with two transactions always open, so that they span any backfill
  * boundary.
  */
-final class OverlappingTransactions implements AutoCloseable {
+public final class OverlappingTransactions implements AutoCloseable {
   private static final List<String> CODECS = List.of("none", "lz4", "zstd");
+  private static final int KEYS = 40;
 
   private final String topic;
-  private final int partitions;
+  private int partitions;
   private final Random random;
 
   /** The first is not transactional. */
@@ -29,7 +30,7 @@ final class OverlappingTransactions implements AutoCloseable {
   private long timeMs;
 
   /** The first timestamp is {@code skew} after the current time. */
-  OverlappingTransactions(
+  public OverlappingTransactions(
       KafkaBroker broker, String topic, int partitions, Duration skew, Random random) {
     this.timeMs = System.currentTimeMillis() + skew.toMillis();
     this.topic = topic;
@@ -55,7 +56,7 @@ final class OverlappingTransactions implements AutoCloseable {
   /**
    * Returns once the log is idle: a write in the next transaction waits for the previous markers.
    */
-  void write(int bursts) {
+  public void write(int bursts) {
     for (int i = 0; i < bursts; i++) {
       int writer = random.nextInt(producers.size());
       KafkaProducer<byte[], byte[]> producer = producers.get(writer);
@@ -72,15 +73,42 @@ final class OverlappingTransactions implements AutoCloseable {
         long lateMs = random.nextInt(5) == 0 ? random.nextInt(1 << random.nextInt(22)) : 0;
         byte[] value = new byte[random.nextInt(2_000)];
         random.nextBytes(value);
+        byte[] key = {(byte) random.nextInt(KEYS)};
         producer.send(
-            new ProducerRecord<>(topic, random.nextInt(partitions), timeMs - lateMs, null, value));
+            new ProducerRecord<>(topic, random.nextInt(partitions), timeMs - lateMs, key, value));
       }
       producer.flush();
     }
   }
 
+  /** Spreads later records over this many partitions. */
+  public void usePartitions(int count) {
+    partitions = count;
+  }
+
+  /** Advances the time, and writes one record to each partition outside any transaction. */
+  public void writeToAll(Duration gap, byte key) {
+    timeMs += gap.toMillis();
+    for (int partition = 0; partition < partitions; partition++) {
+      producers
+          .get(0)
+          .send(new ProducerRecord<>(topic, partition, timeMs, new byte[] {key}, new byte[1]));
+    }
+    producers.get(0).flush();
+  }
+
+  /** Commits the open transactions. Their markers may be written after this returns. */
+  public void commit() {
+    for (KafkaProducer<byte[], byte[]> producer : producers.subList(1, producers.size())) {
+      producer.commitTransaction();
+      producer.beginTransaction();
+    }
+  }
+
   @Override
   public void close() {
+    // Closing a producer in an empty transaction takes its whole request timeout.
+    producers.subList(1, producers.size()).forEach(KafkaProducer::abortTransaction);
     producers.forEach(KafkaProducer::close);
   }
 }
