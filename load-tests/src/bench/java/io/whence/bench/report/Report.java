@@ -63,7 +63,11 @@ public record Report(List<Section> sections) {
     Path recorded = docs.resolve("performance.json");
     Report all = read(recorded).with(this);
     all.write(recorded);
-    all.fill(docs.resolve("PERFORMANCE.md"));
+    new Report(
+            all.sections.stream()
+                .filter(each -> Summaries.PUBLISHED.contains(each.name()))
+                .toList())
+        .fill(docs.resolve("PERFORMANCE.md"));
     for (Section section : all.sections) {
       if (section.name().equals("latency")) {
         Files.writeString(

@@ -1,5 +1,7 @@
 package io.whence.bench.report;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +44,18 @@ public record Table(String title, List<String> columns, List<List<Object>> rows)
         rows.stream().map(row -> indexes.stream().map(row::get).toList()).toList());
   }
 
+  /** Rounds the measured figures to two significant digits. Counts stay exact. */
+  Table rounded() {
+    return new Table(
+        title, columns, rows.stream().map(row -> row.stream().map(Table::round).toList()).toList());
+  }
+
+  private static Object round(Object value) {
+    return value instanceof Double figure
+        ? BigDecimal.valueOf(figure).round(new MathContext(2))
+        : value;
+  }
+
   List<Object> column(String name) {
     return rows.stream().map(row -> row.get(indexOf(name))).toList();
   }
@@ -82,6 +96,9 @@ public record Table(String title, List<String> columns, List<List<Object>> rows)
   static String text(Object value) {
     if (!(value instanceof Number number)) {
       return value.toString();
+    }
+    if (number instanceof BigDecimal rounded) {
+      return rounded.toPlainString();
     }
     double figure = number.doubleValue();
     boolean whole = number instanceof Integer || number instanceof Long;
