@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Search locally.</b> A search reads one snapshot of the replica (I4). If it has a
  *       shortcut, that runs during the confirmation, and its result stands unless the snapshot has
  *       changed by the end.
- *   <li><b>Try peers.</b> In a Whence cluster, a partition without a healthy local replica is
- *       searched on another node, which confirms its own log end.
+ *   <li><b>Try peers.</b> In a Whence cluster, a partition whose local replica is missing,
+ *       unhealthy or still warming up skips step 3. It is searched on another node, which confirms
+ *       its own log end.
  *   <li><b>Try brokers.</b> Offsets that no replica covers are read from the leader, within the
  *       request's scan budget.
  *   <li><b>Request indexes.</b> An on-demand source is asked to index what step 5 had to read.

@@ -161,7 +161,7 @@ public final class Operations {
     getGroupLag = lookup("GetGroupLag", LOOKUP, new LagHandler(new LagReader())::handle);
     planReset =
         lookup("PlanReset", RESET, new PlanResetHandler(new ResetPlanner(clock), plans)::handle);
-    listTopics = lookup("ListTopics", LOOKUP, sync(TopicHandlers::list));
+    listTopics = lookup("ListTopics", LOOKUP, TopicHandlers::list);
     describeTopic = lookup("DescribeTopic", LOOKUP, TopicDescriptions::describe);
     read = lookup("Read", READ_RECORDS, sync(ReadHandler::read));
     exportRecords =

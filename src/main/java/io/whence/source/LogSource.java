@@ -64,6 +64,11 @@ public interface LogSource {
     return Uni.createFrom().item(Map.of());
   }
 
+  /** Emits the topics that Kafka has now, for {@link #checkTopics}. Call it on a worker. */
+  default Uni<List<String>> listTopicNames(BrokerWait wait) {
+    return Uni.createFrom().item(List.of());
+  }
+
   /** Starts checking a topic's metadata in the background. It does not block. */
   default void checkTopicSoon(String topic) {}
 

@@ -150,6 +150,19 @@ class TopicChangesIT {
   }
 
   @Test
+  void refreshedListing_hasNewTopicsAndPartitions() {
+    KafkaTopics.create(admin, "listed", 1);
+    calls.ok("DescribeTopic", "source: 'earliest' topic: 'listed'");
+    KafkaTopics.grow(admin, "listed", 7);
+    KafkaTopics.create(admin, "listed-new", 1);
+
+    assertThat(calls.ok("ListTopics", "source: 'earliest' refresh: true"))
+        .contains("listed-new")
+        .containsPattern("topic: \"listed\"[^}]* partition_count: 7")
+        .doesNotContain("refresh_problem");
+  }
+
+  @Test
   void localOnly_failsAWholeTopicQueryWhoseListIsTooOld_butNotNamedPartitions() {
     KafkaTopics.create(admin, "idle", 1);
     String query =

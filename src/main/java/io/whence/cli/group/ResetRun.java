@@ -30,6 +30,7 @@ final class ResetRun {
   private enum Outcome {
     RESET,
     NOT_RESET,
+    PARTLY_RESET,
     OUTCOME_UNKNOWN,
     NOT_ATTEMPTED
   }
@@ -81,8 +82,11 @@ final class ResetRun {
       set(index, Outcome.RESET);
       return null;
     } catch (CallFailedException e) {
-      set(index, Outcome.NOT_RESET);
-      return Failure.of(e);
+      Failure failure = Failure.of(e);
+      set(
+          index,
+          failure.facts().containsKey("applied_count") ? Outcome.PARTLY_RESET : Outcome.NOT_RESET);
+      return failure;
     } catch (OutcomeUnknownException e) {
       return Failure.of(e);
     }

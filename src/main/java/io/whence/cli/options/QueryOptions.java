@@ -52,6 +52,7 @@ public final class QueryOptions implements ConditionalOptions {
   private boolean excludeInternal;
 
   private boolean hasPatterns;
+  private String refreshProblem = "";
 
   /**
    * Returns the named topics in order, followed by the other matches of the patterns. An entry
@@ -77,8 +78,11 @@ public final class QueryOptions implements ConditionalOptions {
     kafkaSpecs.forEach(spec -> patterns.add(TopicPattern.ofKafka(spec)));
     hasPatterns = !patterns.isEmpty();
     if (hasPatterns) {
-      ListTopicsRequest request = ListTopicsRequest.newBuilder().setSource(source).build();
-      addMatches(patterns, client.log(log -> log.listTopics(request)), scopes);
+      ListTopicsRequest request =
+          ListTopicsRequest.newBuilder().setSource(source).setRefresh(true).build();
+      ListTopicsResponse listing = client.log(log -> log.listTopics(request));
+      refreshProblem = listing.getRefreshProblem();
+      addMatches(patterns, listing, scopes);
     }
     if (scopes.isEmpty()) {
       throw new BadInputException(
@@ -89,12 +93,17 @@ public final class QueryOptions implements ConditionalOptions {
 
   @Override
   public Stream<String> ineffective(Format format) {
-    return Stream.concat(
-        ConditionalOptions.when(
-            excludeInternal && !hasPatterns,
-            "--exclude-internal-topics has no effect without a pattern or --all-topics"),
-        ConditionalOptions.when(
-            !allTopics && topics.overridesPartitions(arguments), TopicOptions.UNUSED_PARTITIONS));
+    return Stream.of(
+            ConditionalOptions.when(
+                !refreshProblem.isEmpty(),
+                "the patterns may miss new topics and partitions: " + refreshProblem),
+            ConditionalOptions.when(
+                excludeInternal && !hasPatterns,
+                "--exclude-internal-topics has no effect without a pattern or --all-topics"),
+            ConditionalOptions.when(
+                !allTopics && topics.overridesPartitions(arguments),
+                TopicOptions.UNUSED_PARTITIONS))
+        .flatMap(warnings -> warnings);
   }
 
   private void addMatches(

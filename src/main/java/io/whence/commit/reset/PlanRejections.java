@@ -59,7 +59,7 @@ final class PlanRejections {
   /** Reports a reset that a source without transactions applied to only some partitions. */
   static WhenceException partial(long applied, PlannedReset failed, WhenceException failure) {
     return extended(
-        failure,
+        withFact(failure, "applied_count", applied),
         "; the reset failed at "
             + failed.partition()
             + " after it changed "
@@ -67,13 +67,21 @@ final class PlanRejections {
             + " other offsets without a transaction; check the committed offsets and create a new plan");
   }
 
-  private static WhenceException extended(WhenceException failure, String text) {
+  private static WhenceException withFact(WhenceException failure, String key, Object value) {
     return WhenceException.of(
         failure.reason(),
-        failure.getMessage() + text,
-        failure.metadata().entrySet().stream()
-            .flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()))
-            .toArray());
+        String.valueOf(failure.getMessage()),
+        Stream.concat(facts(failure), Stream.of(key, value)).toArray());
+  }
+
+  private static Stream<Object> facts(WhenceException failure) {
+    return failure.metadata().entrySet().stream()
+        .flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()));
+  }
+
+  private static WhenceException extended(WhenceException failure, String text) {
+    return WhenceException.of(
+        failure.reason(), failure.getMessage() + text, facts(failure).toArray());
   }
 
   private static String remedy(KeptPlan kept) {

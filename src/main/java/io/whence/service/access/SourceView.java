@@ -125,6 +125,13 @@ final class SourceView implements LogSource {
   }
 
   @Override
+  public Uni<List<String>> listTopicNames(BrokerWait wait) {
+    return source
+        .listTopicNames(wait)
+        .map(names -> names.stream().filter(this::isVisible).toList());
+  }
+
+  @Override
   public void checkTopicSoon(String topic) {
     if (isVisible(topic)) {
       source.checkTopicSoon(topic);

@@ -56,7 +56,13 @@ public final class TopicDescriptions {
     if (request.getCheckWritable()) {
       Map<String, String> settings =
           scope.writer(request.getSource()).appendSettings(request.getTopic());
-      return describe(request.toBuilder().clearCheckWritable().build(), scope)
+      // A writer that partitions by key must know the current count.
+      return PartitionLookups.checkTopics(
+              scope.source(request.getSource()),
+              MetadataCheck.CURRENT,
+              List.of(request.getTopic()),
+              scope.brokerWait())
+          .chain(() -> describe(request.toBuilder().clearCheckWritable().build(), scope))
           .map(response -> response.toBuilder().putAllConfig(settings).build());
     }
     List<Integer> listed = request.getPartitionsList();

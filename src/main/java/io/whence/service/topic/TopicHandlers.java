@@ -1,5 +1,7 @@
 package io.whence.service.topic;
 
+import io.smallrye.mutiny.Uni;
+import io.whence.lookup.PartitionLookups;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicName;
@@ -9,6 +11,7 @@ import io.whence.service.request.BadRequests;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.QueryChecks;
 import io.whence.source.LogSource;
+import io.whence.source.MetadataCheck;
 import io.whence.source.SourceKind;
 import io.whence.source.SourceWriter;
 import io.whence.source.TopicInfo;
@@ -67,12 +70,42 @@ public final class TopicHandlers {
     return DeleteTopicResponse.newBuilder().setTopic(deleted).build();
   }
 
-  public static ListTopicsResponse list(ListTopicsRequest request, CallScope scope) {
+  public static Uni<ListTopicsResponse> list(ListTopicsRequest request, CallScope scope) {
     List<LogSource> sources =
         request.getSource().isEmpty()
             ? scope.catalog().all()
             : List.of(scope.catalog(request.getSource()).source(request.getSource()));
     ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder();
+    Uni<Void> refreshed = Uni.createFrom().voidItem();
+    for (LogSource source : request.getRefresh() ? sources : List.<LogSource>of()) {
+      refreshed = refreshed.chain(() -> refresh(source, response, scope));
+    }
+    return refreshed.replaceWith(() -> list(sources, response, scope));
+  }
+
+  /** A failure leaves the cached listing, which may still serve during an outage. */
+  private static Uni<Void> refresh(
+      LogSource source, ListTopicsResponse.Builder response, CallScope scope) {
+    if (!source.isReady()) {
+      return Uni.createFrom().voidItem();
+    }
+    return source
+        .listTopicNames(scope.brokerWait())
+        .chain(
+            names ->
+                PartitionLookups.checkTopics(
+                    source, MetadataCheck.CURRENT, names, scope.brokerWait()))
+        .onFailure(WhenceException.class)
+        .recoverWithUni(
+            failure -> {
+              scope.cancellation().check();
+              response.setRefreshProblem(String.valueOf(failure.getMessage()));
+              return Uni.createFrom().voidItem();
+            });
+  }
+
+  private static ListTopicsResponse list(
+      List<LogSource> sources, ListTopicsResponse.Builder response, CallScope scope) {
     for (LogSource source : sources) {
       boolean ready = source.isReady();
       response.addSources(info(source, source.health().isServing(), scope));

@@ -86,6 +86,15 @@ final class KafkaMetadataClient implements Leaders, AutoCloseable {
     }
   }
 
+  CompletableFuture<Set<String>> topicNames() {
+    return admin
+        .client()
+        .listTopics(new ListTopicsOptions().timeoutMs(timeoutMs))
+        .names()
+        .toCompletionStage()
+        .toCompletableFuture();
+  }
+
   /** Describes topics by name. One that does not exist or is internal gets an empty result. */
   Map<String, CompletableFuture<Optional<Topic>>> topics(Collection<String> names) {
     long sentNanos = System.nanoTime();

@@ -435,6 +435,24 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   @Override
+  public Uni<List<String>> listTopicNames(BrokerWait wait) {
+    return wait.await(limit(wait.cancellation()).dividedBy(2), admin::topicNames, List::of)
+        .map(
+            response -> {
+              if (!response.isDone() || response.isCompletedExceptionally()) {
+                throw WhenceException.of(
+                    ErrorReason.LEADER_UNAVAILABLE,
+                    "source '"
+                        + name
+                        + "' cannot list Kafka's topics now; check the brokers and retry",
+                    "source",
+                    name);
+              }
+              return List.copyOf(response.join());
+            });
+  }
+
+  @Override
   public void checkTopicSoon(String topic) {
     checks.checkSoon(topic);
   }

@@ -28,12 +28,18 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the metadata of queried topics current between the periodic listings of {@link
  * TopicRefresh}. One thread sends DescribeTopics for all topics that requests have queued, so
  * concurrent requests share a round trip. A request never joins a round trip that has already been
  * sent, because its response could predate the request.
+ *
+ * <p>A second thread applies changes, because opening a large topic's replicas must not delay the
+ * checks of other topics.
  *
  * <p>Thread safety: thread-safe. Queueing a check never blocks.
  */
@@ -45,6 +51,7 @@ final class MetadataChecks implements AutoCloseable {
   private static final long BACKGROUND_SPACING_MS = 20;
 
   private static final long FAULT_SCAN_MS = 1_000;
+  private static final long IDLE = Long.MIN_VALUE;
 
   /** How long a request waits for a check that it can do without. */
   private static final Duration OPTIONAL_WAIT = Duration.ofSeconds(1);
@@ -58,13 +65,23 @@ final class MetadataChecks implements AutoCloseable {
   private final Runnable onChange;
   private final Duration timeout;
   private final BackgroundTask task;
+  private final BackgroundTask updater;
+  private final Map<String, Change> changes = new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<Void>> queued = new ConcurrentHashMap<>();
   private final Set<String> recentlyUnknown = ConcurrentHashMap.newKeySet();
 
   private final Semaphore waiters = new Semaphore(0);
 
-  /** Whether the last round trip failed, in which case optional checks do not wait. */
-  private volatile boolean failing;
+  /** When the running round trip was sent, or {@link #IDLE}. */
+  private volatile long sentNanos = IDLE;
+
+  /** A topic that differs from the cache, and the checks that complete once it is applied. */
+  private record Change(KafkaMetadataClient.Topic topic, List<CompletableFuture<Void>> checks) {
+    Change then(Change newer) {
+      return new Change(
+          newer.topic, Stream.concat(checks.stream(), newer.checks.stream()).toList());
+    }
+  }
 
   /** Sends DescribeTopics. A topic that does not exist or is excluded gets an empty result. */
   @FunctionalInterface
@@ -90,10 +107,12 @@ final class MetadataChecks implements AutoCloseable {
     this.onChange = onChange;
     this.timeout = timeout;
     this.task = new BackgroundTask(threads, this::run);
+    this.updater = new BackgroundTask(threads, this::applyChanges);
   }
 
   void start() {
     task.start();
+    updater.start();
   }
 
   /** Queues a check if a queried topic is due for one. */
@@ -119,23 +138,25 @@ final class MetadataChecks implements AutoCloseable {
   /** Handles a topic in any response from Kafka. A recreated topic stops being served at once. */
   void observed(String name, TopicId id, int partitionCount) {
     FollowedTopic known = topics.find(name).orElse(null);
-    if (known == null || topics.isRetired(id)) {
-      return;
-    }
-    boolean recreated = !id.equals(known.id()) && !id.isPlaceholder();
-    if (recreated) {
-      known.status().invalidate(known.recreatedAs(id), System.nanoTime());
-    }
-    if (recreated || partitionCount > known.count()) {
+    if (invalidateIfRecreated(known, id)
+        || (known != null && known.id().equals(id) && partitionCount > known.count())) {
       checkSoon(name);
     }
+  }
+
+  private boolean invalidateIfRecreated(@Nullable FollowedTopic known, TopicId id) {
+    if (known == null || id.equals(known.id()) || id.isPlaceholder() || topics.isRetired(id)) {
+      return false;
+    }
+    known.status().invalidate(known.recreatedAs(id), System.nanoTime());
+    return true;
   }
 
   /** See {@link io.whence.source.LogSource#checkTopics}. */
   Uni<Map<String, WhenceException>> check(
       Collection<String> names, MetadataCheck check, Duration limit, BrokerWait wait) {
     List<String> due = names.stream().distinct().filter(name -> isDue(name, check)).toList();
-    if (due.isEmpty() || (failing && !check.required())) {
+    if (due.isEmpty() || (!check.required() && isStalled())) {
       due.forEach(this::checkSoon);
       return Uni.createFrom().item(Map.of());
     }
@@ -144,6 +165,12 @@ final class MetadataChecks implements AutoCloseable {
         .map(this::failures)
         .onFailure(BrokerWait::isOverloaded)
         .recoverWithItem(overload -> Maps.toMap(due, name -> (WhenceException) overload));
+  }
+
+  /** Returns whether Kafka is responding too slowly for an optional check to be worth a wait. */
+  private boolean isStalled() {
+    long sent = sentNanos;
+    return sent != IDLE && System.nanoTime() - sent > OPTIONAL_WAIT.toNanos();
   }
 
   private boolean isDue(String name, MetadataCheck check) {
@@ -177,14 +204,24 @@ final class MetadataChecks implements AutoCloseable {
     Map<String, WhenceException> failures = new HashMap<>();
     checks.forEach(
         (name, check) -> {
-          if (!check.isDone()) {
-            failing = true;
+          if (!check.isDone() && changes.containsKey(name)) {
+            failures.put(name, stillOpening(name));
+          } else if (!check.isDone()) {
+
             failures.put(name, failure(name, new TimeoutException("no response arrived in time")));
           } else if (check.isCompletedExceptionally()) {
             failures.put(name, check.handle((done, cause) -> failure(name, cause)).join());
           }
         });
     return failures;
+  }
+
+  private static WhenceException stillOpening(String name) {
+    return WhenceException.of(
+        ErrorReason.LEADER_UNAVAILABLE,
+        "topic '" + name + "' has changed, and its replicas are still being opened; retry shortly",
+        "topic",
+        name);
   }
 
   private static WhenceException failure(String name, Throwable cause) {
@@ -194,8 +231,13 @@ final class MetadataChecks implements AutoCloseable {
     KafkaFault fault = KafkaFault.of(cause);
     return WhenceException.of(
         fault.reason(),
-        "cannot check the partitions of topic '%s' with DescribeTopics: %s; check the brokers and retry"
-            .formatted(name, fault.message()),
+        "cannot check the partitions of topic '%s' with DescribeTopics: %s; %s"
+            .formatted(
+                name,
+                fault.message(),
+                fault.reason() == ErrorReason.NOT_AUTHORIZED
+                    ? "check the login and the DESCRIBE ACL"
+                    : "check the brokers and retry"),
         "topic",
         name);
   }
@@ -237,60 +279,102 @@ final class MetadataChecks implements AutoCloseable {
     if (checks.isEmpty()) {
       return;
     }
+    sentNanos = System.nanoTime();
     try {
       Deadline deadline = Deadline.in(timeout);
       var responses = describer.describe(checks.keySet());
       for (var entry : checks.entrySet()) {
-        try {
-          var response = Objects.requireNonNull(responses.get(entry.getKey()));
-          apply(entry.getKey(), response.get(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS));
-          entry.getValue().complete(null);
-        } catch (ExecutionException | TimeoutException | WhenceException e) {
-          entry.getValue().completeExceptionally(e);
-        }
+        await(
+            entry.getKey(),
+            Objects.requireNonNull(responses.get(entry.getKey())),
+            deadline,
+            entry.getValue());
       }
     } catch (RuntimeException e) {
       checks.values().forEach(check -> check.completeExceptionally(e));
+    } finally {
+      sentNanos = IDLE;
     }
-    failing = checks.values().stream().allMatch(CompletableFuture::isCompletedExceptionally);
   }
 
-  @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private void apply(String name, Optional<KafkaMetadataClient.Topic> described) {
-    FollowedTopic known = topics.find(name).orElse(null);
-    if (described.isEmpty()) {
-      // The replicas stay until the periodic listing agrees.
-      if (known != null && !known.status().isNew(System.nanoTime())) {
-        known.status().invalidate(known.deleted(), System.nanoTime());
+  private void await(
+      String name,
+      CompletableFuture<Optional<KafkaMetadataClient.Topic>> response,
+      Deadline deadline,
+      CompletableFuture<Void> check)
+      throws InterruptedException {
+    try {
+      response
+          .get(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)
+          .ifPresentOrElse(seen -> found(name, seen, check), () -> missing(name, check));
+    } catch (ExecutionException | TimeoutException e) {
+      // Without the DESCRIBE ACL, Kafka does not reveal whether a topic exists.
+      if (e.getCause() instanceof TopicAuthorizationException && topics.find(name).isEmpty()) {
+        check.complete(null);
+      } else {
+        check.completeExceptionally(e);
       }
-      return;
     }
-    KafkaMetadataClient.Topic seen = described.get();
+  }
+
+  /** The replicas stay until the periodic listing agrees. */
+  private void missing(String name, CompletableFuture<Void> check) {
+    long now = System.nanoTime();
+    topics
+        .find(name)
+        .filter(known -> !known.status().isNew(now))
+        .ifPresent(known -> known.status().invalidate(known.deleted(), now));
+    check.complete(null);
+  }
+
+  private void found(String name, KafkaMetadataClient.Topic seen, CompletableFuture<Void> check) {
+    FollowedTopic known = topics.find(name).orElse(null);
     if (known != null && known.id().equals(seen.id()) && known.count() >= seen.partitionCount()) {
       known.status().confirm(seen.asOfNanos());
-      return;
-    }
-    observed(name, seen.id(), 0);
-    topics.update(name, seen, task::isStopped);
-    onChange.run();
-    WhenceException failure = topics.failures().get(name);
-    if (failure != null) {
-      throw failure;
+      check.complete(null);
+    } else {
+      invalidateIfRecreated(known, seen.id());
+      changes.merge(name, new Change(seen, List.of(check)), Change::then);
+      updater.wakeUp();
     }
   }
 
-  /** Returns whether the thread has ended, so that it opens no more logs. */
+  private void applyChanges() throws InterruptedException {
+    while (updater.pause(Duration.ofDays(1))) {
+      changes.forEach(this::apply);
+    }
+  }
+
+  /** A change that is replaced meanwhile stays queued, and has woken the thread again. */
+  private void apply(String name, Change change) {
+    RuntimeException failure;
+    try {
+      topics.update(name, change.topic(), updater::isStopped);
+      onChange.run();
+      failure = topics.failures().get(name);
+    } catch (RuntimeException e) {
+      failure = e;
+    }
+    changes.remove(name, change);
+    for (CompletableFuture<Void> check : change.checks()) {
+      var unused = failure == null ? check.complete(null) : check.completeExceptionally(failure);
+    }
+  }
+
+  /** Returns whether the threads have ended, so that they open no more logs. */
   boolean hasEnded() {
-    return task.hasEnded();
+    return task.hasEnded() && updater.hasEnded();
   }
 
   void stop() {
     task.interrupt();
+    updater.stop();
   }
 
   @Override
   public void close() {
     stop();
     task.awaitStop();
+    updater.awaitStop();
   }
 }

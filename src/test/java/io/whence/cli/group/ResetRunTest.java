@@ -57,6 +57,20 @@ class ResetRunTest extends CommandFixture {
   }
 
   @Test
+  void partlyAppliedPlan_isNotReportedAsUntouched() {
+    planAll();
+    applied("a-idle");
+    server.fail(
+        FakeServer.failure(
+            Code.FAILED_PRECONDITION, "GROUP_ACTIVE", "failed", Map.of("applied_count", "3")));
+    applied("z-idle");
+
+    assertThat(run(RESET.split(" "))).isEqualTo(2);
+
+    assertThat(err.toString()).contains("partly reset (1 of 3 groups): 'm-live'");
+  }
+
+  @Test
   void lostResponse_isReportedAsUnknown() {
     planAll();
     fail(Code.DEADLINE_EXCEEDED, "DEADLINE_EXCEEDED");

@@ -117,7 +117,7 @@ class MetadataChecksTest {
   }
 
   @Test
-  void failedCheck_namesTheTopic_andOptionalChecksStopWaiting() throws Exception {
+  void deniedTopic_failsAlone_andLaterChecksStillWait() throws Exception {
     var checked = check(MetadataCheck.CURRENT, "t");
     request().completeExceptionally(new TopicAuthorizationException(Set.of("t")));
     assertThat(checked.join().get("t"))
@@ -126,7 +126,36 @@ class MetadataChecksTest {
         .isEqualTo(ErrorReason.NOT_AUTHORIZED);
     assertThat(topic().invalidation()).isNull();
 
+    var unknown = check(MetadataCheck.CURRENT, "typo");
+    sent.take().get("typo").completeExceptionally(new TopicAuthorizationException(Set.of("typo")));
+    assertThat(unknown.join()).isEmpty();
+
+    var optional = check(MetadataCheck.IF_REACHABLE, "t");
+    request().complete(Optional.of(new Topic(OLD, 4)));
+    await().until(() -> optional.isDone() && topic().count() == 4);
+  }
+
+  @Test
+  void silentBroker_stopsDelayingOptionalChecks() throws Exception {
+    checks.checkSoon("t");
+    request();
+
     await().until(() -> check(MetadataCheck.RECENT, "t").isDone());
+  }
+
+  @Test
+  void slowChangeOfOneTopic_doesNotDelayChecksOfOthers() throws Exception {
+    CompletableFuture<Map<String, WhenceException>> large;
+    synchronized (topics) {
+      large = check(MetadataCheck.CURRENT, "large");
+      sent.take().get("large").complete(Optional.of(new Topic(NEW, 5_000)));
+      var other = check(MetadataCheck.CURRENT, "t");
+      request().complete(Optional.of(new Topic(OLD, 2)));
+      assertThat(other.join()).isEmpty();
+      assertThat(large).isNotDone();
+    }
+    assertThat(large.join()).isEmpty();
+    assertThat(topics.find("large")).isPresent();
   }
 
   @Test
