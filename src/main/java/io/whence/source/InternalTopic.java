@@ -9,29 +9,28 @@ import java.util.concurrent.CompletionStage;
 
 /** A topic that only the server itself writes. Thread safety: thread-safe. */
 public interface InternalTopic {
-  /** Returns how many partitions it has. */
   int partitionCount();
 
-  /** Returns the log of a partition as it is at this moment: what of it is on disk. */
+  /** Returns a snapshot of the partition's durable records. */
   LogSnapshot snapshot(int partition);
 
   /**
-   * Appends one batch if its first record gets the expected offset. Doesn't wait: the stage
-   * completes when the batch is on disk, with the offsets of its records.
+   * Appends one batch, provided that its first record gets the expected offset. It does not block:
+   * the stage completes with the batch's offsets once the batch is durable.
    *
-   * @param expectedBaseOffset the offset that the caller thinks comes next: the end of all that it
-   *     has appended, on disk or not. An earlier append that the disk refused moves it back.
-   * @return fails with a {@link io.whence.model.WhenceException} when the batch is not in the log;
-   *     with {@code CONFLICT} when another offset comes next
+   * @param expectedBaseOffset the end of everything that the caller has appended, durable or not.
+   *     If an earlier append fails on disk, the log end moves back.
+   * @return a stage that fails with a {@link io.whence.model.WhenceException} if the batch is not
+   *     in the log; the reason is {@code CONFLICT} if the log ends at another offset
    */
   CompletionStage<OffsetRange> append(int partition, AppendBatch batch, long expectedBaseOffset);
 
   /**
-   * Rewrites segments that are no longer appended to, without the records that need not be kept.
-   * Kept records keep their offsets. Reads and writes files, and may take long.
+   * Rewrites the inactive segments without the records that {@code keeper} drops. The remaining
+   * records keep their offsets. It blocks on file I/O and may take a long time.
    *
-   * @param keeper decides; asked about each record of those segments once, in order of offsets
-   * @return how many records were removed
+   * @param keeper called once for each record of those segments, in offset order
+   * @return the number of records removed
    */
   long compact(int partition, RecordKeeper keeper) throws IOException;
 }

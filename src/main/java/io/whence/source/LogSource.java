@@ -48,7 +48,7 @@ public interface LogSource {
   /** Blocks until this node's lookups reflect a change, or until the timeout. */
   default void awaitChange(TopicChange change, Duration timeout) {}
 
-  /** Returns all topics, by name. */
+  /** Returns all topics, sorted by name. */
   List<TopicInfo> topics();
 
   TopicInfo topic(String topic);

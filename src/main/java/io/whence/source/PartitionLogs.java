@@ -41,19 +41,19 @@ public interface PartitionLogs {
   }
 
   /**
-   * Returns these logs with staleness measured up to this moment, for one request. Reading the
-   * clock for each partition would cost as much as the lookup.
+   * Returns these logs with staleness measured at the time of this call, for one request. Reading
+   * the clock for each partition would cost as much as the lookup.
    */
   default PartitionLogs asOfNow() {
     return this;
   }
 
   /**
-   * Returns the log of a partition as it is at this moment.
+   * Returns the current snapshot of a partition's log.
    *
-   * @param partition 0 or above
-   * @throws io.whence.model.WhenceException with {@code UNKNOWN_PARTITION} if there is none, or
-   *     with the reason why it can't be read
+   * @param partition must not be negative
+   * @throws io.whence.model.WhenceException {@code UNKNOWN_PARTITION} if it does not exist, or the
+   *     reason why it cannot be read
    */
   LogSnapshot snapshot(int partition);
 

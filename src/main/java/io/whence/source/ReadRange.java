@@ -4,14 +4,11 @@ import io.whence.model.IsolationLevel;
 import io.whence.model.TopicPartition;
 
 /**
- * Which records to read.
+ * The position and limits of a read.
  *
- * @param partition of which partition
- * @param offset from where on, inclusive; between log start offset and end
- * @param maxRecords how many at the most
- * @param maxBytes how many bytes of keys, values and headers at the most; one record is always
- *     given, if the heap has room for it
- * @param isolation what may be seen
+ * @param offset the first offset to read, between the log start and the log end
+ * @param maxBytes limits the total size of keys, values and headers. The first record is returned
+ *     even if it is larger, provided that it fits in the heap.
  */
 public record ReadRange(
     TopicPartition partition,

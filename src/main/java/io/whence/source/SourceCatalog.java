@@ -10,7 +10,7 @@ import java.util.TreeMap;
 public final class SourceCatalog {
   private final Map<String, LogSource> byName = new TreeMap<>();
 
-  /** Makes a catalog. Names must differ. */
+  /** Source names must be unique. */
   public SourceCatalog(List<LogSource> sources) {
     for (LogSource source : sources) {
       if (byName.put(source.name(), source) != null) {
@@ -19,12 +19,12 @@ public final class SourceCatalog {
     }
   }
 
-  /** Returns all sources, by name. */
+  /** Returns all sources, sorted by name. */
   public List<LogSource> all() {
     return List.copyOf(byName.values());
   }
 
-  /** Returns the source of this name; the only one if the name is empty. */
+  /** Returns the named source. The name may be empty if there is only one source. */
   public LogSource source(String name) {
     if (name.isEmpty() && byName.size() == 1) {
       return byName.values().iterator().next();
@@ -41,7 +41,7 @@ public final class SourceCatalog {
     return source;
   }
 
-  /** Returns the source of this name if it can be written to. */
+  /** Like {@link #source}, but throws {@code READ_ONLY_SOURCE} unless the source is writable. */
   public LogSource writable(String name) {
     LogSource source = source(name);
     if (source.writer().isPresent()) {

@@ -3,38 +3,37 @@ package io.whence.source;
 import java.util.OptionalLong;
 
 /**
- * How well a source answers, at one moment. Thread safety: immutable.
+ * A snapshot of a source's health. Thread safety: immutable.
  *
- * @param state what it comes to
- * @param partitions how its partitions are; all 0 where the source doesn't count them
- * @param reason the first reason why not all is as it should be, for people; empty if all is
+ * @param partitions replica statistics; the counts are 0 if the source does not track them
+ * @param reason a description of the first problem; empty if there is none
  */
 public record SourceHealth(State state, Partitions partitions, String reason) {
   private static final Partitions UNCOUNTED = new Partitions(0, 0, 0, 0, -1, -1);
 
-  /** What the health of a source comes to. */
+  /** The overall state of a source. */
   public enum State {
-    /** It is not loaded, or not followed to its end for the first time; it will be. */
+    /** The source is still loading, or catching up with its leaders for the first time. */
     LOADING,
-    /** Everything is answered. */
+    /** All partitions are served. */
     READY,
-    /** It answers, but for some partitions it can't, or may soon be unable to. */
+    /** The source is serving, but some partitions are unavailable or soon may be. */
     STALE,
-    /** It answers for nothing. */
+    /** No partition is served. */
     NOT_SERVING
   }
 
   /**
-   * How partitions that follow others are.
+   * Statistics of a source's replicas.
    *
-   * @param followed how many there are
-   * @param caughtUp how many have had all that their leaders had, since the start
-   * @param answering how many are answered for: caught up, and confirmed lately enough
-   * @param failing of how many nothing is fetched now, for a reason that is known
-   * @param oldestMs for how many milliseconds the one that was confirmed the longest ago has not
-   *     been; negative if none was yet
-   * @param removalsUnseenMs for how many milliseconds the longest records may have been removed
-   *     where they come from and still be found; negative if no partition was looked at for that
+   * @param followed the number of replicas
+   * @param caughtUp those that have caught up with their leaders since startup
+   * @param answering those that serve lookups: caught up, and confirmed recently enough
+   * @param failing those whose fetches currently fail for a known reason
+   * @param oldestMs the longest time since a leader confirmed a replica; negative if none has been
+   *     confirmed yet
+   * @param removalsUnseenMs the age of the oldest compaction check, which bounds how long removed
+   *     records may have stayed in a replica; negative if no partition has been checked
    */
   public record Partitions(
       int followed,
@@ -43,18 +42,17 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
       int failing,
       long oldestMs,
       long removalsUnseenMs) {
-    /** Returns for how long the one that was confirmed the longest ago has not been, in ms. */
+    /** Returns {@link #oldestMs}, or empty if no replica has been confirmed yet. */
     public OptionalLong oldestStalenessMs() {
       return oldestMs < 0 ? OptionalLong.empty() : OptionalLong.of(oldestMs);
     }
   }
 
-  /** Returns the health of a source of which only this is known. */
+  /** Returns a health without replica statistics. */
   public static SourceHealth of(State state, String reason) {
     return new SourceHealth(state, UNCOUNTED, reason);
   }
 
-  /** Returns whether something is answered. */
   public boolean isServing() {
     return state == State.READY || state == State.STALE;
   }

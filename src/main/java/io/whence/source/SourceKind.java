@@ -1,11 +1,11 @@
 package io.whence.source;
 
-/** What a source is. */
+/** Where a source's logs come from. */
 public enum SourceKind {
   /** Logs that this server owns and writes. */
   EMBEDDED,
   /** A Kafka data directory, opened read-only. */
   ARCHIVE,
-  /** A Kafka cluster that is followed. */
+  /** A Kafka cluster whose offsets and timestamps this server replicates. */
   KAFKA
 }

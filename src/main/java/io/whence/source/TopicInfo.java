@@ -6,21 +6,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic of a source.
+ * The metadata of a topic.
  *
- * @param name the name
- * @param id the id; null when the log does not say
- * @param partitionCount how many partitions it has: one more than the highest number
- * @param config its settings by Kafka's names; empty when the source doesn't know them
+ * @param id null if the log does not record a topic ID
+ * @param partitionCount the highest partition number plus one
+ * @param config the topic's settings, under Kafka's names; empty if the source does not know them
  */
 public record TopicInfo(
     String name, @Nullable TopicId id, int partitionCount, Map<String, String> config) {
-  /** Copies the settings. */
   public TopicInfo {
     config = Map.copyOf(config);
   }
 
-  /** Returns the id, if the log says. */
   public Optional<TopicId> topicId() {
     return Optional.ofNullable(id);
   }

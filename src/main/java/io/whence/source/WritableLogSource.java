@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * A source that owns and writes its logs. Thread safety: thread-safe.
  *
  * <p>Internal topics are written through {@link InternalTopic} only; {@link #createTopic}, {@link
- * #deleteTopic}, {@link #append} and {@link #trim} refuse their names with {@code INTERNAL_TOPIC}.
+ * #deleteTopic}, {@link #append} and {@link #trim} reject their names with {@code INTERNAL_TOPIC}.
  */
 public interface WritableLogSource extends LogSource, SourceWriter {
   @Override
@@ -21,18 +21,18 @@ public interface WritableLogSource extends LogSource, SourceWriter {
   }
 
   /**
-   * Returns a topic that only the server writes, if it exists.
+   * Returns an internal topic, if it exists.
    *
-   * @param name an internal name, by {@link io.whence.model.TopicName#isInternal}
+   * @param name must satisfy {@link io.whence.model.TopicName#isInternal}
    */
   Optional<InternalTopic> internalTopic(String name);
 
   /**
-   * Makes a topic that only the server writes; durable when it returns. One that exists is returned
-   * as it is, whatever its partitions and settings.
+   * Creates an internal topic durably. An existing topic is returned unchanged, even if its
+   * partition count or settings differ.
    *
-   * @param name an internal name, by {@link io.whence.model.TopicName#isInternal}
-   * @param config settings by Kafka's names; unknown ones and bad values are refused
+   * @param name must satisfy {@link io.whence.model.TopicName#isInternal}
+   * @param config settings under Kafka's names; unknown names and invalid values are rejected
    */
   InternalTopic createInternalTopic(String name, int partitionCount, Map<String, String> config);
 

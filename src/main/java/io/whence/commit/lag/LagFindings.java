@@ -3,17 +3,16 @@ package io.whence.commit.lag;
 import java.util.List;
 
 /**
- * What one look at the lags of many groups came to. Thread safety: immutable.
+ * The result of one lag poll over many groups. Thread safety: immutable.
  *
- * @param lags the lags, by group and topic; of those topics where one partition or more is known
- * @param unknownPartitions how many partitions with a committed offset have a lag that can't be
- *     told now; those of topics that are not there are not among them
- * @param failedGroups how many groups, or brokers that know some, could not be read
- * @param problem why the first of these could not be, for people; empty if all could
+ * @param lags by group and topic, for topics where at least one partition's lag is known
+ * @param unknownPartitions the partitions that have a committed offset but whose lag could not be
+ *     computed, excluding those of topics that do not exist
+ * @param failedGroups the groups, or group coordinators, that could not be read
+ * @param problem a description of the first failure; empty if there was none
  */
 public record LagFindings(
     List<TopicLag> lags, int unknownPartitions, int failedGroups, String problem) {
-  /** Copies the list. */
   public LagFindings {
     lags = List.copyOf(lags);
   }

@@ -8,21 +8,21 @@ import io.whence.resolve.LogView;
 import java.util.Optional;
 
 /**
- * Tells how far a group is behind in a partition, from the offset and the records alone: nothing is
- * sampled or interpolated. Reads files; not for an event loop. Thread safety: thread-safe.
+ * Computes a group's lag in a partition from the committed offset and the records alone, without
+ * sampling or interpolation. It reads files, so it must not run on an event loop. Thread safety:
+ * thread-safe.
  */
 public final class LagReader {
 
   /**
-   * Tells the lag of one partition. It is exact if the offset was read before the log, and the id
-   * of the topic after it; an offset that was committed meanwhile could lie above the end.
+   * Computes the lag of one partition. For an exact result, read the committed offset before the
+   * log, and the topic ID after it. An offset committed after the log was read could be beyond its
+   * end.
    *
-   * @param committed what the group has committed
-   * @param topicId the id of the topic that the log is of, if it is known
-   * @param log the log
-   * @param nowMs the clock that waiting is measured by, in epoch milliseconds
-   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} when a record that is left to read
-   *     could lie where the log can't be read
+   * @param topicId the ID of the log's topic, if known
+   * @param nowMs the time at which staleness is measured, in epoch milliseconds
+   * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if a corrupt range could contain an
+   *     unread record
    */
   public PartitionLag lag(
       Optional<CommittedOffset> committed, Optional<TopicId> topicId, LogView log, long nowMs) {
@@ -30,7 +30,7 @@ public final class LagReader {
       return new PartitionLag(LagStatus.NO_OFFSET, -1, log.bounds(), UnreadRecords.NONE, nowMs);
     }
     long offset = committed.get().nextOffset();
-    // The new topic may be longer than the old one was: only the id tells.
+    // A recreated topic may be longer than the old one, so only the ID reveals a stale offset.
     if (committed.get().isStaleFor(topicId)) {
       return new PartitionLag(
           LagStatus.STALE_TOPIC, offset, log.bounds(), UnreadRecords.NONE, nowMs);

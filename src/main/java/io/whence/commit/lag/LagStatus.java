@@ -1,27 +1,27 @@
 package io.whence.commit.lag;
 
-/** What the lag of one partition came to. */
+/** The state of a group's committed offset in one partition. */
 public enum LagStatus {
-  /** No record is left to read. */
+  /** There are no unread records. */
   CAUGHT_UP,
-  /** Records are left to read. */
+  /** There are unread records. */
   BEHIND,
-  /** The offset lies below the log start; the lag counts from the log start. */
+  /** The offset is below the log start offset, from which the lag is counted. */
   BELOW_START,
-  /** The offset lies above the end; the lag is 0. */
+  /** The offset is beyond the log end. The lag is 0. */
   AHEAD_OF_END,
-  /** Nothing is committed: no lag. */
+  /** The group has no committed offset. The lag is unknown. */
   NO_OFFSET,
-  /** The topic was deleted and created again since: no lag. */
+  /** The topic was recreated after the commit. The lag is unknown. */
   STALE_TOPIC,
-  /** There is no such topic: no lag. */
+  /** The topic does not exist. The lag is unknown. */
   UNKNOWN_TOPIC,
-  /** The topic has no such partition: no lag. */
+  /** The partition does not exist. The lag is unknown. */
   UNKNOWN_PARTITION,
-  /** Could not be told: no lag. */
+  /** The lookup failed. The lag is unknown. */
   FAILED;
 
-  /** Returns whether there is a lag, be it 0. */
+  /** Returns whether the lag has a value, which may be 0. */
   public boolean isKnown() {
     return switch (this) {
       case CAUGHT_UP, BEHIND, BELOW_START, AHEAD_OF_END -> true;

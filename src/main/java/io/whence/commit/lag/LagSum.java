@@ -3,8 +3,8 @@ package io.whence.commit.lag;
 import java.util.OptionalLong;
 
 /**
- * The lag of several partitions together. Sums stop at the largest long instead of wrapping, so
- * that none is ever negative. Thread safety: single-writer.
+ * The total lag of several partitions. Sums saturate at {@link Long#MAX_VALUE}, so they are never
+ * negative. Thread safety: single-writer.
  */
 public final class LagSum {
   private int partitionCount;
@@ -19,13 +19,12 @@ public final class LagSum {
   private int failed;
   private int uncounted;
 
-  /** Counts one partition. */
   public void add(PartitionLag lag) {
     partitionCount++;
     countStatus(lag);
     uncounted += lag.status().isKnown() && lag.recordLag().isEmpty() ? 1 : 0;
-    offsetLag = saturated(offsetLag, lag.offsetLag().orElse(0));
-    recordLag = saturated(recordLag, lag.recordLag().orElse(0));
+    offsetLag = saturatedAdd(offsetLag, lag.offsetLag().orElse(0));
+    recordLag = saturatedAdd(recordLag, lag.recordLag().orElse(0));
     maxStalenessMs = Math.max(maxStalenessMs, lag.stalenessMs().orElse(-1));
     maxSpanMs = Math.max(maxSpanMs, lag.spanMs().orElse(-1));
   }
@@ -42,7 +41,7 @@ public final class LagSum {
     }
   }
 
-  /** What is committed for a place that is not there was committed for a topic that is gone. */
+  /** An offset for a partition that does not exist belongs to a deleted topic. */
   private void countUnknown(PartitionLag lag) {
     if (lag.committedOffset().isPresent()) {
       stale++;
@@ -51,52 +50,45 @@ public final class LagSum {
     }
   }
 
-  /** Returns how many partitions were counted. */
   public int partitionCount() {
     return partitionCount;
   }
 
-  /** Returns the sum of the offset lags. */
   public long offsetLag() {
     return offsetLag;
   }
 
-  /** Returns the sum of the record lags. */
   public long recordLag() {
     return recordLag;
   }
 
-  /** Returns the largest staleness, in milliseconds; nothing if there is none. */
+  /** Returns the largest staleness; empty if no partition has one. */
   public OptionalLong maxStalenessMs() {
     return maxStalenessMs < 0 ? OptionalLong.empty() : OptionalLong.of(maxStalenessMs);
   }
 
-  /** Returns the largest span, in milliseconds; nothing if there is none. */
+  /** Returns the largest span; empty if no partition has one. */
   public OptionalLong maxSpanMs() {
     return maxSpanMs < 0 ? OptionalLong.empty() : OptionalLong.of(maxSpanMs);
   }
 
-  /** Returns how many partitions have nothing committed. */
   public int partitionsWithoutOffset() {
     return withoutOffset;
   }
 
-  /** Returns how many have an offset of a topic that is gone or was created again. */
+  /** Returns the number of partitions whose offset belongs to a deleted or recreated topic. */
   public int partitionsStale() {
     return stale;
   }
 
-  /** Returns how many have an offset below the log start. */
   public int partitionsBelowStart() {
     return belowStart;
   }
 
-  /** Returns how many have an offset above the end. */
   public int partitionsAheadOfEnd() {
     return aheadOfEnd;
   }
 
-  /** Returns how many could not be told. */
   public int partitionsFailed() {
     return failed;
   }
@@ -106,7 +98,7 @@ public final class LagSum {
     return uncounted;
   }
 
-  private static long saturated(long sum, long more) {
+  private static long saturatedAdd(long sum, long more) {
     long total = sum + more;
     return total < 0 ? Long.MAX_VALUE : total;
   }

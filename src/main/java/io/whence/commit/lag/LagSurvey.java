@@ -34,10 +34,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Looks at the lags of many groups of a source, topic by topic. Only partitions that a group has
- * committed an offset of count, and of these only where the lag is known: nothing that is not known
- * is shown as 0. Waits for the cluster and reads files; not for an event loop. Thread safety:
- * thread-safe.
+ * Polls the lag of many groups of a source and sums it by topic. It includes only partitions that
+ * have a committed offset and a known lag, so an unknown lag is never reported as 0. It waits for
+ * brokers and reads files, so it must not run on an event loop. Thread safety: thread-safe.
  */
 public final class LagSurvey {
   private final LogSource source;
@@ -47,10 +46,10 @@ public final class LagSurvey {
   private final Supplier<PeerViews> peers;
 
   /**
-   * Makes a survey.
+   * Creates a survey that uses no other nodes.
    *
-   * @param groups reads the groups to look at
-   * @param clock what waiting is measured by
+   * @param groups reads the groups to poll
+   * @param clock the clock for measuring staleness
    */
   public LagSurvey(
       LogSource source, Supplier<GroupsRead> groups, LagReader reader, InstantSource clock) {
@@ -72,10 +71,10 @@ public final class LagSurvey {
   }
 
   /**
-   * Looks once. All groups are read before the first log: logs only grow, so that what was
-   * committed lies in them.
+   * Polls once. All groups are read before any log: logs only grow, so a valid committed offset
+   * cannot appear to be beyond the log end.
    *
-   * @throws WhenceException if no group can be read at all, or what the cancellation throws
+   * @throws WhenceException if no group can be read, or if the poll is cancelled
    */
   public LagFindings look(Cancellation cancellation) {
     GroupsRead read = groups.get();
@@ -86,14 +85,14 @@ public final class LagSurvey {
                 group.forEach(
                     (topic, partition, offset) ->
                         lookups.add(new Lookup(new TopicPartition(topic, partition), offset))));
-    Look look =
-        new Look(BrokerWait.block(cancellation, wait -> readAll(lookups, wait)), cancellation);
-    read.groups().stream().sorted(Comparator.comparing(Group::name)).forEach(look::add);
+    Totals totals =
+        new Totals(BrokerWait.block(cancellation, wait -> readAll(lookups, wait)), cancellation);
+    read.groups().stream().sorted(Comparator.comparing(Group::name)).forEach(totals::add);
     String problem =
         read.failures().isEmpty()
-            ? look.problem
+            ? totals.problem
             : String.valueOf(read.failures().get(0).getMessage());
-    return new LagFindings(look.lags, look.unknown, read.failures().size(), problem);
+    return new LagFindings(totals.lags, totals.unknown, read.failures().size(), problem);
   }
 
   /** Polling never scans unindexed records, so a large lag there has no record count. */
@@ -171,14 +170,14 @@ public final class LagSurvey {
   private record Lookup(TopicPartition partition, CommittedOffset offset) {}
 
   /** Sums the results of one poll. */
-  private static final class Look {
+  private static final class Totals {
     private final Function<Lookup, PartitionLag> results;
     private final Cancellation cancellation;
     private final List<TopicLag> lags = new ArrayList<>();
     private int unknown;
     private String problem = "";
 
-    Look(Function<Lookup, PartitionLag> results, Cancellation cancellation) {
+    Totals(Function<Lookup, PartitionLag> results, Cancellation cancellation) {
       this.results = results;
       this.cancellation = cancellation;
     }
@@ -203,7 +202,7 @@ public final class LagSurvey {
                       sum.maxStalenessMs().orElse(-1))));
     }
 
-    /** Returns nothing of a partition that isn't there, or that fails: which is counted. */
+    /** Returns empty if the partition does not exist or its lookup failed. Counts the failures. */
     private Optional<PartitionLag> lag(TopicPartition partition, CommittedOffset offset) {
       try {
         PartitionLag lag = results.apply(new Lookup(partition, offset));

@@ -9,13 +9,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a group is behind in one partition. No number is ever negative. Thread safety: immutable.
+ * A group's lag in one partition. No lag value is ever negative. Thread safety: immutable.
  *
- * @param status what the lag came to
- * @param committed the offset of the next record to read; negative when nothing is committed
- * @param logBounds the bounds that the lag was told in; null when no log was looked at
- * @param unread the records that are left to read; none where the lag is not known
- * @param nowMs the clock that waiting is measured by, in epoch milliseconds
+ * @param committed the offset of the next record to read; negative if there is no committed offset
+ * @param logBounds the bounds that the lag was computed from; null if no log was read
+ * @param unread the unread records; none if the lag is unknown
+ * @param nowMs the time at which staleness is measured, in epoch milliseconds
  */
 public record PartitionLag(
     LagStatus status,
@@ -24,19 +23,14 @@ public record PartitionLag(
     UnreadRecords unread,
     long nowMs) {
 
-  /** Rejects a lag without an offset or a log. */
+  /** A known lag requires a committed offset and log bounds. */
   public PartitionLag {
     if (status.isKnown() && (committed < 0 || logBounds == null)) {
       throw new IllegalArgumentException(status + " with offset " + committed + " in " + logBounds);
     }
   }
 
-  /**
-   * Returns that there is no lag.
-   *
-   * @param status why
-   * @param committed what is committed
-   */
+  /** Returns an unknown lag, with {@code status} as the reason. */
   public static PartitionLag none(LagStatus status, Optional<CommittedOffset> committed) {
     return new PartitionLag(
         status,
@@ -46,19 +40,17 @@ public record PartitionLag(
         0);
   }
 
-  /** Returns the offset of the next record to read; nothing when none is committed. */
   public OptionalLong committedOffset() {
     return committed < 0 ? OptionalLong.empty() : OptionalLong.of(committed);
   }
 
-  /** Returns the bounds that the lag was told in; nothing when no log was looked at. */
   public Optional<LogBounds> bounds() {
     return Optional.ofNullable(logBounds);
   }
 
   /**
-   * Returns how many offsets lie between the committed offset, or the log start if that is higher,
-   * and the end, gaps and markers included; nothing where the lag is not known.
+   * Returns the distance to the log end from the committed offset, or from the log start if that is
+   * higher. It includes gaps and transaction markers. Empty if the lag is unknown.
    */
   public OptionalLong offsetLag() {
     return known(
@@ -67,19 +59,19 @@ public record PartitionLag(
             : Math.max(0, logBounds.endOffset() - Math.max(committed, logBounds.logStartOffset())));
   }
 
-  /** Returns how many records are left to read; nothing where the lag is not known. */
+  /** Returns the number of unread records; empty if the lag is unknown or they were not counted. */
   public OptionalLong recordLag() {
     return unread.recordCount() == UnreadRecords.UNCOUNTED ? none() : known(unread.recordCount());
   }
 
-  /** Returns the next record to read; nothing when none is left, or the lag is not known. */
+  /** Returns the first unread record; empty if there is none or the lag is unknown. */
   public Optional<RecordStamp> nextUnread() {
     return unread.firstRecord();
   }
 
   /**
-   * Returns for how many milliseconds the next unread record has been waiting: 0 for one from the
-   * future, or when none is left; nothing when it has no timestamp, or the lag is not known.
+   * Returns the age of the first unread record, or 0 if there is none or its timestamp is in the
+   * future. Empty if it has no timestamp or the lag is unknown.
    */
   public OptionalLong stalenessMs() {
     RecordStamp next = unread.first();
@@ -90,9 +82,8 @@ public record PartitionLag(
   }
 
   /**
-   * Returns from the timestamp of the next unread record to the largest one of all unread records,
-   * in milliseconds: 0 when none is left; nothing when the next one has no timestamp, or the lag is
-   * not known.
+   * Returns the largest unread timestamp minus that of the first unread record, or 0 if there is no
+   * unread record. Empty if the first one has no timestamp or the lag is unknown.
    */
   public OptionalLong spanMs() {
     RecordStamp next = unread.first();
@@ -104,20 +95,20 @@ public record PartitionLag(
         : none();
   }
 
-  /** Returns whether the timestamp of the next unread record is after the clock. */
+  /** Returns whether the first unread record's timestamp is after {@link #nowMs}. */
   public boolean isFutureTimestamp() {
     RecordStamp next = unread.first();
     return next != null && next.timestampMs() > nowMs;
   }
 
-  /** Returns how many offsets below the log start are lost to the group; only if some are. */
+  /** Returns how far the committed offset is below the log start; empty if it is not. */
   public OptionalLong lostOffsets() {
     return logBounds != null && status == LagStatus.BELOW_START
         ? OptionalLong.of(logBounds.logStartOffset() - committed)
         : none();
   }
 
-  /** Returns how many offsets the committed one lies above the end; only if it does. */
+  /** Returns how far the committed offset is beyond the log end; empty if it is not. */
   public OptionalLong aheadBy() {
     return logBounds != null && status == LagStatus.AHEAD_OF_END
         ? OptionalLong.of(committed - logBounds.endOffset())

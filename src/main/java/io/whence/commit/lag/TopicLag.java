@@ -4,14 +4,12 @@ import io.whence.model.UnreadRecords;
 import java.util.OptionalLong;
 
 /**
- * How far a group is behind in a topic. Thread safety: immutable.
+ * A group's lag in one topic, over the partitions whose lag is known. Thread safety: immutable.
  *
- * @param group the name of the group
- * @param topic the name of the topic
- * @param offsets the offset lag of all partitions whose lag is known
- * @param messages their unread records, or {@link UnreadRecords#UNCOUNTED}
- * @param waitingMs for how many milliseconds the next record has been waiting where it has waited
- *     longest; negative where no such record has a timestamp
+ * @param offsets the total offset lag
+ * @param messages the number of unread records, or {@link UnreadRecords#UNCOUNTED}
+ * @param waitingMs the largest age of a partition's first unread record; negative if none of these
+ *     records has a timestamp
  */
 public record TopicLag(String group, String topic, long offsets, long messages, long waitingMs) {
 
@@ -21,7 +19,7 @@ public record TopicLag(String group, String topic, long offsets, long messages, 
     }
   }
 
-  /** Returns for how long the next record has been waiting, in milliseconds; see the component. */
+  /** Returns {@link #waitingMs}, or empty if it is unknown. */
   public OptionalLong stalenessMs() {
     return waitingMs < 0 ? OptionalLong.empty() : OptionalLong.of(waitingMs);
   }

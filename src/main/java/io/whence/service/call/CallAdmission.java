@@ -19,12 +19,12 @@ final class CallAdmission {
 
   /** Counts a call and returns the rejection reason, if any. Always call {@link #leave}. */
   Optional<String> enter(WorkerPool pool, Connection connection) {
-    int ofConnection = connection.callsInFlight().incrementAndGet();
-    int ofPool = count(pool).incrementAndGet();
-    if (ofConnection > limits.callsInFlightPerConnection()) {
+    int connectionCalls = connection.callsInFlight().incrementAndGet();
+    int poolCalls = count(pool).incrementAndGet();
+    if (connectionCalls > limits.callsInFlightPerConnection()) {
       return Optional.of(connectionIsFull());
     }
-    return ofPool > limits.callsInFlightPerPool() || callsInFlight() > limits.callsInFlight()
+    return poolCalls > limits.callsInFlightPerPool() || callsInFlight() > limits.callsInFlight()
         ? Optional.of(Overload.FULL)
         : Optional.empty();
   }

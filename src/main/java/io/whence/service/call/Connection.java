@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Quota usage for the lifetime of one client connection. Thread safety: thread-safe. */
 public final class Connection {
 
-  private final AtomicLong unreadBytesOfAll;
-  private final AtomicLong heldBytesOfAll;
+  private final AtomicLong serverUnreadBytes;
+  private final AtomicLong serverHeldBytes;
   private final UnreadResponses unread;
   private final HeldRequests held;
   private final AtomicInteger callsInFlight = new AtomicInteger();
@@ -20,16 +20,16 @@ public final class Connection {
   }
 
   /** Creates a connection that also charges these server-wide counters. */
-  public Connection(AtomicLong unreadBytesOfAll, AtomicLong heldBytesOfAll) {
-    this.unreadBytesOfAll = unreadBytesOfAll;
-    this.heldBytesOfAll = heldBytesOfAll;
-    unread = new UnreadResponses(unreadBytesOfAll);
-    held = new HeldRequests(heldBytesOfAll);
+  public Connection(AtomicLong serverUnreadBytes, AtomicLong serverHeldBytes) {
+    this.serverUnreadBytes = serverUnreadBytes;
+    this.serverHeldBytes = serverHeldBytes;
+    unread = new UnreadResponses(serverUnreadBytes);
+    held = new HeldRequests(serverHeldBytes);
   }
 
   /** Returns unused quotas that charge the same server-wide counters. */
   Connection sibling() {
-    return new Connection(unreadBytesOfAll, heldBytesOfAll);
+    return new Connection(serverUnreadBytes, serverHeldBytes);
   }
 
   public UnreadResponses unread() {

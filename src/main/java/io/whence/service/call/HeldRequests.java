@@ -14,11 +14,11 @@ public final class HeldRequests {
   /** The connection limit is the server limit divided by this. */
   private static final int CONNECTION_SHARE = 4;
 
-  private final AtomicLong bytesOfAll;
+  private final AtomicLong serverBytes;
   private final AtomicLong bytes = new AtomicLong();
 
-  HeldRequests(AtomicLong bytesOfAll) {
-    this.bytesOfAll = bytesOfAll;
+  HeldRequests(AtomicLong serverBytes) {
+    this.serverBytes = serverBytes;
   }
 
   public static long maxBytesOfAll() {
@@ -32,17 +32,17 @@ public final class HeldRequests {
   /** Charges a request until {@link #leave}, or returns a rejection reason and charges nothing. */
   public Optional<String> enter(long requestBytes) {
     long before = bytes.getAndAdd(requestBytes);
-    long beforeOfAll = bytesOfAll.getAndAdd(requestBytes);
+    long serverBefore = serverBytes.getAndAdd(requestBytes);
     Optional<String> rejection = Optional.empty();
     if (before > 0 && before + requestBytes > maxBytes()) {
       rejection =
           Optional.of(
               "pending requests on this connection already use " + before + " bytes of memory");
-    } else if (beforeOfAll > 0 && beforeOfAll + requestBytes > maxBytesOfAll()) {
+    } else if (serverBefore > 0 && serverBefore + requestBytes > maxBytesOfAll()) {
       rejection =
           Optional.of(
               "server overloaded: pending requests already use "
-                  + beforeOfAll
+                  + serverBefore
                   + " bytes of memory");
     }
     if (rejection.isPresent()) {
@@ -53,7 +53,7 @@ public final class HeldRequests {
 
   public void leave(long requestBytes) {
     bytes.addAndGet(-requestBytes);
-    bytesOfAll.addAndGet(-requestBytes);
+    serverBytes.addAndGet(-requestBytes);
   }
 
   public long bytes() {

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * <p>A task that waits for a broker keeps its buffers and queues for the loop again, within {@link
  * #MAX_WAITING_BYTES}. Any other task that needs I/O moves to a worker: at most {@value
- * #MAX_AT_WORKERS} in total and {@value #MAX_AT_WORKERS_OF_ONE} per connection. Beyond that, it
+ * #MAX_AT_WORKERS} in total and {@value #MAX_AT_WORKERS_PER_CONNECTION} per connection. Beyond that, it
  * releases its buffers and queues to restart on a worker. Thus buffers are bounded, and in-memory
  * lookups never wait for I/O. A queued task holds its request, which {@link HeldRequests} counts,
  * and at most a small partial response. Thread safety: thread-safe.
@@ -18,7 +18,7 @@ import java.util.Optional;
 public final class LoopQueue {
   public static final int MAX_AT_WORKERS = 4;
 
-  static final int MAX_AT_WORKERS_OF_ONE = 2;
+  static final int MAX_AT_WORKERS_PER_CONNECTION = 2;
 
   /** About 32 lookups of 1,000 partitions; one more may exceed it. A connection may use half. */
   private static final long MAX_WAITING_BYTES = 8 << 20;
@@ -124,7 +124,7 @@ public final class LoopQueue {
 
   private boolean hasCapacity(Connection owner) {
     return allAtWorkers < MAX_AT_WORKERS
-        && atWorkers.getOrDefault(owner, 0) < MAX_AT_WORKERS_OF_ONE;
+        && atWorkers.getOrDefault(owner, 0) < MAX_AT_WORKERS_PER_CONNECTION;
   }
 
   private void handOver(PendingTask work) {

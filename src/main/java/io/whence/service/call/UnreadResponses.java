@@ -14,17 +14,17 @@ public final class UnreadResponses {
   /** The server limit is the maximum heap divided by this. */
   private static final int MEMORY_SHARE = 8;
 
-  private final AtomicLong bytesOfAll;
+  private final AtomicLong serverBytes;
   private final AtomicLong bytes = new AtomicLong();
 
-  public UnreadResponses(AtomicLong bytesOfAll) {
-    this.bytesOfAll = bytesOfAll;
+  public UnreadResponses(AtomicLong serverBytes) {
+    this.serverBytes = serverBytes;
   }
 
   /** Adds sent bytes, or subtracts received bytes if negative. */
   public void add(long count) {
     bytes.addAndGet(count);
-    bytesOfAll.addAndGet(count);
+    serverBytes.addAndGet(count);
   }
 
   public long bytes() {
@@ -37,8 +37,8 @@ public final class UnreadResponses {
       return Optional.of(
           "the client has not read " + bytes + " bytes of responses on this connection");
     }
-    return bytesOfAll.get() > Runtime.getRuntime().maxMemory() / MEMORY_SHARE
-        ? Optional.of("clients have not read " + bytesOfAll + " bytes of responses")
+    return serverBytes.get() > Runtime.getRuntime().maxMemory() / MEMORY_SHARE
+        ? Optional.of("clients have not read " + serverBytes + " bytes of responses")
         : Optional.empty();
   }
 }

@@ -30,8 +30,10 @@ import io.whence.v1.TimestampQueryResult;
  * at the start. Thread safety: single-writer.
  */
 public final class TimestampEncoder {
-  /** Two tags, a tag number and a length of a stream's message. */
-  private static final int HEAD_ROOM = 1 + 10 + 1 + 5;
+  /**
+   * The header of a stream message: two field tags, the request's tag and the response's length.
+   */
+  private static final int STREAM_HEADER_BYTES = 1 + 10 + 1 + 5;
 
   /** The tag of a result and its length. */
   private static final int GAP = 1 + 5;
@@ -49,7 +51,7 @@ public final class TimestampEncoder {
 
   void begin(String source, long newServerTimeMs) {
     serverTimeMs = newServerTimeMs;
-    start = HEAD_ROOM;
+    start = STREAM_HEADER_BYTES;
     out.moveTo(start);
     out.text(ResolveTimestampResponse.SOURCE_FIELD_NUMBER, source);
     out.ensure(MessageBytes.MAX_NUMBER_BYTES);

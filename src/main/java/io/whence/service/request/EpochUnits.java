@@ -5,13 +5,15 @@ import java.util.Optional;
 
 /** Detects epoch millisecond values that appear to be in another unit. */
 final class EpochUnits {
-  /** Below: seconds. As milliseconds, this is March 1973. */
+  /** Smaller values look like seconds. As milliseconds, this is March 1973. */
   private static final long MIN_MS = 100_000_000_000L;
 
-  /** From here on: microseconds. As milliseconds, this is the year 5138. */
+  /** This and larger values look like microseconds. As milliseconds, it is the year 5138. */
   private static final long MIN_MICROS = 100_000_000_000_000L;
 
-  /** From here on: nanoseconds or ticks. As microseconds, this is the year 5138. */
+  /**
+   * This and larger values look like nanoseconds or ticks. As microseconds, it is the year 5138.
+   */
   private static final long MIN_NANOS = 100_000_000_000_000_000L;
 
   /** 1970 in .NET's ticks of 100 ns since the year 1. */

@@ -26,7 +26,7 @@ final class Rfc3339 {
 
   private Rfc3339() {}
 
-  /** Reads a text such as {@code 2024-03-09T14:00:00+08:00}. */
+  /** Parses a timestamp with an offset, such as {@code 2024-03-09T14:00:00+08:00}. */
   static Instant instant(String text) {
     Matcher matcher = INSTANT.matcher(text);
     if (!matcher.matches()) {
@@ -41,7 +41,9 @@ final class Rfc3339 {
     return local.toInstant(ZoneOffset.UTC).minusSeconds(offsetSeconds(text, matcher.group(2)));
   }
 
-  /** Reads a text such as {@code 2024-03-09T14:00:00}, {@code 2024-03-09T14:00} or a date alone. */
+  /**
+   * Parses a local time such as {@code 2024-03-09T14:00:00} or {@code 2024-03-09T14:00}, or a date.
+   */
   static Local local(String text) {
     return local(text, text);
   }

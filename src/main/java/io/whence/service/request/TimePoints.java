@@ -25,7 +25,7 @@ public record TimePoints(long serverTimeMs, boolean allowUnusual) {
       case TIMESTAMP -> timestamp(point.getTimestamp(), rounding, field.child("timestamp"));
       case RFC3339 -> text(point.getRfc3339(), rounding, field.child("rfc3339"));
       case LOCAL_TIME ->
-          rounding.toEpochMs(PlaceTimes.instant(point.getLocalTime(), field.child("local_time")));
+          rounding.toEpochMs(LocalTimes.instant(point.getLocalTime(), field.child("local_time")));
       case AGO -> ago(point.getAgo(), rounding, field.child("ago"));
       case FORM_NOT_SET ->
           throw BadRequests.missing(

@@ -99,7 +99,7 @@ record WatchPlan(
       try {
         added += Math.max(0, source.topic(then.name()).partitionCount() - then.partitionCount());
       } catch (WhenceException e) {
-        // The topic is gone, which its partitions report.
+        // The topic was deleted, which each of its partitions reports.
       }
     }
     return added;

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the lag of a group with what a look at every record says, over logs that were made up.
- * The clock lies before, among and after the timestamps.
+ * Compares a group's lag with a brute-force scan of random logs. The clock is set before, among and
+ * after the record timestamps.
  */
 class LagOracleTest {
   private static final int OFFSETS = 8;
@@ -40,27 +40,27 @@ class LagOracleTest {
 
   private long check(RandomLog log, LogSnapshot snapshot, long seed) {
     Random random = new Random(~seed);
-    long asked = 0;
+    long checked = 0;
     for (IsolationLevel isolation : IsolationLevel.values()) {
       for (long offset : offsets(log, random)) {
-        Question question = new Question(offset, isolation, nowMs(log, random));
-        Figures found = Figures.of(question.ask(reader, snapshot, Optional.of(TOPIC), TOPIC));
-        assertThat(found).as("%s", question).isEqualTo(question.bruteForce(log));
+        LagQuery query = new LagQuery(offset, isolation, nowMs(log, random));
+        LagValues found = LagValues.of(query.run(reader, snapshot, Optional.of(TOPIC), TOPIC));
+        assertThat(found).as("%s", query).isEqualTo(query.bruteForce(log));
         assertThat(found.negatives()).as("negative numbers of %s", found).isEmpty();
-        assertStale(question, snapshot);
-        asked++;
+        assertStale(query, snapshot);
+        checked++;
       }
     }
-    return asked;
+    return checked;
   }
 
-  /** Another id than that of the commit says everything, whatever the offset. */
-  private void assertStale(Question question, LogSnapshot snapshot) {
-    PartitionLag stale = question.ask(reader, snapshot, Optional.of(OTHER_TOPIC), TOPIC);
-    assertThat(Figures.of(stale))
+  /** A topic ID that differs from the commit's makes every offset stale. */
+  private void assertStale(LagQuery query, LogSnapshot snapshot) {
+    PartitionLag stale = query.run(reader, snapshot, Optional.of(OTHER_TOPIC), TOPIC);
+    assertThat(LagValues.of(stale))
         .isEqualTo(
-            Figures.none(
-                LagStatus.STALE_TOPIC, question.offset(), snapshot.bounds(question.isolation())));
+            LagValues.none(
+                LagStatus.STALE_TOPIC, query.offset(), snapshot.bounds(query.isolation())));
   }
 
   private static List<Long> offsets(RandomLog log, Random random) {
@@ -87,8 +87,8 @@ class LagOracleTest {
     return Math.max(0, timeMs > Long.MAX_VALUE - 2 ? timeMs : timeMs - 1 + random.nextInt(3));
   }
 
-  private record Question(long offset, IsolationLevel isolation, long nowMs) {
-    PartitionLag ask(
+  private record LagQuery(long offset, IsolationLevel isolation, long nowMs) {
+    PartitionLag run(
         LagReader reader, LogSnapshot log, Optional<TopicId> topicId, TopicId committedFor) {
       return reader.lag(
           Optional.of(Commits.offset(offset, committedFor)),
@@ -97,8 +97,8 @@ class LagOracleTest {
           nowMs);
     }
 
-    /** Tells the lag in the words of its definition. */
-    Figures bruteForce(RandomLog log) {
+    /** Computes the lag directly from its definition. */
+    LagValues bruteForce(RandomLog log) {
       LogBounds bounds = log.oracle().bounds(isolation);
       List<OracleRecord> unread =
           log.oracle().visible(isolation).stream().filter(r -> r.offset() >= offset).toList();
@@ -114,7 +114,7 @@ class LagOracleTest {
       boolean timed = next.isEmpty() || next.get().isTimed();
       long nextMs = next.map(OracleRecord::timestampMs).orElse(nowMs);
       long largestMs = unread.stream().mapToLong(OracleRecord::timestampMs).max().orElse(nextMs);
-      return new Figures(
+      return new LagValues(
           status,
           OptionalLong.of(offset),
           Optional.of(bounds),
@@ -129,9 +129,9 @@ class LagOracleTest {
     }
   }
 
-  /** All that a lag tells. */
+  /** Every value that a {@link PartitionLag} reports. */
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private record Figures(
+  private record LagValues(
       LagStatus status,
       OptionalLong committedOffset,
       Optional<LogBounds> bounds,
@@ -143,8 +143,8 @@ class LagOracleTest {
       boolean futureTimestamp,
       OptionalLong lostOffsets,
       OptionalLong aheadBy) {
-    static Figures of(PartitionLag lag) {
-      return new Figures(
+    static LagValues of(PartitionLag lag) {
+      return new LagValues(
           lag.status(),
           lag.committedOffset(),
           lag.bounds(),
@@ -158,9 +158,9 @@ class LagOracleTest {
           lag.aheadBy());
     }
 
-    static Figures none(LagStatus status, long committed, LogBounds bounds) {
+    static LagValues none(LagStatus status, long committed, LogBounds bounds) {
       OptionalLong unknown = OptionalLong.empty();
-      return new Figures(
+      return new LagValues(
           status,
           OptionalLong.of(committed),
           Optional.of(bounds),
@@ -176,8 +176,8 @@ class LagOracleTest {
 
     List<Long> negatives() {
       return Stream.of(offsetLag, recordLag, stalenessMs, spanMs, lostOffsets, aheadBy)
-          .flatMap(figure -> figure.stream().boxed())
-          .filter(figure -> figure < 0)
+          .flatMap(value -> value.stream().boxed())
+          .filter(value -> value < 0)
           .toList();
     }
   }

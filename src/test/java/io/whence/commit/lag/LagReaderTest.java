@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What other projects' users reported about lag, each as a rule of ours. */
+/** Lag edge cases, most of which users have reported against other lag monitors. */
 class LagReaderTest {
   private static final long DAY_MS = 86_400_000;
   private static final long NOW_MS = 100 * DAY_MS;
@@ -44,9 +44,8 @@ class LagReaderTest {
     }
   }
 
-  // Report 40.
   @Test
-  void gapAtOffset_staleness_isThatOfTheNextRecord() {
+  void offsetInAGap_usesTheNextRecordsTimestamp() {
     load(written().write("0:10 1:20 | 7:50 8:90"));
 
     PartitionLag lag = lag(5, 1_000);
@@ -59,9 +58,8 @@ class LagReaderTest {
     assertThat(lag.recordLag()).hasValue(2);
   }
 
-  // Report 92.
   @Test
-  void offsetAboveEnd_lag_isZeroAndSaysHowFar() {
+  void offsetBeyondLogEnd_reportsZeroLagAndTheDistance() {
     load(written().write(""));
 
     PartitionLag lag = lag(100, NOW_MS);
@@ -73,10 +71,9 @@ class LagReaderTest {
     assertThat(lag.aheadBy()).hasValue(100);
   }
 
-  // Reports 94 and 95.
   @ParameterizedTest
   @CsvSource({"1000, 5", "5, 10", "0, 10"})
-  void topicCreatedAgain_lag_isNotTold(long committed, int records) {
+  void recreatedTopic_lagIsUnknown(long committed, int records) {
     load(written().segment(0, batch(0, records, i -> i)));
 
     PartitionLag lag = lag(Commits.offset(committed, OLD), Optional.of(NEW), READ_UNCOMMITTED);
@@ -90,7 +87,7 @@ class LagReaderTest {
   }
 
   @Test
-  void topicIdOnOneSideOnly_lag_isTold() {
+  void topicIdMissingFromCommitOrLog_lagIsKnown() {
     load(written().segment(0, batch(0, 10, i -> i)));
 
     assertThat(lag(Commits.offset(4, OLD), Optional.empty(), READ_UNCOMMITTED).recordLag())
@@ -98,17 +95,15 @@ class LagReaderTest {
     assertThat(lag(Commits.offset(4), Optional.of(NEW), READ_UNCOMMITTED).recordLag()).hasValue(6);
   }
 
-  // Report 107.
   @Test
-  void steadyTraffic_staleness_isThatOfTheRecord() {
+  void steadyTraffic_stalenessIsTheAgeOfTheFirstUnreadRecord() {
     load(written().segment(0, batch(0, 100, i -> 10 * i)));
 
     assertThat(lag(75, 1_000).stalenessMs()).hasValue(250);
   }
 
-  // Report 109.
   @Test
-  void burstyTraffic_staleness_isExact() {
+  void burstyTraffic_stalenessIsExact() {
     load(written().segment(0, batch(0, 100, i -> 0), batch(100, 100, i -> DAY_MS)));
 
     PartitionLag lag = lag(50, DAY_MS);
@@ -118,9 +113,8 @@ class LagReaderTest {
     assertThat(lag.recordLag()).hasValue(150);
   }
 
-  // Report 110.
   @Test
-  void recordFromTheFuture_staleness_isZeroAndSaysSo() {
+  void futureTimestamp_isFlaggedWithZeroStaleness() {
     long future = NOW_MS + 600_000;
     load(written().write("0:10 1:" + future + " 2:20"));
 
@@ -133,9 +127,8 @@ class LagReaderTest {
     assertThat(lag(0, NOW_MS).spanMs()).hasValue(future - 10);
   }
 
-  // Report 113.
   @Test
-  void stoppedConsumer_lag_growsWithClockAndLog() {
+  void stoppedConsumer_lagGrowsWithClockAndLog() {
     load(written().segment(0, batch(0, 10, i -> 100 * i)));
     PartitionLag before = lag(2, 1_000);
     log.close();
@@ -148,10 +141,9 @@ class LagReaderTest {
     assertThat(after.stalenessMs()).hasValue(1_800);
   }
 
-  // Report 115.
   @ParameterizedTest
   @CsvSource({"READ_COMMITTED", "READ_UNCOMMITTED"})
-  void onlyMarkerLeft_lag_isCaughtUp(IsolationLevel isolation) {
+  void onlyTransactionMarkerUnread_isCaughtUp(IsolationLevel isolation) {
     byte[] data = transactional(0, 10, 7);
     load(written().segment(0, data, BatchBuilder.commit(10, 7, 0, 10)));
 
@@ -164,9 +156,8 @@ class LagReaderTest {
     assertThat(lag.spanMs()).hasValue(0);
   }
 
-  // Report 116.
   @Test
-  void openTransaction_readCommitted_endsAtLastStable() {
+  void openTransaction_readCommittedLagEndsAtLastStableOffset() {
     load(written().segment(0, batch(0, 200, i -> i), transactional(200, 1_463, 7)));
 
     PartitionLag committed = lag(Commits.offset(200), Optional.empty(), READ_COMMITTED);
@@ -179,9 +170,8 @@ class LagReaderTest {
     assertThat(uncommitted.recordLag()).hasValue(1_463);
   }
 
-  // Report 118.
   @Test
-  void twoGroups_oneTopic_haveLagsOfTheirOwn() {
+  void twoGroupsOnOneTopic_haveIndependentLags() {
     load(written().segment(0, batch(0, 100, i -> i)));
 
     assertThat(lag(10, NOW_MS).recordLag()).hasValue(90);
@@ -189,7 +179,7 @@ class LagReaderTest {
   }
 
   @Test
-  void offsetBelowStart_lag_countsFromTheStart() {
+  void offsetBelowLogStart_lagCountsFromLogStart() {
     load(written().write("0:10 1:20 2:30 3:40 4:50").startingAt(3));
 
     PartitionLag lag = lag(1, 100);
@@ -202,7 +192,7 @@ class LagReaderTest {
   }
 
   @Test
-  void nextRecordWithoutTimestamp_staleness_isUnknown() {
+  void nextRecordWithoutTimestamp_stalenessIsUnknown() {
     load(written().write("0:10 1:-1 2:30"));
 
     PartitionLag lag = lag(1, 100);
@@ -215,7 +205,7 @@ class LagReaderTest {
   }
 
   @Test
-  void nothingCommitted_lag_isNotTold() {
+  void noCommittedOffset_lagIsUnknown() {
     load(written().write("0:10"));
 
     PartitionLag lag =

@@ -16,9 +16,8 @@ class LagSumTest {
 
   private final LagSum sum = new LagSum();
 
-  // Report 106.
   @Test
-  void partitionsWithoutOffset_sum_isOfTheOthers() {
+  void partitionsWithoutOffset_areExcludedFromTheSum() {
     sum.add(behind(LagStatus.BEHIND, 90, new LogBounds(0, 100), 900, 950));
     sum.add(PartitionLag.none(LagStatus.NO_OFFSET, Optional.empty()));
     sum.add(behind(LagStatus.BEHIND, 70, new LogBounds(0, 100), 400, 990));
@@ -33,7 +32,7 @@ class LagSumTest {
   }
 
   @Test
-  void noPartitions_sum_isZeroAndHasNoTimes() {
+  void noPartitions_sumIsZeroWithoutStalenessOrSpan() {
     assertThat(sum.partitionCount()).isZero();
     assertThat(sum.offsetLag()).isZero();
     assertThat(sum.maxStalenessMs()).isEmpty();
@@ -41,7 +40,7 @@ class LagSumTest {
   }
 
   @Test
-  void everyStatus_countsOnceWhereItBelongs() {
+  void eachStatus_incrementsItsOwnCounter() {
     Optional<CommittedOffset> committed = Optional.of(Commits.offset(3));
     sum.add(PartitionLag.none(LagStatus.STALE_TOPIC, committed));
     sum.add(PartitionLag.none(LagStatus.UNKNOWN_TOPIC, committed));
@@ -61,7 +60,7 @@ class LagSumTest {
   }
 
   @Test
-  void hugeLags_sum_stopsAtTheLargestLong() {
+  void overflowingSum_saturatesAtLongMax() {
     LogBounds huge = new LogBounds(0, Long.MAX_VALUE);
     sum.add(caughtUp(LagStatus.CAUGHT_UP, 1, huge));
     sum.add(caughtUp(LagStatus.CAUGHT_UP, 0, huge));

@@ -57,7 +57,7 @@ class LagSurveyTest {
     opened.forEach(TestLogs.Loaded::close);
   }
 
-  private LagFindings look(List<WhenceException> failures, Group... groups) {
+  private LagFindings poll(List<WhenceException> failures, Group... groups) {
     return survey(failures, groups).look(Cancellation.NONE);
   }
 
@@ -74,9 +74,9 @@ class LagSurveyTest {
   }
 
   @Test
-  void partitionsOfATopic_messagesAreSummed_secondsAreTheLongest() {
+  void severalPartitions_sumRecordsAndReportMaxStaleness() {
     LagFindings found =
-        look(
+        poll(
             List.of(),
             group("b", Map.of("orders", Map.of(0, Commits.offset(3)))),
             group(
@@ -100,9 +100,9 @@ class LagSurveyTest {
   }
 
   @Test
-  void whatIsNotThere_isNotShown_andNoFailure() {
+  void missingOrRecreatedPartitions_areOmittedWithoutFailure() {
     LagFindings found =
-        look(
+        poll(
             List.of(),
             group(
                 "a",
@@ -115,14 +115,14 @@ class LagSurveyTest {
   }
 
   @Test
-  void partitionsThatFail_areCounted_andLeaveOthers() {
+  void failedPartitions_areCountedAndOthersReported() {
     logs.fail(new TopicPartition("orders", 0), new IllegalStateException("a fault"));
     logs.behind(
         new TopicPartition("events", 0),
-        WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "the leader is away"));
+        WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "the leader is unreachable"));
 
     LagFindings found =
-        look(
+        poll(
             List.of(),
             group(
                 "a",
@@ -136,25 +136,25 @@ class LagSurveyTest {
             new TopicLag("a", "orders", 4, 4, NOW_MS - 50),
             new TopicLag("b", "orders", 2, 2, NOW_MS - 70));
     assertThat(found.unknownPartitions()).isEqualTo(2);
-    assertThat(found.problem()).isEqualTo("the leader is away");
+    assertThat(found.problem()).isEqualTo("the leader is unreachable");
   }
 
   @Test
-  void groupsThatFail_areCounted_andLeaveOthers() {
+  void failedGroups_areCountedAndOthersReported() {
     LagFindings found =
-        look(
-            List.of(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "group 'c': away")),
+        poll(
+            List.of(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "group 'c': unreachable")),
             group("a", Map.of("orders", Map.of(0, Commits.offset(2)))));
 
     assertThat(found.lags()).containsExactly(new TopicLag("a", "orders", 1, 1, NOW_MS - 300));
     assertThat(found.failedGroups()).isEqualTo(1);
-    assertThat(found.problem()).isEqualTo("group 'c': away");
+    assertThat(found.problem()).isEqualTo("group 'c': unreachable");
   }
 
   @Test
-  void cancelledLook_ends() {
+  void cancellation_abortsThePoll() {
     AtomicInteger checks = new AtomicInteger();
-    Cancellation later =
+    Cancellation cancellation =
         () -> {
           if (checks.incrementAndGet() > 3) {
             throw WhenceException.of(ErrorReason.DRAINING, "stop");
@@ -166,6 +166,6 @@ class LagSurveyTest {
             group("a", Map.of("orders", Map.of(0, Commits.offset(0), 1, Commits.offset(0)))),
             group("b", Map.of("orders", Map.of(0, Commits.offset(0), 1, Commits.offset(0)))));
 
-    assertThatThrownBy(() -> survey.look(later)).hasMessage("stop");
+    assertThatThrownBy(() -> survey.look(cancellation)).hasMessage("stop");
   }
 }

@@ -7,7 +7,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
-/** An event loop and workers that do what a test lets them. Thread safety: single-writer. */
+/**
+ * An event loop and workers that run tasks only when the test calls them. Thread safety:
+ * single-writer.
+ */
 public final class HandLoop implements EventLoop, CallWorkers {
   public final Deque<Runnable> turns = new ArrayDeque<>();
   public final Deque<Runnable> work = new ArrayDeque<>();
@@ -16,18 +19,17 @@ public final class HandLoop implements EventLoop, CallWorkers {
   public long expectedWaitNanos;
   public long nanos;
 
-  /** Returns both as what calls run on. */
   public CallThreads threads() {
     return new CallThreads(this, () -> this, () -> nanos);
   }
 
   @Override
-  public long expectedWaitNanos(WorkerPool lane, Object owner) {
+  public long expectedWaitNanos(WorkerPool pool, Object owner) {
     return expectedWaitNanos;
   }
 
   @Override
-  public void execute(WorkerPool lane, Object owner, Runnable task) {
+  public void execute(WorkerPool pool, Object owner, Runnable task) {
     if (workersAreFull) {
       throw new RejectedExecutionException("full");
     }
@@ -51,17 +53,17 @@ public final class HandLoop implements EventLoop, CallWorkers {
     return () -> timers.remove(timer);
   }
 
-  /** Lets the loop run what waits, and what comes by that. */
+  /** Runs the event loop's queued tasks, including those that they queue. */
   public void runTurns() {
     run(turns);
   }
 
-  /** Lets workers do what waits. */
+  /** Runs the queued worker tasks. */
   public void runWork() {
     run(work);
   }
 
-  /** Lets loop and workers do all there is. */
+  /** Runs event loop and worker tasks until both queues are empty. */
   public void runAll() {
     while (!turns.isEmpty() || !work.isEmpty()) {
       runTurns();
@@ -75,11 +77,6 @@ public final class HandLoop implements EventLoop, CallWorkers {
     }
   }
 
-  /**
-   * A task that waits for its time.
-   *
-   * @param task what to run
-   * @param delay after how long
-   */
+  /** A scheduled task, which fires only if the test runs it. */
   public record Timer(Runnable task, Duration delay) {}
 }

@@ -17,13 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Long calls of several connections on one loop: who waits for whom, and who no longer does. */
+/**
+ * Fairness, cancellation and deadlines of large calls from several connections on one event loop.
+ */
 class LoopQueueTest extends TimestampLookupFixture {
   private final Connection greedy = new Connection();
   private final Connection modest = new Connection();
 
   @AfterEach
-  void nothingIsHeldAtTheEnd() {
+  void assertAllResourcesReleased() {
     loop.runAll();
     assertThat(List.of(greedy.held().bytes(), modest.held().bytes())).containsOnly(0L);
     assertThat(many.callsInFlight()).isZero();
@@ -37,27 +39,27 @@ class LoopQueueTest extends TimestampLookupFixture {
   }
 
   @Test
-  void callsThatWaitForDisks_keepNoCallFromMemoryWaiting_ofWhicheverConnection() {
-    ask(greedy, "files", 2 * LoopQueue.MAX_AT_WORKERS);
+  void callsWaitingForDisk_doNotDelayInMemoryCallsOnAnyConnection() {
+    send(greedy, "files", 2 * LoopQueue.MAX_AT_WORKERS);
     loop.runTurns();
 
-    List<RecordedResponses> ofOther = ask(modest, "memory", 2);
-    List<RecordedResponses> ofSame = ask(greedy, "memory", 2);
+    List<RecordedResponses> otherConnection = send(modest, "memory", 2);
+    List<RecordedResponses> sameConnection = send(greedy, "memory", 2);
     loop.runTurns();
 
-    assertThat(ofOther).extracting(RecordedResponses::status).containsOnly("OK");
-    assertThat(ofSame).extracting(RecordedResponses::status).containsOnly("OK");
+    assertThat(otherConnection).extracting(RecordedResponses::status).containsOnly("OK");
+    assertThat(sameConnection).extracting(RecordedResponses::status).containsOnly("OK");
     assertThat(loop.work).isNotEmpty();
   }
 
   @Test
-  void oneConnection_hasAFewAtTheWorkers_andLeavesRoomForOthers() {
-    List<RecordedResponses> first = ask(greedy, "files", 10);
+  void oneConnection_cannotTakeAllWorkerSlots() {
+    List<RecordedResponses> first = send(greedy, "files", 10);
     loop.runTurns();
-    assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS_OF_ONE);
+    assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
 
-    List<RecordedResponses> second = ask(modest, "files", 10);
-    ask(new Connection(), "files", 1);
+    List<RecordedResponses> second = send(modest, "files", 10);
+    send(new Connection(), "files", 1);
     loop.runTurns();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
 
@@ -68,12 +70,12 @@ class LoopQueueTest extends TimestampLookupFixture {
   }
 
   @Test
-  void workersThatGetFree_takeThoseThatWait_byConnectionsInTurn() {
-    ask(greedy, "files", 10);
+  void freedWorkerSlots_areAssignedRoundRobinByConnection() {
+    send(greedy, "files", 10);
     loop.runTurns();
-    List<RecordedResponses> second = ask(modest, "files", 1);
-    ask(new Connection(), "files", 1);
-    List<RecordedResponses> third = ask(new Connection(), "files", 1);
+    List<RecordedResponses> second = send(modest, "files", 1);
+    send(new Connection(), "files", 1);
+    List<RecordedResponses> third = send(new Connection(), "files", 1);
     loop.runTurns();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
 
@@ -89,17 +91,17 @@ class LoopQueueTest extends TimestampLookupFixture {
   }
 
   @Test
-  void callThatFindsNoRoomAtTheWorkers_holdsNoMemoryToAnswerIn_andIsAnsweredFromTheBeginning() {
-    ask(greedy, "files", LoopQueue.MAX_AT_WORKERS_OF_ONE);
+  void noFreeWorkerSlot_callReleasesItsBuffersAndRestartsLater() {
+    send(greedy, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
     loop.runTurns();
 
-    List<RecordedResponses> late = ask(greedy, "late files", 3);
+    List<RecordedResponses> late = send(greedy, "late files", 3);
     loop.runTurns();
     int fromMemory = resolver.fromMemory;
     assertThat(fromMemory).isEqualTo(3 * 299);
-    Workspace givenBack = workspaces.take();
-    assertThat(givenBack.capacity()).isGreaterThan(299).isGreaterThan(workspaces.take().capacity());
-    workspaces.give(givenBack);
+    Workspace released = workspaces.take();
+    assertThat(released.capacity()).isGreaterThan(299).isGreaterThan(workspaces.take().capacity());
+    workspaces.give(released);
 
     loop.runAll();
 
@@ -111,19 +113,19 @@ class LoopQueueTest extends TimestampLookupFixture {
   }
 
   @Test
-  void clientThatLeavesWhileItsCallWaitsForAWorker_countsNoLonger() {
-    ask(modest, "files", LoopQueue.MAX_AT_WORKERS_OF_ONE);
-    try (Context.CancellableContext gone = Context.current().withCancellation()) {
-      List<RecordedResponses> left = new ArrayList<>();
-      gone.run(() -> left.addAll(ask(modest, "files", 5)));
+  void cancelledWhileWaitingForAWorkerSlot_isNoLongerInFlight() {
+    send(modest, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
+    try (Context.CancellableContext client = Context.current().withCancellation()) {
+      List<RecordedResponses> cancelled = new ArrayList<>();
+      client.run(() -> cancelled.addAll(send(modest, "files", 5)));
       loop.runTurns();
       assertThat(many.callsInFlight()).isEqualTo(7);
 
-      gone.cancel(null);
+      client.cancel(null);
       loop.runTurns();
 
       assertThat(many.callsInFlight()).isEqualTo(2);
-      assertThat(left).extracting(RecordedResponses::status).containsOnly("DEADLINE_EXCEEDED");
+      assertThat(cancelled).extracting(RecordedResponses::status).containsOnly("DEADLINE_EXCEEDED");
     }
     assertThat(loop.timers).hasSize(2);
     loop.runAll();
@@ -133,31 +135,31 @@ class LoopQueueTest extends TimestampLookupFixture {
   }
 
   @Test
-  void clientThatLeavesWhileItsCallWaitsForTheLoop_countsNoLonger() {
+  void cancelledWhileWaitingForTheEventLoop_isNoLongerInFlight() {
     resolver.beforeMemory(() -> loop.nanos += 10_000);
-    ask(greedy, "memory", 1);
-    List<RecordedResponses> left = new ArrayList<>();
-    try (Context.CancellableContext gone = Context.current().withCancellation()) {
-      gone.run(() -> left.addAll(ask(greedy, "memory", 5)));
+    send(greedy, "memory", 1);
+    List<RecordedResponses> cancelled = new ArrayList<>();
+    try (Context.CancellableContext client = Context.current().withCancellation()) {
+      client.run(() -> cancelled.addAll(send(greedy, "memory", 5)));
       loop.turns.remove().run();
-      gone.cancel(null);
-      // The long call has one turn in between, and is not done.
+      client.cancel(null);
+      // The large call runs one more slice in between, and does not finish.
       for (int i = 0; i < 6; i++) {
         loop.turns.remove().run();
       }
     }
 
     assertThat(many.callsInFlight()).isEqualTo(1);
-    assertThat(left).extracting(RecordedResponses::status).containsOnly("DEADLINE_EXCEEDED");
+    assertThat(cancelled).extracting(RecordedResponses::status).containsOnly("DEADLINE_EXCEEDED");
     assertThat(resolver.fromMemory).isLessThan(1_000);
   }
 
   @Test
-  void clientThatLeavesWhileItsCallWaitsInTheQueueOfTheWorkers_countsNoLonger() {
-    try (Context.CancellableContext gone = Context.current().withCancellation()) {
-      gone.run(() -> ask(greedy, "mixed", 1));
+  void cancelledInTheWorkerQueue_isNoLongerInFlight() {
+    try (Context.CancellableContext client = Context.current().withCancellation()) {
+      client.run(() -> send(greedy, "mixed", 1));
       assertThat(loop.work).hasSize(1);
-      gone.cancel(null);
+      client.cancel(null);
       loop.runTurns();
     }
 
@@ -167,15 +169,15 @@ class LoopQueueTest extends TimestampLookupFixture {
   }
 
   @Test
-  void callWhoseDeadlinePassesWhileItWaits_isTold() {
-    ask(greedy, "files", LoopQueue.MAX_AT_WORKERS_OF_ONE);
-    List<RecordedResponses> waits = ask(greedy, "files", 1);
+  void deadlinePassesWhileQueued_failsWithDeadlineExceeded() {
+    send(greedy, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
+    List<RecordedResponses> queued = send(greedy, "files", 1);
     loop.runTurns();
     assertThat(loop.timers).hasSize(3);
 
     loop.timers.get(2).task().run();
 
-    assertThat(waits.get(0).status()).isEqualTo("DEADLINE_EXCEEDED");
+    assertThat(queued.get(0).status()).isEqualTo("DEADLINE_EXCEEDED");
     assertThat(many.callsInFlight()).isEqualTo(2);
     loop.timers.get(0).task().run();
     assertThat(many.callsInFlight()).isEqualTo(1);
@@ -186,44 +188,44 @@ class LoopQueueTest extends TimestampLookupFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"mixed", "files"})
-  void waitForAWorkerBeyondTheDeadline_isNotBegun_whetherLongOrShort(String topic) {
+  void estimatedQueueTimeExceedsDeadline_rejectsSmallAndLargeCalls(String topic) {
     loop.expectedWaitNanos = TimeUnit.SECONDS.toNanos(50);
-    List<RecordedResponses> hasTime = ask(modest, topic, 1);
+    List<RecordedResponses> hasTime = send(modest, topic, 1);
     loop.runTurns();
     assertThat(loop.work).hasSize(1);
     loop.expectedWaitNanos = TimeUnit.SECONDS.toNanos(61);
 
-    List<RecordedResponses> refused = ask(modest, topic, 1);
+    List<RecordedResponses> rejected = send(modest, topic, 1);
     loop.runTurns();
 
     assertThat(loop.work).hasSize(1);
-    assertThat(refused.get(0).status()).isEqualTo("RESOURCE_EXHAUSTED");
-    assertThat(refused.get(0).failure).hasMessageContaining("deadline would pass");
+    assertThat(rejected.get(0).status()).isEqualTo("RESOURCE_EXHAUSTED");
+    assertThat(rejected.get(0).failure).hasMessageContaining("deadline would pass");
     loop.runAll();
     assertThat(hasTime.get(0).status()).isEqualTo("OK");
     assertThat(many.callsInFlight()).isZero();
   }
 
   @Test
-  void longWaitForAWorker_keepsNoCallFromMemory() {
+  void longWorkerQueue_doesNotAffectInMemoryCalls() {
     loop.expectedWaitNanos = TimeUnit.HOURS.toNanos(1);
 
-    List<RecordedResponses> asked = ask(modest, "memory", 1);
+    List<RecordedResponses> calls = send(modest, "memory", 1);
     loop.runTurns();
 
-    assertThat(asked.get(0).status()).isEqualTo("OK");
+    assertThat(calls.get(0).status()).isEqualTo("OK");
   }
 
-  private List<RecordedResponses> ask(Connection connection, String topic, int count) {
-    List<RecordedResponses> asked = new ArrayList<>();
+  private List<RecordedResponses> send(Connection connection, String topic, int count) {
+    List<RecordedResponses> calls = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      RecordedResponses answer = new RecordedResponses();
-      asked.add(answer);
+      RecordedResponses responses = new RecordedResponses();
+      calls.add(responses);
       ResolveTimestampRequest request = request(query(topic));
       Context.current()
           .withValue(GrpcCalls.CALLER, new Caller(null, connection))
-          .run(() -> GrpcCalls.sliced(many, answer, scope -> call(request, scope)));
+          .run(() -> GrpcCalls.sliced(many, responses, scope -> call(request, scope)));
     }
-    return asked;
+    return calls;
   }
 }

@@ -6,54 +6,54 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Workers that work when a test says so. Thread safety: single-writer. */
+/** Worker pools that run tasks only when the test calls them. Thread safety: single-writer. */
 public final class ManualWorkers implements CallWorkers {
   private final Map<WorkerPool, Deque<Runnable>> queues = new EnumMap<>(WorkerPool.class);
   private boolean isFull;
   private long waitNanos;
 
-  /** Refuses what comes from here on, or takes it again. */
+  /** Sets whether new tasks are rejected. */
   public void fill(boolean full) {
     isFull = full;
   }
 
-  /** Says how long tasks would wait. */
+  /** Sets the estimated queue time. */
   public void expectWait(long nanos) {
     waitNanos = nanos;
   }
 
   @Override
-  public void execute(WorkerPool lane, Object owner, Runnable task) {
+  public void execute(WorkerPool pool, Object owner, Runnable task) {
     if (isFull) {
       throw new RejectedExecutionException("full");
     }
-    queue(lane).add(task);
+    queue(pool).add(task);
   }
 
   @Override
-  public long expectedWaitNanos(WorkerPool lane, Object owner) {
+  public long expectedWaitNanos(WorkerPool pool, Object owner) {
     return waitNanos;
   }
 
-  public int waiting(WorkerPool lane) {
-    return queue(lane).size();
+  public int waiting(WorkerPool pool) {
+    return queue(pool).size();
   }
 
-  /** Does all that waits in all lanes. */
+  /** Runs the queued tasks of all pools. */
   public void work() {
-    for (WorkerPool lane : WorkerPool.values()) {
-      work(lane);
+    for (WorkerPool pool : WorkerPool.values()) {
+      work(pool);
     }
   }
 
-  /** Does all that waits in a lane. */
-  public void work(WorkerPool lane) {
-    for (Runnable task = queue(lane).poll(); task != null; task = queue(lane).poll()) {
+  /** Runs the queued tasks of one pool. */
+  public void work(WorkerPool pool) {
+    for (Runnable task = queue(pool).poll(); task != null; task = queue(pool).poll()) {
       task.run();
     }
   }
 
-  private Deque<Runnable> queue(WorkerPool lane) {
-    return queues.computeIfAbsent(lane, key -> new ArrayDeque<>());
+  private Deque<Runnable> queue(WorkerPool pool) {
+    return queues.computeIfAbsent(pool, key -> new ArrayDeque<>());
   }
 }

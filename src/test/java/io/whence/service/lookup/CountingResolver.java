@@ -20,8 +20,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Answers from memory but for the logs that it was told of, and counts. Thread safety:
- * single-writer.
+ * Counts lookups, and resolves them from memory unless their log was passed to {@link #putOnDisk}.
+ * Thread safety: single-writer.
  */
 public final class CountingResolver implements PartitionResolver {
   static final Resolution MEMORY = found(Origin.MEMORY);
@@ -32,12 +32,12 @@ public final class CountingResolver implements PartitionResolver {
   public int fromMemory;
   public int fromFiles;
 
-  /** Has a log answered from files. */
+  /** Forces the lookups of a log to read files. */
   public void putOnDisk(LogSnapshot log) {
     onDisk.add(log);
   }
 
-  /** Runs something before each answer from memory. */
+  /** Sets an action that runs before each in-memory lookup. */
   public void beforeMemory(Runnable action) {
     beforeMemory = action;
   }
@@ -70,13 +70,13 @@ public final class CountingResolver implements PartitionResolver {
   @Override
   public WindowResolution resolveWindow(
       LogSnapshot log, TimeWindow window, IsolationLevel isolation, Cancellation cancellation) {
-    throw new UnsupportedOperationException("no test asks for windows");
+    throw new UnsupportedOperationException("no test resolves windows");
   }
 
   @Override
   public OffsetResolution resolveOffset(
       LogSnapshot log, long offset, IsolationLevel isolation, Cancellation cancellation) {
-    throw new UnsupportedOperationException("no test asks for offsets");
+    throw new UnsupportedOperationException("no test resolves offsets");
   }
 
   private static Resolution found(Origin origin) {

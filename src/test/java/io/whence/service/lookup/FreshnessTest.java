@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class FreshnessTest extends TimestampLookupFixture {
-  private final List<TopicPartition> asked = new ArrayList<>();
+  private final List<TopicPartition> confirmed = new ArrayList<>();
   private ProbedSource leader;
 
   @BeforeEach
@@ -38,7 +38,7 @@ class FreshnessTest extends TimestampLookupFixture {
     logs.put("followed", 2, partition -> leader.logs("real").snapshot(partition));
     logs.follow(
         partitions -> {
-          asked.addAll(partitions);
+          confirmed.addAll(partitions);
           leader.append("real", 0, 1_690_000_000_005L);
           return Map.of();
         });
@@ -49,44 +49,44 @@ class FreshnessTest extends TimestampLookupFixture {
     leader.close();
   }
 
-  private void ask(boolean localOnly, int... partitions) {
-    ask(request(query("followed", partitions)).toBuilder().setLocalOnly(localOnly).build());
+  private void send(boolean localOnly, int... partitions) {
+    send(request(query("followed", partitions)).toBuilder().setLocalOnly(localOnly).build());
   }
 
-  private void ask(ResolveTimestampRequest request) {
+  private void send(ResolveTimestampRequest request) {
     GrpcCalls.sliced(
         runner,
         answers,
         scope -> new TimestampLookup(new LogResolver(), request, scope, workspaces));
   }
 
-  private List<TimestampAnswer> answered() {
+  private List<TimestampAnswer> results() {
     return response().getResults(0).getAnswersList();
   }
 
   @Test
-  void nothingFound_leadersAreAsked_andTheirRecordsAreSeen() {
-    ask(false, 1, 0, 0);
+  void noRecordFound_confirmsWithLeadersAndSeesTheirRecords() {
+    send(false, 1, 0, 0);
     loop.runWork();
 
-    assertThat(asked)
+    assertThat(confirmed)
         .containsExactlyInAnyOrder(
             new TopicPartition("followed", 1), new TopicPartition("followed", 0));
-    assertThat(answered().stream().map(TimestampAnswer::getOutcome))
+    assertThat(results().stream().map(TimestampAnswer::getOutcome))
         .containsExactly(Outcome.OUTCOME_EMPTY, Outcome.OUTCOME_FOUND, Outcome.OUTCOME_FOUND);
-    assertThat(answered().get(1).getBounds().getEndOffset()).isEqualTo(1);
-    assertThat(told).containsExactlyInAnyOrder("at_or_after found 2", "at_or_after empty 1");
+    assertThat(results().get(1).getBounds().getEndOffset()).isEqualTo(1);
+    assertThat(events).containsExactlyInAnyOrder("at_or_after found 2", "at_or_after empty 1");
   }
 
   @Test
   void oneIdlePartition_isTheOnlyOneConfirmed() {
     leader.append("real", 1, 1_690_000_000_001L);
-    ask(false);
+    send(false);
     leader.append("real", 1, 1_690_000_000_002L);
     loop.runWork();
 
-    assertThat(asked).containsExactly(new TopicPartition("followed", 0));
-    assertThat(answered())
+    assertThat(confirmed).containsExactly(new TopicPartition("followed", 0));
+    assertThat(results())
         .extracting(answer -> answer.getBounds().getEndOffset())
         .containsExactly(1L, 1L);
   }
@@ -98,10 +98,10 @@ class FreshnessTest extends TimestampLookupFixture {
         query("followed", 0).toBuilder()
             .setPosition(Position.newBuilder().setLatest(LatestPosition.getDefaultInstance()))
             .build();
-    ask(request(query("followed", 0), latest).toBuilder().setColumnar(true).build());
+    send(request(query("followed", 0), latest).toBuilder().setColumnar(true).build());
     loop.runWork();
 
-    assertThat(answered()).isEmpty();
+    assertThat(results()).isEmpty();
     assertThat(response().getResultsList())
         .extracting(result -> result.getColumns().getEndOffset(0))
         .containsExactly(2L, 2L);
@@ -111,26 +111,26 @@ class FreshnessTest extends TimestampLookupFixture {
   void zeroMaxStaleness_confirmsAReplicaThatIsLessThanAMillisecondOld() {
     leader.append("real", 0, 1_690_000_000_001L);
     logs.stalenessMs(0);
-    ask(request(query("followed", 0, Integer.MAX_VALUE)).toBuilder().setMaxStalenessMs(0).build());
+    send(request(query("followed", 0, Integer.MAX_VALUE)).toBuilder().setMaxStalenessMs(0).build());
     loop.runWork();
 
-    assertThat(asked).containsExactly(new TopicPartition("followed", 0));
+    assertThat(confirmed).containsExactly(new TopicPartition("followed", 0));
     assertThat(reasons(response(), 0)).containsExactly("", "ERROR_REASON_UNKNOWN_PARTITION");
   }
 
   @Test
-  void recordFound_nobodyIsAsked() {
+  void recordFound_needsNoConfirmation() {
     leader.append("real", 0, 1_690_000_000_001L);
 
-    ask(false, 0);
+    send(false, 0);
 
     assertThat(loop.work).isEmpty();
-    assertThat(asked).isEmpty();
-    assertThat(answered().get(0).getOutcome()).isEqualTo(Outcome.OUTCOME_FOUND);
+    assertThat(confirmed).isEmpty();
+    assertThat(results().get(0).getOutcome()).isEqualTo(Outcome.OUTCOME_FOUND);
   }
 
   @Test
-  void lastRecordBeforeATime_leaderIsAsked_sinceItsRecordMayBeLater() {
+  void atOrBefore_confirmsWithLeaderAndFindsItsLaterRecord() {
     leader.append("real", 0, 1_689_000_000_000L);
     logs.follow(
         partitions -> {
@@ -138,7 +138,7 @@ class FreshnessTest extends TimestampLookupFixture {
           return Map.of();
         });
 
-    ask(
+    send(
         request(
             TimestampQuery.newBuilder()
                 .setTopic("followed")
@@ -149,45 +149,45 @@ class FreshnessTest extends TimestampLookupFixture {
                 .build()));
     loop.runWork();
 
-    assertThat(answered().get(0).getOffset()).isEqualTo(1);
+    assertThat(results().get(0).getOffset()).isEqualTo(1);
   }
 
   @Test
-  void recordFoundAndNotTooOld_nobodyIsAsked() {
+  void recordFoundWithinMaxStaleness_needsNoConfirmation() {
     leader.append("real", 0, 1_690_000_000_001L);
     logs.stalenessMs(500);
 
-    ask(request(query("followed", 0)).toBuilder().setMaxStalenessMs(500).build());
+    send(request(query("followed", 0)).toBuilder().setMaxStalenessMs(500).build());
     assertThat(loop.work).isEmpty();
-    assertThat(asked).isEmpty();
-    assertThat(answered().get(0).getOutcome()).isEqualTo(Outcome.OUTCOME_FOUND);
+    assertThat(confirmed).isEmpty();
+    assertThat(results().get(0).getOutcome()).isEqualTo(Outcome.OUTCOME_FOUND);
   }
 
   @Test
-  void recordFoundButTooOld_leaderIsAsked() {
+  void recordFoundBeyondMaxStaleness_confirmsWithLeader() {
     leader.append("real", 0, 1_690_000_000_001L);
     logs.stalenessMs(500);
 
-    ask(request(query("followed", 0)).toBuilder().setMaxStalenessMs(499).build());
+    send(request(query("followed", 0)).toBuilder().setMaxStalenessMs(499).build());
     loop.runWork();
-    assertThat(asked).containsExactly(new TopicPartition("followed", 0));
-    assertThat(answered().get(0).getOutcome()).isEqualTo(Outcome.OUTCOME_FOUND);
+    assertThat(confirmed).containsExactly(new TopicPartition("followed", 0));
+    assertThat(results().get(0).getOutcome()).isEqualTo(Outcome.OUTCOME_FOUND);
   }
 
   @Test
-  void tooOldAndNobodyIsAsked_fails() {
+  void localOnlyBeyondMaxStaleness_fails() {
     leader.append("real", 0, 1_690_000_000_001L);
     logs.stalenessMs(500);
 
-    ask(
+    send(
         request(query("followed", 0)).toBuilder()
             .setMaxStalenessMs(499)
             .setLocalOnly(true)
             .build());
 
-    assertThat(asked).isEmpty();
+    assertThat(confirmed).isEmpty();
     assertThat(reasons(response(), 0)).containsExactly("ERROR_REASON_LEADER_UNAVAILABLE");
-    assertThat(answered().get(0).getError().getMessage())
+    assertThat(results().get(0).getError().getMessage())
         .contains("500 ms", "max_staleness_ms 499");
   }
 
@@ -195,14 +195,14 @@ class FreshnessTest extends TimestampLookupFixture {
   void replicaCatchingUp_isServedByTheBroker_andOthersFromMemory() {
     FakeBrokers broker = catchingUp();
 
-    ask(request(query("begun"), query("begun", 1, 1)));
+    send(request(query("begun"), query("begun", 1, 1)));
     loop.runWork();
 
     assertThat(broker.rounds).isEqualTo(4);
-    assertThat(answered().get(0).getOffset()).isZero();
-    assertThat(answered().get(0).getOrigin()).isEqualTo(Origin.ORIGIN_MEMORY);
+    assertThat(results().get(0).getOffset()).isZero();
+    assertThat(results().get(0).getOrigin()).isEqualTo(Origin.ORIGIN_MEMORY);
     for (TimestampAnswer answer :
-        List.of(answered().get(1), response().getResults(1).getAnswers(1))) {
+        List.of(results().get(1), response().getResults(1).getAnswers(1))) {
       assertThat(answer.getOffset()).isEqualTo(42);
       assertThat(answer.getOrigin()).isEqualTo(Origin.ORIGIN_BROKER);
       assertThat(answer.getRecord().getTimestampType())
@@ -213,23 +213,23 @@ class FreshnessTest extends TimestampLookupFixture {
 
   @Test
   void scanBeyondTheBudget_failsWithTheReplicasReason() {
-    askWithoutBudget(false);
+    sendWithoutBudget(false);
 
     assertThat(reasons(response(), 0)).containsExactly("", "ERROR_REASON_NOT_READY");
   }
 
   @Test
   void scanBeyondTheBudget_isMarkedIfTheRequestAllowsIt() {
-    askWithoutBudget(true);
+    sendWithoutBudget(true);
 
-    assertThat(answered().get(0).hasBounded()).isFalse();
-    assertThat(answered().get(1).getOffset()).isEqualTo(42);
-    assertThat(answered().get(1).getBounded().getUnsearched().getEndOffset()).isEqualTo(200);
+    assertThat(results().get(0).hasBounded()).isFalse();
+    assertThat(results().get(1).getOffset()).isEqualTo(42);
+    assertThat(results().get(1).getBounded().getUnsearched().getEndOffset()).isEqualTo(200);
   }
 
-  private void askWithoutBudget(boolean allowBounded) {
+  private void sendWithoutBudget(boolean allowBounded) {
     catchingUp();
-    ask(
+    send(
         request(
                 TimestampQuery.newBuilder()
                     .setTopic("begun")
@@ -261,16 +261,16 @@ class FreshnessTest extends TimestampLookupFixture {
   }
 
   @Test
-  void localOnly_theCopyIsGoodEnough() {
-    ask(true, 0, 1);
+  void localOnly_usesTheReplicaWithoutConfirmation() {
+    send(true, 0, 1);
 
     assertThat(loop.work).isEmpty();
-    assertThat(asked).isEmpty();
-    assertThat(answered().get(0).getOutcome()).isEqualTo(Outcome.OUTCOME_EMPTY);
+    assertThat(confirmed).isEmpty();
+    assertThat(results().get(0).getOutcome()).isEqualTo(Outcome.OUTCOME_EMPTY);
   }
 
   @Test
-  void leaderAway_itsPartitionFails_othersAreAnswered() {
+  void unreachableLeader_failsOnlyItsPartition() {
     logs.follow(
         partitions -> {
           leader.append("real", 0, 1_690_000_000_005L);
@@ -279,10 +279,10 @@ class FreshnessTest extends TimestampLookupFixture {
               WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "gone"));
         });
 
-    ask(false);
+    send(false);
     loop.runWork();
 
-    assertThat(answered().get(0).getOutcome()).isEqualTo(Outcome.OUTCOME_FOUND);
+    assertThat(results().get(0).getOutcome()).isEqualTo(Outcome.OUTCOME_FOUND);
     assertThat(reasons(response(), 0)).containsExactly("", "ERROR_REASON_LEADER_UNAVAILABLE");
   }
 }

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Topics of any size whose logs a test gives. Thread safety: single-writer. */
+/** A source with topics of any size, whose logs the test supplies. Thread safety: single-writer. */
 public final class SharedLogs extends GivenSource {
   private final Map<String, PartitionLogs> topics = new TreeMap<>();
   private @Nullable Leaders leaders;
@@ -41,19 +41,19 @@ public final class SharedLogs extends GivenSource {
     super("shared");
   }
 
-  /** What has records that are not here yet. */
+  /** Simulates partition leaders, which may be ahead of the replicas. */
   @FunctionalInterface
   interface Leaders {
-    /** Lets the logs have them; returns what failed. */
+    /** Brings the replicas up to date, and returns the partitions that failed. */
     Map<TopicPartition, WhenceException> follow(Collection<TopicPartition> partitions);
   }
 
-  /** Lets the logs be copies. */
+  /** Turns the source into a follower of these leaders. */
   void follow(Leaders newLeaders) {
     leaders = newLeaders;
   }
 
-  /** Lets all logs be copies of this age. */
+  /** Sets the staleness of all logs. */
   void stalenessMs(long newStalenessMs) {
     stalenessMs = newStalenessMs;
   }
@@ -81,15 +81,15 @@ public final class SharedLogs extends GivenSource {
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
     confirmations++;
-    Leaders asked = Objects.requireNonNull(leaders);
+    Leaders current = Objects.requireNonNull(leaders);
     CompletableFuture<Void> response = roundTrip;
     return response == null
-        ? Uni.createFrom().item(asked.follow(partitions))
+        ? Uni.createFrom().item(current.follow(partitions))
         : wait.await(Duration.ofHours(1), () -> response, List::of)
-            .map(done -> asked.follow(partitions));
+            .map(done -> current.follow(partitions));
   }
 
-  /** Puts a topic there. */
+  /** Adds or replaces a topic. */
   public void put(String topic, int partitionCount, IntFunction<LogSnapshot> logs) {
     topics.put(
         topic,

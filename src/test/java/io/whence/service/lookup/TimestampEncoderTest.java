@@ -57,7 +57,7 @@ class TimestampEncoderTest {
   private final PositionResult answer = new PositionResult();
 
   @Test
-  void anyAnswers_bytesOfTheGeneratedClasses() throws IOException {
+  void randomResponses_equalTheBytesOfTheGeneratedClasses() throws IOException {
     long seed = System.nanoTime();
     System.out.println("TimestampEncoderTest seed " + seed);
     Random random = new Random(seed);
@@ -80,7 +80,7 @@ class TimestampEncoderTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 100, 101, 5_000, 70_000})
-  void lengthsOfAllSizes_bytesOfTheGeneratedClasses(int count) throws IOException {
+  void everyLengthPrefixSize_equalsTheBytesOfTheGeneratedClasses(int count) throws IOException {
     Target target =
         new Target(PositionKind.POSITION_KIND_AT_OR_AFTER, new Position.AtOrAfter(5), 5, true);
     Resolution resolution = found(7);
@@ -113,7 +113,7 @@ class TimestampEncoderTest {
   }
 
   @Test
-  void longestAnswer_lengthInOneByte() throws InvalidProtocolBufferException, IOException {
+  void largestAnswer_hasAOneByteLengthPrefix() throws InvalidProtocolBufferException, IOException {
     Target target =
         new Target(
             PositionKind.POSITION_KIND_ALL_AFTER,

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What these tests have in common. Thread safety: single-writer. */
+/**
+ * Runs timestamp lookups against fake logs on a manually driven event loop. Thread safety:
+ * single-writer.
+ */
 public abstract class TimestampLookupFixture {
   public static final int LIMIT = 20_000;
 
@@ -44,7 +47,7 @@ public abstract class TimestampLookupFixture {
 
   public final Workspaces workspaces = new Workspaces();
 
-  final List<String> told = new ArrayList<>();
+  final List<String> events = new ArrayList<>();
 
   final Dispatcher runner =
       new Dispatcher(
@@ -55,17 +58,17 @@ public abstract class TimestampLookupFixture {
           new CallListener() {
             @Override
             public void onAnswers(String rpc, String position, String outcome, long count) {
-              told.add(position + " " + outcome + " " + count);
+              events.add(position + " " + outcome + " " + count);
             }
 
             @Override
             public void onOverload(String rpc) {
-              told.add("overload");
+              events.add("overload");
             }
 
             @Override
             public void onAbandoned(String rpc) {
-              told.add("abandoned");
+              events.add("abandoned");
             }
           });
   public final Dispatcher many =
@@ -99,7 +102,7 @@ public abstract class TimestampLookupFixture {
     real.close();
   }
 
-  void ask(TimestampQuery... queries) {
+  void send(TimestampQuery... queries) {
     ResolveTimestampRequest request = request(queries);
     GrpcCalls.sliced(runner, answers, scope -> call(request, scope));
   }

@@ -39,7 +39,7 @@ class TimestampLookupGarbageTest {
   private static final int WARM_UP = 2_000;
   private static final int MEASURED = 100;
 
-  /** What a call takes whatever it asks for. One object for each partition would take 16,000. */
+  /** The fixed allocation of a call. One object per partition would take 16,000 bytes. */
   private static final long MAX_BYTES_PER_CALL = 6_000;
 
   private final LogResolver resolver = new LogResolver();
@@ -63,7 +63,7 @@ class TimestampLookupGarbageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void answerFromMemory_noGarbageForEachPartition(boolean isEachListed) throws IOException {
+  void inMemoryLookup_allocatesNothingPerPartition(boolean listPartitions) throws IOException {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     try (ProbedSource real = new ProbedSource(directory, 1_690_000_000_000L)) {
       real.createTopic("real", 1);
@@ -72,13 +72,13 @@ class TimestampLookupGarbageTest {
       // A batch resolves the first log, and leaves the second to a single lookup.
       LogSnapshot[] both = {real.logs("real").snapshot(0), real.logs("empty").snapshot(0)};
       logs.put("orders", PARTITIONS, partition -> both[partition % 2]);
-      ResolveTimestampRequest request = request(isEachListed);
+      ResolveTimestampRequest request = request(listPartitions);
       for (int i = 0; i < WARM_UP; i++) {
-        answer(request);
+        lookUp(request);
       }
       long before = threads.getCurrentThreadAllocatedBytes();
       for (int i = 0; i < MEASURED; i++) {
-        answer(request);
+        lookUp(request);
       }
       long bytesPerCall = (threads.getCurrentThreadAllocatedBytes() - before) / MEASURED;
       System.out.println("TimestampLookupGarbageTest bytes per call: " + bytesPerCall);
@@ -87,29 +87,29 @@ class TimestampLookupGarbageTest {
     }
   }
 
-  private void answer(ResolveTimestampRequest request) {
-    Nowhere client = new Nowhere();
+  private void lookUp(ResolveTimestampRequest request) {
+    DiscardingCall client = new DiscardingCall();
     GrpcCalls.sliced(
         runner, client, scope -> new TimestampLookup(resolver, request, scope, workspaces));
     loop.runTurns();
     assertThat(client.sentBytes).isGreaterThan(PARTITIONS);
   }
 
-  private static ResolveTimestampRequest request(boolean isEachListed) {
+  private static ResolveTimestampRequest request(boolean listPartitions) {
     TimestampQuery.Builder query =
         TimestampQuery.newBuilder()
             .setTopic("orders")
             .setPosition(
                 Position.newBuilder()
                     .setAtOrAfter(TimePoint.newBuilder().setEpochMs(1_690_000_000_000L)));
-    if (isEachListed) {
+    if (listPartitions) {
       query.addAllPartitions(IntStream.range(0, PARTITIONS).boxed().toList());
     }
     return ResolveTimestampRequest.newBuilder().addQueries(query).build();
   }
 
-  /** Takes the bytes of answers and forgets them. */
-  private static final class Nowhere extends FakeCall<EncodedMessage> {
+  /** Counts the response bytes and discards them. */
+  private static final class DiscardingCall extends FakeCall<EncodedMessage> {
     private int sentBytes;
 
     @Override

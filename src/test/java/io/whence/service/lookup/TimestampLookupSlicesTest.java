@@ -28,15 +28,15 @@ import org.junit.jupiter.api.Test;
 
 class TimestampLookupSlicesTest extends TimestampLookupFixture {
   @Test
-  void unknownTopicBesideAllThereMayBe_tooMany() {
-    ask(query("memory"), query("memory"), query("gone"));
+  void unknownTopic_countsTowardsThePartitionLimit() {
+    send(query("memory"), query("memory"), query("gone"));
 
     assertThat(answers.status()).isEqualTo("INVALID_ARGUMENT");
     assertThat(String.valueOf(answers.failure)).contains("queries[2]: 20001 partitions");
   }
 
   @Test
-  void manyQueries_areCheckedInTurnsToo() {
+  void manyQueries_areValidatedInTimeSlices() {
     ResolveTimestampRequest.Builder request = ResolveTimestampRequest.newBuilder();
     TimestampQuery query =
         TimestampQuery.newBuilder()
@@ -68,7 +68,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   }
 
   @Test
-  void samePartition_sameSnapshot_whateverHappensMeanwhile() {
+  void repeatedPartition_usesOneSnapshotAcrossThreads() {
     List<Integer> taken = new ArrayList<>();
     logs.put(
         "moving",
@@ -78,7 +78,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
           return partition == 2 ? onDisk : inMemory;
         });
 
-    ask(query("moving", 0, 0, 2), query("moving"), query("moving", 1, 0));
+    send(query("moving", 0, 0, 2), query("moving"), query("moving", 1, 0));
     loop.runAll();
 
     assertThat(partitions()).containsExactly(0, 0, 2, 0, 1, 2, 1, 0);
@@ -86,7 +86,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   }
 
   @Test
-  void failures_stayInTheirPlaces() {
+  void failures_affectOnlyTheirQueryOrPartition() {
     logs.put(
         "faulty",
         3,
@@ -97,7 +97,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
           return inMemory;
         });
 
-    ask(
+    send(
         query("gone"),
         query("gone", 4),
         query("faulty", 0, 1, 7),
@@ -114,12 +114,12 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
     assertThat(response.getResults(2).getPartitionCount()).isEqualTo(3);
     assertThat(response.getResults(3).getError().getMetadataMap())
         .containsEntry("partition_count", "10000");
-    assertThat(told).containsExactly("at_or_after found 1", "at_or_after failed 5");
+    assertThat(events).containsExactly("at_or_after found 1", "at_or_after failed 5");
   }
 
   @Test
-  void tooManyPartitions_refusedBeforeAnyIsLookedAt() {
-    ask(query("memory"), query("memory"), query("memory", 1));
+  void tooManyPartitions_areRejectedBeforeAnyLookup() {
+    send(query("memory"), query("memory"), query("memory", 1));
 
     assertThat(answers.status()).isEqualTo("INVALID_ARGUMENT");
     assertThat(String.valueOf(answers.failure)).contains("queries[2]: 20001 partitions");
@@ -128,26 +128,26 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   }
 
   @Test
-  void deadlinePasses_betweenSlices_endsTheCall() {
-    try (Context.CancellableContext gone = Context.current().withCancellation()) {
+  void cancellationDuringTheLookup_endsTheCallEarly() {
+    try (Context.CancellableContext client = Context.current().withCancellation()) {
       resolver.beforeMemory(
           () -> {
             if (resolver.fromMemory == 500) {
-              gone.cancel(null);
+              client.cancel(null);
             }
           });
-      gone.run(() -> ask(query("memory")));
+      client.run(() -> send(query("memory")));
       loop.runTurns();
     }
     assertThat(answers.status()).isEqualTo("DEADLINE_EXCEEDED");
     assertThat(resolver.fromMemory).isLessThan(600);
-    assertThat(told).containsExactly("abandoned");
+    assertThat(events).containsExactly("abandoned");
   }
 
   @Test
-  void callsBeyondTheLimit_overloaded_evenFromMemory() {
-    ask(query("mixed"));
-    ask(query("mixed"));
+  void inFlightLimitReached_rejectsEvenInMemoryCalls() {
+    send(query("mixed"));
+    send(query("mixed"));
     RecordedResponses third = new RecordedResponses();
 
     GrpcCalls.sliced(runner, third, scope -> call(request(query("memory", 1)), scope));
@@ -157,8 +157,8 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   }
 
   @Test
-  void workspace_usedAgain_answersTheSame() {
-    ask(query("memory"), query("gone", 1), query("mixed", 1, 2));
+  void reusedWorkspace_producesTheSameResponse() {
+    send(query("memory"), query("gone", 1), query("mixed", 1, 2));
     loop.runTurns();
     byte[] first = answers.messages.get(0);
     RecordedResponses second = new RecordedResponses();
@@ -174,7 +174,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
 
   @Test
   void latest_hasNoTarget() {
-    ask(
+    send(
         TimestampQuery.newBuilder()
             .setTopic("memory")
             .addPartitions(0)

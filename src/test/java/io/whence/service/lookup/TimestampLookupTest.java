@@ -18,22 +18,22 @@ import org.junit.jupiter.api.Test;
 
 class TimestampLookupTest extends TimestampLookupFixture {
   @Test
-  void allInMemory_answeredAtOnce_alsoWhenWorkersAreFull() {
+  void allInMemory_respondsImmediatelyEvenIfWorkersAreFull() {
     loop.workersAreFull = true;
 
-    ask(query("memory", 3, 1, 3));
+    send(query("memory", 3, 1, 3));
 
     assertThat(loop.work).isEmpty();
     assertThat(loop.turns).isEmpty();
     assertThat(partitions()).containsExactly(3, 1, 3);
     assertThat(answers.status()).isEqualTo("OK");
     assertThat(runner.callsInFlight()).isZero();
-    assertThat(told).containsExactly("at_or_after found 3");
+    assertThat(events).containsExactly("at_or_after found 3");
   }
 
   @Test
-  void oneNeedsAFile_restOnAWorker_nothingTwice() {
-    ask(query("mixed"));
+  void partitionNeedsAFile_continuesOnAWorkerWithoutRepeatingLookups() {
+    send(query("mixed"));
 
     assertThat(loop.work).hasSize(1);
     assertThat(resolver.fromMemory).isEqualTo(7);
@@ -48,22 +48,22 @@ class TimestampLookupTest extends TimestampLookupFixture {
   }
 
   @Test
-  void fileNeeded_workersFull_overloaded() {
+  void fileNeededWhileWorkersAreFull_failsAsOverloaded() {
     loop.workersAreFull = true;
 
-    ask(query("mixed"));
+    send(query("mixed"));
 
     assertThat(answers.status()).isEqualTo("RESOURCE_EXHAUSTED");
-    assertThat(told).containsExactly("overload");
+    assertThat(events).containsExactly("overload");
     assertThat(runner.callsInFlight()).isZero();
   }
 
   @Test
-  void longCall_leavesTheLoopToOthersInBetween() {
+  void longCall_yieldsTheEventLoopBetweenSlices() {
     resolver.beforeMemory(() -> loop.nanos += 1_000);
     loop.workersAreFull = true;
 
-    ask(query("memory"));
+    send(query("memory"));
 
     assertThat(answers.messages).isEmpty();
     int yields = 0;
@@ -77,7 +77,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   }
 
   @Test
-  void largeCalls_oneAfterTheOther_whileSmallOnesGoOn() {
+  void largeCalls_runSeriallyWithoutDelayingSmallOnes() {
     resolver.beforeMemory(() -> loop.nanos += 1_000);
     List<RecordedResponses> large = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
@@ -87,13 +87,13 @@ class TimestampLookupTest extends TimestampLookupFixture {
     }
     assertThat(resolver.fromMemory).isZero();
 
-    for (int turn = 1; large.get(49).messages.isEmpty(); turn++) {
+    for (int slice = 1; large.get(49).messages.isEmpty(); slice++) {
       assertThat(loop.turns).hasSize(1);
       loop.turns.remove().run();
       int done = (int) large.stream().filter(answer -> !answer.messages.isEmpty()).count();
-      // Begun and not done is one at the most.
+      // At most one large call is in progress.
       assertThat(resolver.fromMemory).isBetween(done * 10_000, (done + 1) * 10_000);
-      if (turn % 100 == 0) {
+      if (slice % 100 == 0) {
         RecordedResponses small = new RecordedResponses();
         GrpcCalls.sliced(many, small, scope -> call(request(query("memory", 1)), scope));
         assertThat(small.status()).isEqualTo("OK");
@@ -106,7 +106,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   }
 
   @Test
-  void largeCallsThatNeedFiles_fewAtATimeAtTheWorkers() {
+  void largeCallsThatNeedFiles_useLimitedWorkerSlots() {
     logs.put("files", 300, partition -> onDisk);
     List<RecordedResponses> large = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -124,7 +124,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   }
 
   @Test
-  void largeCallsThatFail_makeRoomForOthers() {
+  void failedLargeCalls_doNotBlockLaterOnes() {
     logs.put("files", 300, partition -> onDisk);
     loop.workersAreFull = true;
     List<RecordedResponses> large = new ArrayList<>();
@@ -144,7 +144,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   }
 
   @Test
-  void largeCallsOfConnections_takeTurns() {
+  void largeCalls_areScheduledRoundRobinByConnection() {
     Caller first = new Caller(null, new Connection());
     Caller second = new Caller(null, new Connection());
     List<String> ends = new ArrayList<>();
@@ -173,7 +173,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
   void manyQueriesOfUnknownTopics_countAsPartitions() {
     TimestampQuery[] queries = new TimestampQuery[LIMIT + 1];
     Arrays.fill(queries, query("gone"));
-    ask(queries);
+    send(queries);
 
     assertThat(answers.status()).isEqualTo("INVALID_ARGUMENT");
     assertThat(String.valueOf(answers.failure))

@@ -15,7 +15,7 @@ class PageTokenTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "über-漢-😀", "with:colon", " ", "1:"})
-  void token_readBack(String name) {
+  void token_roundTrips(String name) {
     String text = new PageToken(name).text();
     assertThat(text).matches("[A-Za-z0-9_-]+");
     assertThat(PageToken.parse(text, "", FIELD).lastName()).isEqualTo(name);
@@ -23,28 +23,28 @@ class PageTokenTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"!", "a", "abcd", "MTph=", "MTphYg==", "MjphYg", "MTr_"})
-  void otherText_refused(String text) {
-    assertRefused(text, "");
+  void malformedToken_isRejected(String text) {
+    assertRejected(text, "");
   }
 
   @Test
-  void tokenOfOtherPrefix_refused() {
-    assertRefused(new PageToken("orders-1").text(), "payments-");
+  void tokenForAnotherPrefix_isRejected() {
+    assertRejected(new PageToken("orders-1").text(), "payments-");
     assertThat(PageToken.parse(new PageToken("orders-1").text(), "orders-", FIELD).lastName())
         .isEqualTo("orders-1");
   }
 
   @Test
-  void bytesThatAreNoText_refused() {
-    byte[] cut = "1:é".getBytes(StandardCharsets.UTF_8);
-    assertRefused(
+  void invalidUtf8_isRejected() {
+    byte[] utf8 = "1:é".getBytes(StandardCharsets.UTF_8);
+    assertRejected(
         Base64.getUrlEncoder()
             .withoutPadding()
-            .encodeToString(java.util.Arrays.copyOf(cut, cut.length - 1)),
+            .encodeToString(java.util.Arrays.copyOf(utf8, utf8.length - 1)),
         "");
   }
 
-  private static void assertRefused(String text, String prefix) {
+  private static void assertRejected(String text, String prefix) {
     assertThatThrownBy(() -> PageToken.parse(text, prefix, FIELD))
         .isInstanceOf(WhenceException.class)
         .hasMessageStartingWith("page_token: invalid token; use next_page_token");

@@ -12,14 +12,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PartitionBudgetTest {
   private static final FieldPath FIELD = FieldPath.of("history");
 
-  // As an int the first product is negative, and the second one 4.
+  // In int arithmetic, the first product would overflow to a negative number and the second to 4.
   @ParameterizedTest
   @CsvSource({"21474837, 100, 2147483700", "1073741825, 4, 4294967300", "101, 1, 101"})
-  void moreThanTheLimit_refusedWithHowMany(int count, int ofEach, String value) {
+  void limitExceeded_reportsTheRequestedCount(int count, int weight, String value) {
     PartitionBudget budget = new PartitionBudget(100, "changes of offsets");
 
     WhenceException failure =
-        catchThrowableOfType(WhenceException.class, () -> budget.take(count, ofEach, FIELD));
+        catchThrowableOfType(WhenceException.class, () -> budget.take(count, weight, FIELD));
 
     assertThat(failure.reason()).isEqualTo(ErrorReason.LIMIT_EXCEEDED);
     assertThat(failure.metadata()).containsEntry("value", value).containsEntry("limit", "100");

@@ -23,7 +23,7 @@ class TimePointsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {100_000_000_000L, 1_717_200_000_000L, 99_999_999_999_999L})
-  void milliseconds_taken(long value) {
+  void plausibleMilliseconds_areAccepted(long value) {
     assertThat(ms(epochMs(value), Rounding.UP)).isEqualTo(value);
   }
 
@@ -48,8 +48,8 @@ class TimePointsTest {
           638450000000000000  | looks like ticks of 100 ns since the year 1: as milliseconds it is +
           9223372036854775807 | looks like nanoseconds
           """)
-  void otherUnits_refusedWithMeaning(long value, String message) {
-    WhenceException failure = refused(epochMs(value));
+  void otherUnits_areRejectedWithTheLikelyUnit(long value, String message) {
+    WhenceException failure = rejection(epochMs(value));
     assertThat(failure).hasMessageStartingWith("t.epoch_ms: ").hasMessageContaining(message);
     assertThat(failure.reason()).isEqualTo(ErrorReason.INVALID_TIME);
     assertThat(failure).hasMessageEndingWith("; or set allow_unusual_time to use it as it is");
@@ -112,8 +112,8 @@ class TimePointsTest {
           yesterday                       | is not RFC 3339
           1717200000000                   | is not RFC 3339
           """)
-  void badText_refused(String text, String message) {
-    WhenceException failure = refused(TimePoint.newBuilder().setRfc3339(text).build());
+  void invalidRfc3339_isRejected(String text, String message) {
+    WhenceException failure = rejection(TimePoint.newBuilder().setRfc3339(text).build());
     assertThat(failure)
         .hasMessageStartingWith("t.rfc3339: '" + text + "' ")
         .hasMessageContaining(message);
@@ -121,9 +121,9 @@ class TimePointsTest {
   }
 
   @Test
-  void emptyAndHugeTexts_refused() {
-    assertThat(refused(TimePoint.newBuilder().setRfc3339("").build())).hasMessageContaining("''");
-    assertThat(refused(TimePoint.newBuilder().setRfc3339("9".repeat(100_000)).build()).getMessage())
+  void emptyOrHugeText_isRejectedWithAShortMessage() {
+    assertThat(rejection(TimePoint.newBuilder().setRfc3339("").build())).hasMessageContaining("''");
+    assertThat(rejection(TimePoint.newBuilder().setRfc3339("9".repeat(100_000)).build()).getMessage())
         .hasSizeLessThan(400);
   }
 
@@ -144,7 +144,7 @@ class TimePointsTest {
     "2018-11-04,          America/Sao_Paulo,   2018-11-04T03:00:00Z",
     "2023-11-05,          America/Havana,      2023-11-05T04:00:00Z",
   })
-  void localTime_inItsZone(String text, String zone, Instant expected) {
+  void localTime_isResolvedInItsZone(String text, String zone, Instant expected) {
     assertThat(ms(local(text, zone, 0), Rounding.UP)).isEqualTo(expected.toEpochMilli());
   }
 
@@ -158,9 +158,9 @@ class TimePointsTest {
     "2024-04-07T01:45:00, Australia/Lord_Howe, happens twice, 2024-04-06T14:45:00Z, 2024-04-06T15:15:00Z",
     "2011-12-30,          Pacific/Apia,        is skipped,    2011-12-29T10:00:00Z, 2011-12-30T10:00:00Z",
   })
-  void clockChange_refusedUnlessChosen(
+  void skippedOrAmbiguousLocalTime_requiresAChoice(
       String text, String zone, String message, Instant earlier, Instant later) {
-    WhenceException failure = refused(local(text, zone, 0));
+    WhenceException failure = rejection(local(text, zone, 0));
     assertThat(failure)
         .hasMessageStartingWith("t.local_time.date_time: '" + text + "' in " + zone)
         .hasMessageContaining(message)
@@ -184,13 +184,13 @@ class TimePointsTest {
     "2024-02-30,           UTC,            t.local_time.date_time: '2024-02-30' does not exist",
     "09.03.2024,           UTC,            t.local_time.date_time: '09.03.2024' is not an ISO 8601",
   })
-  void badLocalTime_refused(String text, String zone, String start) {
-    assertThat(refused(local(text, zone, 0))).hasMessageStartingWith(start);
+  void invalidLocalTime_isRejected(String text, String zone, String start) {
+    assertThat(rejection(local(text, zone, 0))).hasMessageStartingWith(start);
   }
 
   @Test
-  void unknownChoice_refused() {
-    assertThat(refused(local("2024-03-10T02:30:00", "America/New_York", 9)))
+  void unknownChoice_isRejected() {
+    assertThat(rejection(local("2024-03-10T02:30:00", "America/New_York", 9)))
         .hasMessageContaining("set choice");
   }
 
@@ -216,8 +216,8 @@ class TimePointsTest {
     "9223372036854775807, 0",
     "-9223372036854775808, 0",
   })
-  void timestampOutOfRange_refused(long seconds, int nanos) {
-    assertThat(refused(timestamp(seconds, nanos))).hasMessageStartingWith("t.timestamp: ");
+  void timestampOutOfRange_isRejected(long seconds, int nanos) {
+    assertThat(rejection(timestamp(seconds, nanos))).hasMessageStartingWith("t.timestamp: ");
   }
 
   @ParameterizedTest
@@ -228,7 +228,7 @@ class TimePointsTest {
     "0,          1500000, 1717199999999, 1717199999998",
     "1717200000, 0,       0,             0",
   })
-  void ago_fromServerClock(long seconds, int nanos, long up, long down) {
+  void ago_isRelativeToTheServerClock(long seconds, int nanos, long up, long down) {
     assertThat(ms(ago(seconds, nanos), Rounding.UP)).isEqualTo(up);
     assertThat(ms(ago(seconds, nanos), Rounding.DOWN)).isEqualTo(down);
   }
@@ -242,31 +242,31 @@ class TimePointsTest {
     "9223372036854775807, 999999999, is not a valid duration",
     "-9223372036854775808, 0, is not a valid duration",
   })
-  void badAgo_refused(long seconds, int nanos, String message) {
-    assertThat(refused(ago(seconds, nanos)))
+  void invalidAgo_isRejected(long seconds, int nanos, String message) {
+    assertThat(rejection(ago(seconds, nanos)))
         .hasMessageStartingWith("t.ago: ")
         .hasMessageContaining(message);
   }
 
   @Test
-  void noForm_refused() {
-    WhenceException failure = refused(TimePoint.getDefaultInstance());
+  void emptyTimePoint_isRejected() {
+    WhenceException failure = rejection(TimePoint.getDefaultInstance());
     assertThat(failure)
         .hasMessage("t: specify one of epoch_ms, timestamp, rfc3339, local_time or ago");
     assertThat(failure.reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
   }
 
   @Test
-  void otherLocale_sameAnswersAndMessages() {
+  void otherLocale_givesTheSameResultsAndMessages() {
     Locale before = Locale.getDefault();
     TimePoint good = TimePoint.newBuilder().setRfc3339("2024-03-09T14:00:00.5+08:00").build();
     long expected = ms(good, Rounding.UP);
-    String message = refused(epochMs(1532712993)).getMessage();
+    String message = rejection(epochMs(1532712993)).getMessage();
     try {
       for (String tag : new String[] {"ar-EG-u-nu-arab", "th-TH-u-ca-buddhist", "tr-TR"}) {
         Locale.setDefault(Locale.forLanguageTag(tag));
         assertThat(ms(good, Rounding.UP)).isEqualTo(expected);
-        assertThat(refused(epochMs(1532712993)).getMessage()).isEqualTo(message);
+        assertThat(rejection(epochMs(1532712993)).getMessage()).isEqualTo(message);
       }
     } finally {
       Locale.setDefault(before);
@@ -277,7 +277,7 @@ class TimePointsTest {
     return new TimePoints(NOW_MS, false).epochMs(point, rounding, FIELD);
   }
 
-  private static WhenceException refused(TimePoint point) {
+  private static WhenceException rejection(TimePoint point) {
     WhenceException failure =
         catchThrowableOfType(WhenceException.class, () -> ms(point, Rounding.UP));
     assertThat(failure).isNotNull();

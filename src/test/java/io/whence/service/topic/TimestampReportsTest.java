@@ -8,10 +8,10 @@ import io.whence.service.topic.TimestampReports.RetentionRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** From which segment on age deletes nothing. */
+/** Finds the first segment that time-based retention cannot delete. */
 class TimestampReportsTest {
   private static final long NOW_MS = 1_000;
-  private static final RetentionRule USUAL = new RetentionRule(true, true);
+  private static final RetentionRule DEFAULT_RULE = new RetentionRule(true, true);
 
   private static final SegmentInfo OLD = segment(0, new TimestampHealth(5, 1, 10, 20, 0));
   private static final SegmentInfo FUTURE = segment(5, new TimestampHealth(5, 0, 15, 1_001, 0));
@@ -20,19 +20,19 @@ class TimestampReportsTest {
   private static final SegmentInfo EMPTY = segment(15, TimestampHealth.NONE);
 
   @Test
-  void oldSegments_areNotHeld() {
-    assertThat(USUAL.heldFrom(List.of(OLD, EMPTY), NOW_MS)).isEmpty();
-    assertThat(USUAL.heldFrom(List.of(FUTURE), 1_001)).isEmpty();
+  void pastTimestamps_doNotBlockRetention() {
+    assertThat(DEFAULT_RULE.heldFrom(List.of(OLD, EMPTY), NOW_MS)).isEmpty();
+    assertThat(DEFAULT_RULE.heldFrom(List.of(FUTURE), 1_001)).isEmpty();
   }
 
   @Test
-  void firstSegmentFromTheFutureOrWithoutTimes_holdsAllBehind() {
-    assertThat(USUAL.heldFrom(List.of(OLD, FUTURE, UNTIMED), NOW_MS)).hasValue(5);
-    assertThat(USUAL.heldFrom(List.of(OLD, UNTIMED, FUTURE), NOW_MS)).hasValue(10);
+  void futureOrMissingTimestamps_blockRetentionFromTheFirstSuchSegment() {
+    assertThat(DEFAULT_RULE.heldFrom(List.of(OLD, FUTURE, UNTIMED), NOW_MS)).hasValue(5);
+    assertThat(DEFAULT_RULE.heldFrom(List.of(OLD, UNTIMED, FUTURE), NOW_MS)).hasValue(10);
   }
 
   @Test
-  void settingsThatIgnoreTheFutureOrKeepForEver_holdLess() {
+  void ignoredFutureTimestampsOrUnlimitedRetention_areNotReportedAsBlocking() {
     assertThat(new RetentionRule(true, false).heldFrom(List.of(OLD, FUTURE, UNTIMED), NOW_MS))
         .hasValue(10);
     assertThat(new RetentionRule(false, true).heldFrom(List.of(OLD, FUTURE, UNTIMED), NOW_MS))

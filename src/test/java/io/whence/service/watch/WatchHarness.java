@@ -20,8 +20,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Watches of a real source with topic "t" of three partitions, whose workers work when a test says
- * so. Thread safety: single-writer.
+ * Runs watches on a real source, with manually driven workers. Topic "t" has three partitions.
+ * Thread safety: single-writer.
  */
 public final class WatchHarness implements AutoCloseable {
   public static final long NOW = 1_717_200_000_000L;
@@ -33,8 +33,8 @@ public final class WatchHarness implements AutoCloseable {
   private final Path directory = Directories.temporary("whence-watches");
 
   /**
-   * Opens; there may be 8 watches of 40,000 partitions, of a connection 2 of 10,000, that don't
-   * stall for 30 s.
+   * Allows 8 watches and 40,000 partitions in total, 2 watches and 10,000 partitions per
+   * connection, and a stall of 30 s.
    */
   WatchHarness() throws IOException {
     source = new ProbedSource(directory, NOW);
@@ -47,12 +47,11 @@ public final class WatchHarness implements AutoCloseable {
             new WatchLimits(8, 40_000, Duration.ofSeconds(30)));
   }
 
-  /** Begins the watch. */
+  /** Starts a watch whose events go to {@link #call}. */
   void begin(WatchQuery... queries) {
     begin(request(queries), call);
   }
 
-  /** Begins a watch. */
   void begin(WatchTimestampRequest request, RecordingCall<WatchTimestampResponse> other) {
     GrpcCalls.watch(watches, source, request, other);
     workers.work();
@@ -74,7 +73,7 @@ public final class WatchHarness implements AutoCloseable {
     return WatchTimestampRequest.newBuilder().addAllQueries(List.of(queries)).build();
   }
 
-  /** Asks about topic "t". */
+  /** Returns a query for topic "t". */
   static WatchQuery query(long timeMs, Integer... partitions) {
     return queryOf("t", timeMs).toBuilder().addAllPartitions(List.of(partitions)).build();
   }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watches of logs that the embedded source can't have: with transactions, damaged, archived. */
+/** Watches on logs that the embedded source cannot produce: transactional, corrupt and archived. */
 class WatchIsolationTest {
   private static final long NOW = 1_717_200_000_000L;
   private static final long PRODUCER = 7;
@@ -54,7 +54,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void openTransaction_reachesOnlyReadersOfUncommitted() {
+  void openTransaction_completesOnlyReadUncommittedWatch() {
     watchBoth();
 
     assertThat(uncommitted.isCompleted()).isTrue();
@@ -63,7 +63,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void committedTransaction_reachesReadersOfCommitted() throws IOException {
+  void committedTransaction_completesReadCommittedWatch() throws IOException {
     watchBoth();
 
     source.put(log(OPEN, commit(1, PRODUCER, 0, NOW + 1)));
@@ -73,7 +73,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void abortedTransaction_isPassedOver() throws IOException {
+  void abortedTransaction_isSkipped() throws IOException {
     watchBoth();
 
     source.put(log(OPEN, abort(1, PRODUCER, 0, NOW + 1)));
@@ -86,7 +86,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void damage_failsThePartition() {
+  void corruptLog_failsThePartition() {
     source.fail(WhenceException.of(ErrorReason.DAMAGED_LOG, "can't be read", "path", "/d/0.log"));
 
     watchBoth();
@@ -97,7 +97,7 @@ class WatchIsolationTest {
   }
 
   @Test
-  void logThatDoesNotGrow_isReachedOrNeverWillBe() throws IOException {
+  void readOnlyLog_returnsAnExistingRecordOrFailsAsUnsupported() throws IOException {
     source = new GivenLog(log(OPEN), false);
     watches = watches(source);
 
@@ -148,12 +148,12 @@ class WatchIsolationTest {
         new WatchLimits(40, 400, Duration.ofSeconds(30)));
   }
 
-  /** One log that becomes what a test says. Thread safety: single-writer. */
+  /** A source with one log that the test replaces. Thread safety: single-writer. */
   private static final class GivenLog extends GivenSource {
     private final boolean grows;
     private LogSnapshot log;
     private RuntimeException failure;
-    private Runnable told = () -> {};
+    private Runnable listener = () -> {};
 
     GivenLog(LogSnapshot log, boolean grows) {
       super("given");
@@ -163,7 +163,7 @@ class WatchIsolationTest {
 
     void put(LogSnapshot next) {
       log = next;
-      told.run();
+      listener.run();
     }
 
     void fail(RuntimeException thrown) {
@@ -175,7 +175,7 @@ class WatchIsolationTest {
       if (!grows) {
         return super.watch(partition, targetMs, onRecords);
       }
-      told = onRecords;
+      listener = onRecords;
       return () -> {};
     }
 

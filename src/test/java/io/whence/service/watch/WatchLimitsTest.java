@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What watches refuse, hold, and let go. */
+/** Validation, quotas, flow control and cleanup of watches. */
 class WatchLimitsTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -40,7 +40,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void cancelled_letGoByAWorker_nothingIsLeft() {
+  void cancelledWatch_isReleasedOnAWorker() {
     harness.begin(query(NOW));
     assertThat(harness.watches.watchCount()).isEqualTo(1);
     assertThat(harness.watches.partitionCount()).isEqualTo(3);
@@ -55,7 +55,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void cancelledWhileWorkersAreFull_letGoWhenTheyAreNot() {
+  void cancelledWhileWorkersAreFull_isReleasedOnALaterTick() {
     harness.begin(query(NOW));
     harness.workers.fill(true);
     harness.call.cancel();
@@ -70,7 +70,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void cancelledBeforeItsFirstTurn_nothingIsLeft() {
+  void cancelledBeforeItsFirstRun_leaksNothing() {
     GrpcCalls.watch(harness.watches, harness.source, request(query(NOW)), harness.call);
     harness.call.cancel();
     harness.workers.work();
@@ -103,7 +103,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void readerThatStalls_isEnded() {
+  void stalledReader_failsWithResourceExhausted() {
     harness.call.take(1);
     harness.begin(query(NOW));
     harness.watches.tick(0);
@@ -120,7 +120,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void readerThatTakesSomeNowAndThen_isNotEnded() {
+  void readerThatMakesProgress_isNotTreatedAsStalled() {
     harness.call.take(1);
     harness.begin(query(NOW));
     harness.append(0, NOW);
@@ -136,7 +136,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void progress_isToldAtItsIntervalUntilDone() {
+  void progress_isSentAtItsIntervalUntilDone() {
     harness.begin(
         request(query(NOW)).toBuilder()
             .setProgressInterval(Duration.newBuilder().setSeconds(2))
@@ -161,7 +161,7 @@ class WatchLimitsTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0", "0, 999999999", "-1, 0", "1, 2000000000"})
-  void badProgressInterval_refused(long seconds, int nanos) {
+  void invalidProgressInterval_isRejected(long seconds, int nanos) {
     harness.begin(
         request(query(NOW)).toBuilder()
             .setProgressInterval(Duration.newBuilder().setSeconds(seconds).setNanos(nanos))
@@ -174,7 +174,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void changedPartitionCount_refused() {
+  void unexpectedPartitionCount_isRejected() {
     harness.begin(query(NOW, 0).toBuilder().setExpectPartitionCount(4).build());
 
     assertThat(harness.call.failureCode()).contains(Status.Code.FAILED_PRECONDITION);
@@ -202,7 +202,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void noQueriesOrNoTime_refused() {
+  void missingQueriesOrTime_isRejected() {
     harness.begin();
     assertThat(harness.call.failure().orElseThrow())
         .hasMessageContaining("queries: specify at least one");
@@ -219,14 +219,14 @@ class WatchLimitsTest {
   }
 
   @Test
-  void moreOfAConnectionThanItsShare_turnedAway_othersAreNot() throws Exception {
+  void connectionQuotaExceeded_rejectsOnlyThatConnectionsWatches() throws Exception {
     Context one = Context.current().withValue(GrpcCalls.CALLER, new Caller(null, new Connection()));
     harness.source.widen("wide", "t", 9_998);
-    one.call(() -> begun(query(NOW)));
-    RecordingCall<WatchTimestampResponse> wide = one.call(() -> begun(queryOf("wide", NOW)));
-    RecordingCall<WatchTimestampResponse> second = one.call(() -> begun(query(NOW)));
-    RecordingCall<WatchTimestampResponse> third = one.call(() -> begun(query(NOW)));
-    RecordingCall<WatchTimestampResponse> other = begun(queryOf("wide", NOW));
+    one.call(() -> startWatch(query(NOW)));
+    RecordingCall<WatchTimestampResponse> wide = one.call(() -> startWatch(queryOf("wide", NOW)));
+    RecordingCall<WatchTimestampResponse> second = one.call(() -> startWatch(query(NOW)));
+    RecordingCall<WatchTimestampResponse> third = one.call(() -> startWatch(query(NOW)));
+    RecordingCall<WatchTimestampResponse> other = startWatch(queryOf("wide", NOW));
 
     assertThat(wide.failureCode()).contains(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(wide.failure().orElseThrow())
@@ -236,17 +236,17 @@ class WatchLimitsTest {
     assertThat(other.failure()).isEmpty();
     second.cancel();
     harness.workers.work();
-    assertThat(one.call(() -> begun(query(NOW))).failure()).isEmpty();
+    assertThat(one.call(() -> startWatch(query(NOW))).failure()).isEmpty();
   }
 
-  private RecordingCall<WatchTimestampResponse> begun(WatchQuery query) {
+  private RecordingCall<WatchTimestampResponse> startWatch(WatchQuery query) {
     RecordingCall<WatchTimestampResponse> call = new RecordingCall<>();
     harness.begin(request(query), call);
     return call;
   }
 
   @Test
-  void moreWatchesThanThereMayBe_turnedAway() {
+  void serverWatchLimitExceeded_isRejected() {
     for (int i = 0; i < 8; i++) {
       harness.begin(query(NOW));
     }
@@ -259,7 +259,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void morePartitionsThanMayBeWatched_turnedAway() {
+  void serverPartitionLimitExceeded_isRejected() {
     harness.source.widen("wide", "t", 10_000);
     for (int i = 0; i < 4; i++) {
       harness.begin(i < 3 ? queryOf("wide", NOW) : query(NOW));
@@ -275,7 +275,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void workersFullAtTheBegin_turnedAway() {
+  void workersFullAtStart_rejectsTheWatch() {
     harness.workers.fill(true);
 
     GrpcCalls.watch(harness.watches, harness.source, request(query(NOW)), harness.call);
@@ -285,7 +285,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void workersFullLater_looksWhenTheyAreNot() {
+  void workersFullAfterStart_retriesTheCheckOnALaterTick() {
     harness.begin(query(NOW, 0));
     harness.workers.fill(true);
     harness.source.append("t", 0, NOW);
@@ -300,7 +300,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void drained_endsAllAndRefusesNewOnes() {
+  void drain_closesAllWatchesAndRejectsNewOnes() {
     harness.begin(query(NOW));
 
     harness.watches.drain();
@@ -315,7 +315,7 @@ class WatchLimitsTest {
   }
 
   @Test
-  void tenThousandPartitions_eachToldOnceThenDone() {
+  void tenThousandPartitions_areEachReportedOnce() {
     harness.source.widen("wide", "t", 10_000);
     harness.begin(queryOf("wide", NOW));
     assertThat(harness.source.watchCount()).isEqualTo(10_000);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Appends, deletions and cancellations against the begin of watches: no wake-up may get lost. */
+/** Races appends, deletions and cancellations against starting watches. No wake-up may be lost. */
 class WatchRacesTest {
   private static final long NOW = 1_717_200_000_000L;
   private static final int ROUNDS = 500;
@@ -58,7 +58,7 @@ class WatchRacesTest {
   }
 
   @Test
-  void appendsWhileWatchesBegin_allAreTold() throws Exception {
+  void appendsDuringWatchStart_areAllReported() throws Exception {
     for (int round = 1; round <= ROUNDS; round++) {
       long time = NOW + round;
       int pause = random.nextInt(20_000);
@@ -87,7 +87,7 @@ class WatchRacesTest {
   }
 
   @Test
-  void topicsDeletedWhileWatchesBegin_allEndAndNothingIsLeft() throws Exception {
+  void topicDeletedDuringWatchStart_endsTheWatchWithoutLeaks() throws Exception {
     for (int round = 0; round < 40; round++) {
       String topic = "gone-" + round;
       source.createTopic(topic, 2);
@@ -111,7 +111,7 @@ class WatchRacesTest {
   }
 
   @Test
-  void cancelledWhileTheyBegin_nothingIsLeft() {
+  void cancelledDuringWatchStart_leaksNothing() {
     for (int round = 0; round < ROUNDS; round++) {
       RecordingCall<WatchTimestampResponse> call = begin(NOW + ROUNDS);
       spin(random.nextInt(50_000));

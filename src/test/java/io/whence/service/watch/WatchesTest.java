@@ -15,7 +15,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What watches tell. */
+/** The events that a watch sends. */
 class WatchesTest {
   private final WatchHarness harness;
 
@@ -29,7 +29,7 @@ class WatchesTest {
   }
 
   @Test
-  void reachedAlready_toldAtOnceWithTheWholeAnswer() {
+  void timestampAlreadyReached_reportsTheFullResultImmediately() {
     harness.source.append("t", 1, NOW - 10, NOW + 5, NOW + 7);
 
     harness.begin(query(NOW, 1));
@@ -55,7 +55,7 @@ class WatchesTest {
   }
 
   @Test
-  void reachedByAppends_toldOneByOneThenDone() {
+  void timestampReachedByAppends_reportsEachPartitionThenDone() {
     harness.begin(query(NOW));
     assertThat(harness.call.messages()).hasSize(1);
     assertThat(harness.source.watchCount()).isEqualTo(3);
@@ -77,7 +77,7 @@ class WatchesTest {
   }
 
   @Test
-  void disorderedRecords_firstByOffsetCounts() {
+  void outOfOrderTimestamps_reportsTheLowestMatchingOffset() {
     harness.begin(query(NOW, 0));
 
     harness.append(0, NOW - 5, NOW + 60, NOW - 7, NOW + 1);
@@ -88,7 +88,7 @@ class WatchesTest {
   }
 
   @Test
-  void recordsThatWereTrimmed_doNotCount() {
+  void trimmedRecords_areIgnored() {
     harness.source.append("t", 0, NOW + 5);
     harness.source.trim("t", 0, 1);
     harness.begin(query(NOW, 0));
@@ -102,10 +102,10 @@ class WatchesTest {
   }
 
   @Test
-  void manyAppendsBeforeATurn_oneLook() {
+  void manyAppendsBeforeTheWorkerRuns_coalesceIntoOneCheck() {
     harness.begin(query(NOW, 0));
-    int[] looks = {0};
-    harness.source.probe(partition -> looks[0]++);
+    int[] checks = {0};
+    harness.source.probe(partition -> checks[0]++);
 
     for (int i = 0; i < 100; i++) {
       harness.source.append("t", 0, NOW + i);
@@ -113,12 +113,12 @@ class WatchesTest {
     assertThat(harness.workers.waiting(WorkerPool.LOOKUPS)).isEqualTo(1);
     harness.workers.work();
 
-    assertThat(looks[0]).isEqualTo(1);
+    assertThat(checks[0]).isEqualTo(1);
     assertThat(harness.call.isCompleted()).isTrue();
   }
 
   @Test
-  void severalQueries_toldByIndex() {
+  void severalQueries_eventsCarryTheQueryIndex() {
     harness.source.append("t", 0, NOW);
 
     harness.begin(query(NOW, 0), query(NOW + 10, 0), query(NOW - 10, 0));
@@ -132,7 +132,7 @@ class WatchesTest {
   }
 
   @Test
-  void deletedTopic_failsItsPartitionsAndOthersGoOn() {
+  void deletedTopic_failsOnlyItsPartitions() {
     harness.source.createTopic("gone", 2);
     harness.begin(query(NOW, 0), queryOf("gone", NOW));
 
@@ -151,7 +151,7 @@ class WatchesTest {
   }
 
   @Test
-  void topicMadeAnewWithRecords_isStaleAndNotReached() {
+  void recreatedTopicWithMatchingRecord_failsAsStale() {
     harness.begin(query(NOW, 0));
 
     harness.source.deleteTopic("t");
@@ -178,21 +178,21 @@ class WatchesTest {
     harness.assertNothingIsLeft();
   }
 
-  private void failLooks(io.whence.model.ErrorReason reason) {
+  private void failSnapshots(io.whence.model.ErrorReason reason) {
     harness.source.probe(
         partition -> {
-          throw WhenceException.of(reason, "can't be answered for");
+          throw WhenceException.of(reason, "the replica is unavailable");
         });
   }
 
   @Test
-  void followedLogNotAnsweredForAWhile_isWaitedFor() {
+  void temporarilyUnavailableReplica_keepsTheWatchWaiting() {
     harness.source.follow();
-    failLooks(io.whence.model.ErrorReason.NOT_READY);
+    failSnapshots(io.whence.model.ErrorReason.NOT_READY);
     harness.begin(query(NOW, 0));
-    failLooks(io.whence.model.ErrorReason.LEADER_UNAVAILABLE);
+    failSnapshots(io.whence.model.ErrorReason.LEADER_UNAVAILABLE);
     harness.append(0, NOW + 1);
-    assertThat(harness.call.messages()).as("it has only begun").hasSize(1);
+    assertThat(harness.call.messages()).as("only the started event").hasSize(1);
 
     harness.source.probe(partition -> {});
     harness.append(0, NOW + 2);
@@ -219,9 +219,9 @@ class WatchesTest {
   }
 
   @Test
-  void followedLogThatMayNotBeRead_failsItsPartition() {
+  void unauthorizedReplica_failsItsPartition() {
     harness.source.follow();
-    failLooks(io.whence.model.ErrorReason.NOT_AUTHORIZED);
+    failSnapshots(io.whence.model.ErrorReason.NOT_AUTHORIZED);
 
     harness.begin(query(NOW, 0));
 

@@ -14,10 +14,10 @@ import java.time.zone.ZoneRulesProvider;
 import java.util.regex.Pattern;
 
 /** Converts a local date and time in a time zone to an instant. */
-final class PlaceTimes {
+final class LocalTimes {
   private static final Pattern OFFSET = Pattern.compile("Z|[+-][0-9]{2}:[0-9]{2}");
 
-  private PlaceTimes() {}
+  private LocalTimes() {}
 
   /** Rejects malformed times, and ambiguous or skipped times without a choice. */
   static Instant instant(LocalTime time, FieldPath field) {
