@@ -1,13 +1,16 @@
 package io.whence.bench;
 
-/** One call after the other; only {@link #call} is timed. Thread safety: single-writer. */
+/**
+ * A client that sends one request at a time. Only {@link #call} is timed. Thread safety:
+ * single-writer.
+ */
 public interface Caller {
-  /** Makes the next request. */
+  /** Builds the next request. */
   void prepare() throws Exception;
 
-  /** Sends it and waits for the answer. */
+  /** Sends the request and waits for the response. */
   void call() throws Exception;
 
-  /** Checks the answer. */
+  /** Verifies the response. */
   void check();
 }

@@ -7,28 +7,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Connections to the server, which callers share evenly. Thread safety: immutable.
+ * gRPC channels to the server, shared evenly by the callers. Thread safety: immutable.
  *
- * @param all the connections
- * @param callersEach how many callers share one
+ * @param callersEach the number of callers per channel
  */
 public record Channels(List<ManagedChannel> all, int callersEach) implements AutoCloseable {
-  /** How many callers share a connection where nothing else is said. */
+  /** The default number of callers per channel. */
   public static final int CALLERS_EACH = 4;
 
   private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
-  /** Copies the list. */
   public Channels {
     all = List.copyOf(all);
   }
 
-  /** Opens as many as so many callers need. */
+  /** Opens one channel per {@link #CALLERS_EACH} callers. */
   public static Channels open(int port, int callers) {
     return open(port, callers, CALLERS_EACH);
   }
 
-  /** Opens one for every so many callers. */
+  /** Opens one channel per {@code callersEach} callers. */
   public static Channels open(int port, int callers, int callersEach) {
     return new Channels(
         IntStream.range(0, (callers + callersEach - 1) / callersEach)
@@ -44,7 +42,7 @@ public record Channels(List<ManagedChannel> all, int callersEach) implements Aut
         .build();
   }
 
-  /** Returns the connection of a caller. */
+  /** Returns the channel for a caller's index. */
   public ManagedChannel of(int caller) {
     return all.get(caller / callersEach);
   }

@@ -12,17 +12,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The files that a process opens, maps or reads from a place in, as strace sees it: one entry for
- * each call. Sockets are read with other calls. Thread safety: thread-safe.
+ * Uses strace to list the files that a process opens, maps or reads by position, with one entry per
+ * system call. Socket reads use other system calls and do not appear. Thread safety: thread-safe.
  */
 public final class FileReads {
   private static final String CALLS = "trace=openat,pread64,preadv,preadv2,mmap";
 
-  /** What is opened, in quotes; or what a descriptor stands for, in angle brackets. */
+  /** Matches a quoted path, or a file descriptor's path in angle brackets. */
   private static final Pattern FILE = Pattern.compile("(?:\"|\\d<)(/[^\">]*)[\">]");
 
-  /** The kernel's own figures, which the JVM reads to see how much memory there is. */
-  private static final List<String> NO_FILES = List.of("/proc/", "/sys/", "/dev/");
+  /** Pseudo-files, which the JVM reads to check the available memory. */
+  private static final List<String> IGNORED_PREFIXES = List.of("/proc/", "/sys/", "/dev/");
 
   private static final long ATTACH_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
   private static final int END_LIMIT_SECONDS = 20;
@@ -30,11 +30,11 @@ public final class FileReads {
   private FileReads() {}
 
   /**
-   * Looks while something is done.
+   * Traces a process while an action runs.
    *
-   * @return nothing where there is no strace, or it may not look
+   * @return the paths, or empty if strace is missing or not permitted to attach
    */
-  public static Optional<List<String>> during(long pid, Callable<?> what) throws Exception {
+  public static Optional<List<String>> during(long pid, Callable<?> action) throws Exception {
     Path output = Files.createTempFile("strace", ".out");
     try {
       Process strace = start(pid, output);
@@ -42,7 +42,7 @@ public final class FileReads {
         if (!isAttached(pid, strace)) {
           return Optional.empty();
         }
-        what.call();
+        action.call();
       } finally {
         // SIGTERM lets it detach.
         strace.destroy();
@@ -61,7 +61,7 @@ public final class FileReads {
     List<String> files = new ArrayList<>();
     for (String line : lines) {
       Matcher file = FILE.matcher(line);
-      if (file.find() && NO_FILES.stream().noneMatch(file.group(1)::startsWith)) {
+      if (file.find() && IGNORED_PREFIXES.stream().noneMatch(file.group(1)::startsWith)) {
         files.add(file.group(1));
       }
     }
@@ -77,7 +77,7 @@ public final class FileReads {
         .start();
   }
 
-  /** Returns whether all threads that the process has are looked at. */
+  /** Waits until strace has attached to every thread. Returns false if it exits or times out. */
   private static boolean isAttached(long pid, Process strace)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + ATTACH_LIMIT_NANOS;

@@ -31,13 +31,14 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Shows how fast a followed log takes records of 100 bytes, and what it keeps of a million of them.
- * The only argument is how many rounds there are; the first warms up. Thread safety: single-writer.
+ * Measures a replica's append rate for 100-byte records, and its disk and memory use per million
+ * records. The only argument is the number of rounds; the first is a warm-up. Thread safety:
+ * single-writer.
  */
 public final class FollowedAppends {
   private static final int RECORDS = 1_000_000;
   private static final int BATCH_RECORDS = 140;
-  private static final int ANSWER_BYTES = 1 << 20;
+  private static final int RESPONSE_BYTES = 1 << 20;
   private static final int PAYLOAD_BYTES = 100;
   private static final int TRANSACTION_BATCHES = 5;
   private static final int PRODUCER = 7;
@@ -47,43 +48,42 @@ public final class FollowedAppends {
 
   private FollowedAppends() {}
 
-  /** Runs it. */
   public static void main(String[] arguments) throws IOException {
     int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 5;
     for (CompressionCodec codec : List.of(CompressionCodec.NONE, CompressionCodec.LZ4)) {
       for (int jitterMs : new int[] {0, 5_000}) {
-        String what = codec + (jitterMs == 0 ? ", in order" : ", within " + jitterMs + " ms");
-        run(what, answers(codec, jitterMs, false), rounds);
+        String label = codec + (jitterMs == 0 ? ", in order" : ", within " + jitterMs + " ms");
+        run(label, responses(codec, jitterMs, false), rounds);
       }
     }
-    run("lz4, in order, in transactions", answers(CompressionCodec.LZ4, 0, true), rounds);
+    run("lz4, in order, in transactions", responses(CompressionCodec.LZ4, 0, true), rounds);
   }
 
-  private static void run(String what, List<ByteBuffer> answers, int rounds) throws IOException {
+  private static void run(String label, List<ByteBuffer> responses, int rounds) throws IOException {
     for (int round = 0; round < rounds; round++) {
       Path directory = Directories.temporary("whence-followed-appends");
       try {
         FollowedLog log = open(directory);
         long cpuStart = CPU.getCurrentThreadCpuTime();
-        long nanos = append(log, answers);
+        long nanos = append(log, responses);
         double cpuNanos = CPU.getCurrentThreadCpuTime() - cpuStart;
         LogSnapshot snapshot = log.snapshot();
         long memory = snapshot.segments().stream().mapToLong(SegmentInfo::timelineBytes).sum();
         log.close();
         print(
             "%s: %.2f million records/s, %.0f ns of CPU per record%s",
-            what, 1e3 * RECORDS / nanos, cpuNanos / RECORDS, warm(round));
+            label, 1e3 * RECORDS / nanos, cpuNanos / RECORDS, warm(round));
         if (round == rounds - 1) {
           double perMillion = 1e6 / RECORDS;
           print(
               "%s: per million records: .log %.2f MB, all files %.2f MB, timelines %.3f MB",
-              what,
+              label,
               perMillion * snapshot.sizeBytes() / 1e6,
               perMillion * filesBytes(directory) / 1e6,
               perMillion * memory / 1e6);
           long start = System.nanoTime();
           open(directory).close();
-          print("%s: reopened and closed in %.1f ms", what, (System.nanoTime() - start) / 1e6);
+          print("%s: reopened and closed in %.1f ms", label, (System.nanoTime() - start) / 1e6);
         }
       } finally {
         Directories.delete(directory);
@@ -111,11 +111,11 @@ public final class FollowedAppends {
         directory, new TopicPartition("t", 0), LogConfig.of(Map.of()), environment, "prod", 0);
   }
 
-  private static long append(FollowedLog log, List<ByteBuffer> answers) throws IOException {
+  private static long append(FollowedLog log, List<ByteBuffer> responses) throws IOException {
     FollowedEnds ends = new FollowedEnds(0, Integer.MAX_VALUE, 0);
     long start = System.nanoTime();
-    for (ByteBuffer answer : answers) {
-      log.append(answer, ends);
+    for (ByteBuffer response : responses) {
+      log.append(response, ends);
     }
     long nanos = System.nanoTime() - start;
     LogSnapshot snapshot = log.snapshot();
@@ -137,15 +137,15 @@ public final class FollowedAppends {
   }
 
   /**
-   * Makes what a leader answers: whole batches, about as many as it gives at a time.
+   * Builds Fetch responses of typical size that contain whole batches.
    *
-   * @param inTransactions whether there is a marker behind each few batches; one of ten aborts
+   * @param inTransactions whether a marker follows every few batches; one in ten is an abort
    */
-  private static List<ByteBuffer> answers(
+  private static List<ByteBuffer> responses(
       CompressionCodec codec, int jitterMs, boolean inTransactions) {
     Random random = new Random(1);
-    List<ByteBuffer> answers = new ArrayList<>();
-    ByteBuffer answer = ByteBuffer.allocate(ANSWER_BYTES);
+    List<ByteBuffer> responses = new ArrayList<>();
+    ByteBuffer response = ByteBuffer.allocate(RESPONSE_BYTES);
     long nextOffset = 0;
     for (int record = 0; record < RECORDS; record += BATCH_RECORDS) {
       ByteBuffer batch = batch(codec, jitterMs, record, random);
@@ -154,25 +154,25 @@ public final class FollowedAppends {
       if (inTransactions) {
         asTransactional(batch);
       }
-      answer = put(batch, answer, answers);
+      response = put(batch, response, responses);
       boolean isLast = record + BATCH_RECORDS >= RECORDS;
       if (inTransactions && (isLast || record % (TRANSACTION_BATCHES * BATCH_RECORDS) == 0)) {
         byte[] marker =
             random.nextInt(10) == 0
                 ? BatchBuilder.abort(nextOffset++, PRODUCER, 0, record)
                 : BatchBuilder.commit(nextOffset++, PRODUCER, 0, record);
-        answer = put(ByteBuffer.wrap(marker), answer, answers);
+        response = put(ByteBuffer.wrap(marker), response, responses);
       }
     }
-    answers.add(answer.flip());
-    return answers;
+    responses.add(response.flip());
+    return responses;
   }
 
-  private static ByteBuffer put(ByteBuffer batch, ByteBuffer answer, List<ByteBuffer> answers) {
-    ByteBuffer target = answer;
+  private static ByteBuffer put(ByteBuffer batch, ByteBuffer response, List<ByteBuffer> responses) {
+    ByteBuffer target = response;
     if (batch.remaining() > target.remaining()) {
-      answers.add(target.flip());
-      target = ByteBuffer.allocate(ANSWER_BYTES);
+      responses.add(target.flip());
+      target = ByteBuffer.allocate(RESPONSE_BYTES);
     }
     return target.put(batch);
   }

@@ -12,19 +12,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Runs callers side by side for a while, each on a thread of its own. The first call that fails
- * ends the benchmark. Thread safety: thread-safe.
+ * Runs callers concurrently for a fixed time, one thread each. The first failed call aborts the
+ * benchmark. Thread safety: thread-safe.
  */
 public final class Load {
-  /** Longer than any deadline of a call. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(120);
+  /** Longer than any call's deadline. */
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(120);
 
   private Load() {}
 
-  /** What one caller measured. */
+  /** One caller's latencies and finish time. */
   private record Run(long[] nanos, long endNanos) {}
 
-  /** Runs callers for so long, and measures each call. */
+  /** Runs the callers for {@code nanos} and times each call. */
   public static Sample run(List<? extends Caller> callers, long nanos) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(callers.size());
     try {
@@ -40,7 +40,7 @@ public final class Load {
                   return repeat(caller, startNanos[0] + nanos);
                 }));
       }
-      return sum(runs, nanos + PATIENCE_NANOS, startNanos);
+      return sum(runs, nanos + GRACE_NANOS, startNanos);
     } finally {
       threads.shutdownNow();
     }

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Where and when something is measured. Thread safety: thread-safe. */
+/** Describes the benchmark environment. Thread safety: thread-safe. */
 public final class Machine {
-  /** Memory and garbage collector of both servers: as Kafka's own scripts start a broker. */
+  /** Heap and GC options for both servers, as Kafka's scripts set them for a broker. */
   public static final List<String> SERVER_OPTIONS =
       List.of("-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20");
 
   private Machine() {}
 
-  /** Returns the conditions that all figures depend on, by name, as they are before the load. */
+  /** Returns the commit, time, hardware and file system. Call it before applying load. */
   public static Map<String, String> conditions() throws IOException {
     Map<String, String> conditions = new LinkedHashMap<>();
     conditions.put("commit", System.getProperty("whence.commit", "unknown"));
@@ -39,7 +39,7 @@ public final class Machine {
     return conditions;
   }
 
-  /** Says on standard error what is being done, and when. */
+  /** Prints a progress message with the elapsed time to standard error. */
   public static void progress(String what) {
     long ms = ManagementFactory.getRuntimeMXBean().getUptime();
     System.err.printf(Locale.ROOT, "-- %5.1f s: %s%n", ms / 1000.0, what);

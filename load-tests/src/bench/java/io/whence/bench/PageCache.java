@@ -7,34 +7,34 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The operating system's copies of files. What a process has mapped and used stays, whatever is
- * done here. Thread safety: thread-safe.
+ * Ways to drop the operating system's page cache. Pages that a process has mapped and touched
+ * always stay resident. Thread safety: thread-safe.
  */
 public enum PageCache {
-  /** Everything goes, by the kernel's own switch; takes root. */
+  /** Drops the whole cache through {@code drop_caches}. Requires root. */
   ALL("dropped with /proc/sys/vm/drop_caches") {
     @Override
     void drop(Path directory) throws IOException {
-      Files.writeString(SWITCH, "3");
+      Files.writeString(DROP_CACHES, "3");
     }
   },
-  /** The files of a directory go, by advice that the kernel follows. */
+  /** Drops the files of a directory with {@code posix_fadvise}. */
   FILES("dropped with posix_fadvise, file by file") {
     @Override
     void drop(Path directory) throws IOException {
-      run(List.of("python3", "-c", ADVICE, directory.toString()));
+      run(List.of("python3", "-c", FADVISE_SCRIPT, directory.toString()));
     }
   },
-  /** Nothing can be done here. */
+  /** Neither method is available. */
   NONE("NOT dropped: needs root on Linux, or python3") {
     @Override
     void drop(Path directory) {
-      // The figures say that it was not.
+      // The report states that the cache was not dropped.
     }
   };
 
-  private static final Path SWITCH = Path.of("/proc/sys/vm/drop_caches");
-  private static final String ADVICE =
+  private static final Path DROP_CACHES = Path.of("/proc/sys/vm/drop_caches");
+  private static final String FADVISE_SCRIPT =
       """
       import os, sys
       for directory, _, names in os.walk(sys.argv[1]):
@@ -51,7 +51,7 @@ public enum PageCache {
     this.title = title;
   }
 
-  /** Returns the best way that works here. */
+  /** Returns the most thorough method that works on this machine. */
   public static PageCache find(Path directory) {
     for (PageCache way : List.of(ALL, FILES)) {
       try {
@@ -66,7 +66,7 @@ public enum PageCache {
 
   abstract void drop(Path directory) throws IOException;
 
-  /** Drops the files of some directories; first everything is written to the disk. */
+  /** Flushes dirty pages to disk, and then drops the files of these directories. */
   public void dropAll(List<Path> directories) throws IOException {
     if (this != NONE) {
       run(List.of("sync"));
@@ -76,7 +76,7 @@ public enum PageCache {
     }
   }
 
-  /** Returns what it does, for tables. */
+  /** Returns the description for reports. */
   public String title() {
     return title;
   }

@@ -6,23 +6,22 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What the kernel has counted of a process; needs Linux. Thread safety: immutable.
+ * A process's statistics from Linux's {@code /proc}. Thread safety: immutable.
  *
- * @param majorFaults pages that had to be read from a disk, since its start
- * @param readCalls system calls that read, those of sockets included, since its start
- * @param storageBytes bytes that were read from a disk, since its start
- * @param residentBytes memory that it has at this moment
- * @param threads threads that it has at this moment
+ * @param majorFaults page faults that required a disk read, since the process started
+ * @param readCalls read system calls since the process started, including those on sockets
+ * @param storageBytes bytes read from disk since the process started
+ * @param residentBytes the current resident set size
+ * @param threads the current thread count
  */
 public record ProcessFigures(
     long majorFaults, long readCalls, long storageBytes, long residentBytes, long threads) {
   private static final int MAJOR_FAULTS_AFTER_NAME = 9;
 
-  /** Returns the figures of a process as they are now. */
   public static ProcessFigures of(long pid) throws IOException {
     Path directory = Path.of("/proc", String.valueOf(pid));
     String stat = Files.readString(directory.resolve("stat"));
-    // The name of the command, in brackets, may have blanks.
+    // The command name, in parentheses, may contain spaces.
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     List<String> io = Files.readAllLines(directory.resolve("io"));
     List<String> status = Files.readAllLines(directory.resolve("status"));
@@ -43,7 +42,7 @@ public record ProcessFigures(
     throw new IllegalStateException("no " + name + " in " + lines);
   }
 
-  /** Returns what was counted since other figures of the same process. */
+  /** Returns the change since an earlier reading of the same process. */
   public ProcessFigures since(ProcessFigures before) {
     return new ProcessFigures(
         majorFaults - before.majorFaults,

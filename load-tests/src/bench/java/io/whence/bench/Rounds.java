@@ -7,19 +7,19 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * Measures peers side by side. The rounds are interleaved: each peer once, then each again, so that
- * a disk or machine that gets slower does so for all. Thread safety: immutable.
+ * Measures several systems in interleaved rounds, so that a disk or machine that slows down affects
+ * all of them equally. Thread safety: immutable.
  *
- * @param count how often each peer is measured
- * @param warmUpNanos how long each runs before
+ * @param count the number of rounds
+ * @param warmUpNanos how long each system runs before the first round
  */
 public record Rounds(int count, long warmUpNanos) {
   /**
-   * Measures.
+   * Runs all rounds, and then verifies each session.
    *
-   * @param sessions what runs, by peer, in order
-   * @param nanos how long one measurement of a peer takes
-   * @return the medians over the rounds, by peer, in order
+   * @param sessions by system, in the order to run them
+   * @param nanos the duration of one round for a system
+   * @return the medians over the rounds, in the same order
    */
   public <P> Map<P, Sample> measure(Map<P, ? extends Session> sessions, ToLongFunction<P> nanos)
       throws Exception {

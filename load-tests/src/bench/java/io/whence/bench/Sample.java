@@ -5,20 +5,18 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * How long calls took. Thread safety: immutable.
+ * Latency percentiles and throughput. Thread safety: immutable.
  *
- * @param p50Ms half of the calls took no longer, in milliseconds
- * @param p99Ms 99 of 100 calls took no longer
- * @param callsPerSecond of all callers together
+ * @param callsPerSecond the total across all callers
  */
 public record Sample(double p50Ms, double p99Ms, double callsPerSecond) {
   private static final double NANOS_PER_MS = 1e6;
   private static final double NANOS_PER_SECOND = 1e9;
 
   /**
-   * Sums up what was measured.
+   * Summarizes a run.
    *
-   * @param nanos how long each call took
+   * @param nanos the latency of each call
    * @param elapsedNanos from the start of the first call to the end of the last one
    */
   public static Sample of(long[] nanos, long elapsedNanos) {
@@ -33,13 +31,13 @@ public record Sample(double p50Ms, double p99Ms, double callsPerSecond) {
         sorted.length * NANOS_PER_SECOND / elapsedNanos);
   }
 
-  /** The smallest value that at least so many of 100 values do not exceed. */
+  /** Uses the nearest-rank method. */
   private static long percentile(long[] sorted, int percent) {
     long rank = ((long) sorted.length * percent + 99) / 100;
     return sorted[(int) Math.max(rank, 1) - 1];
   }
 
-  /** Returns the median of each figure. */
+  /** Returns the median of each metric separately. */
   public static Sample median(List<Sample> rounds) {
     return new Sample(
         median(rounds, Sample::p50Ms),

@@ -12,17 +12,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The memory of a server. Thread safety: immutable.
+ * A server's memory use. Thread safety: immutable.
  *
- * @param heapBytes what is left of the heap after a full collection
- * @param residentBytes what the kernel counts
+ * @param heapBytes the heap in use after a full GC
+ * @param residentBytes the resident set size
  */
 public record ServerMemory(long heapBytes, long residentBytes) {
   private static final Pattern HEAP =
       Pattern.compile("(?m)^jvm_memory_used_bytes\\{area=\"heap\"[^}]*} (\\S+)$");
   private static final int COLLECT_LIMIT_SECONDS = 60;
 
-  /** Collects garbage, and measures. */
+  /** Forces a full GC, and then measures. */
   public static ServerMemory afterCollection(WhenceServer server)
       throws IOException, InterruptedException {
     collect(server.pid());

@@ -2,12 +2,15 @@ package io.whence.bench;
 
 import java.util.List;
 
-/** The callers of one peer in one cell, over all its rounds. Thread safety: single-writer. */
+/**
+ * The callers of one system in one configuration, reused for all rounds. Thread safety:
+ * single-writer.
+ */
 public interface Session extends AutoCloseable {
-  /** Returns what runs side by side. */
+  /** Returns the callers, which run concurrently. */
   List<? extends Caller> callers();
 
-  /** Throws if something else was answered or stored than should have been. */
+  /** Throws if a response or the stored state was wrong. */
   default void verify() throws Exception {}
 
   @Override

@@ -1,6 +1,6 @@
 /**
- * What the load tests share: callers under load, the server in a process of its own, figures and
- * their medians. Each load test has a package below.
+ * Shared benchmark code: load generation, the server process and latency statistics. Each benchmark
+ * has its own subpackage.
  */
 @NullMarked
 package io.whence.bench;

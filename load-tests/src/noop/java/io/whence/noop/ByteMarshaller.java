@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Messages that stay bytes. Thread safety: immutable. */
+/** Passes messages through as raw bytes. Thread safety: immutable. */
 final class ByteMarshaller implements MethodDescriptor.Marshaller<byte[]> {
   @Override
   public InputStream stream(byte[] message) {

@@ -12,36 +12,36 @@ import io.whence.v1.ResolveTimestampRequest;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * What a call costs before it does anything. Each of its methods {@code Answer0}, {@code Answer1}
- * and so on parses a ResolveTimestampRequest, as every method for it must, and answers bytes that
- * were stored before with {@code Store0}, {@code Store1} and so on. Thread safety: thread-safe.
+ * The baseline for the fixed cost of an RPC. The methods {@code Answer0}, {@code Answer1} and so on
+ * parse a ResolveTimestampRequest, as any real handler must, and return the bytes stored earlier
+ * through {@code Store0}, {@code Store1} and so on. Thread safety: thread-safe.
  */
 @GrpcService
 public class NoOpGrpcService implements BindableService {
   private static final String NAME = "whence.bench.NoOpService";
-  private static final int ANSWERS = 64;
+  private static final int METHOD_COUNT = 64;
   private static final byte[] NOTHING = {};
 
-  private final AtomicReferenceArray<byte[]> answers = new AtomicReferenceArray<>(ANSWERS);
+  private final AtomicReferenceArray<byte[]> responses = new AtomicReferenceArray<>(METHOD_COUNT);
 
   @Override
   public ServerServiceDefinition bindService() {
     ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(NAME);
-    for (int i = 0; i < ANSWERS; i++) {
+    for (int i = 0; i < METHOD_COUNT; i++) {
       int number = i;
-      answers.set(number, NOTHING);
+      responses.set(number, NOTHING);
       service.addMethod(
           method("Store" + number, new ByteMarshaller()),
           unary(
               (byte[] bytes) -> {
-                answers.set(number, bytes);
+                responses.set(number, bytes);
                 return NOTHING;
               }));
       service.addMethod(
           method(
               "Answer" + number,
               ProtoUtils.marshaller(ResolveTimestampRequest.getDefaultInstance())),
-          unary((ResolveTimestampRequest request) -> answers.get(number)));
+          unary((ResolveTimestampRequest request) -> responses.get(number)));
     }
     return service.build();
   }
@@ -56,17 +56,16 @@ public class NoOpGrpcService implements BindableService {
         .build();
   }
 
-  private static <Q> ServerCallHandler<Q, byte[]> unary(Answering<Q> answering) {
+  private static <Q> ServerCallHandler<Q, byte[]> unary(Handler<Q> handler) {
     return ServerCalls.asyncUnaryCall(
         (Q request, StreamObserver<byte[]> observer) -> {
-          observer.onNext(answering.answer(request));
+          observer.onNext(handler.handle(request));
           observer.onCompleted();
         });
   }
 
-  /** Answers a request. */
   @FunctionalInterface
-  private interface Answering<Q> {
-    byte[] answer(Q request);
+  private interface Handler<Q> {
+    byte[] handle(Q request);
   }
 }

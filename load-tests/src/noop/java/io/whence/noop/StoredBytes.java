@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Bytes on their way to the wire, which gRPC takes at one go, as it does with protobuf messages.
- * Thread safety: single-writer.
+ * An outgoing message that gRPC drains in one write, as it does protobuf messages. Thread safety:
+ * single-writer.
  */
 final class StoredBytes extends ByteArrayInputStream implements Drainable, KnownLength {
   StoredBytes(byte[] bytes) {

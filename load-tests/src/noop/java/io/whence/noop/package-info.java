@@ -1,6 +1,6 @@
 /**
- * Methods that do nothing, for load tests: what a call costs in this server before it does
- * anything. Built by the Maven profile {@code bench} alone; no part of Whence.
+ * No-op methods that measure this server's fixed cost per RPC. Only the Maven profile {@code bench}
+ * builds them; they are not part of Whence.
  */
 @NullMarked
 package io.whence.noop;

@@ -10,10 +10,10 @@ import java.util.Optional;
  *
  * <p>A task that waits for a broker keeps its buffers and queues for the loop again, within {@link
  * #MAX_WAITING_BYTES}. Any other task that needs I/O moves to a worker: at most {@value
- * #MAX_AT_WORKERS} in total and {@value #MAX_AT_WORKERS_PER_CONNECTION} per connection. Beyond that, it
- * releases its buffers and queues to restart on a worker. Thus buffers are bounded, and in-memory
- * lookups never wait for I/O. A queued task holds its request, which {@link HeldRequests} counts,
- * and at most a small partial response. Thread safety: thread-safe.
+ * #MAX_AT_WORKERS} in total and {@value #MAX_AT_WORKERS_PER_CONNECTION} per connection. Beyond
+ * that, it releases its buffers and queues to restart on a worker. Thus buffers are bounded, and
+ * in-memory lookups never wait for I/O. A queued task holds its request, which {@link HeldRequests}
+ * counts, and at most a small partial response. Thread safety: thread-safe.
  */
 public final class LoopQueue {
   public static final int MAX_AT_WORKERS = 4;

@@ -187,8 +187,7 @@ class FreshnessTest extends TimestampLookupFixture {
 
     assertThat(confirmed).isEmpty();
     assertThat(reasons(response(), 0)).containsExactly("ERROR_REASON_LEADER_UNAVAILABLE");
-    assertThat(results().get(0).getError().getMessage())
-        .contains("500 ms", "max_staleness_ms 499");
+    assertThat(results().get(0).getError().getMessage()).contains("500 ms", "max_staleness_ms 499");
   }
 
   @Test

@@ -123,7 +123,8 @@ class TimePointsTest {
   @Test
   void emptyOrHugeText_isRejectedWithAShortMessage() {
     assertThat(rejection(TimePoint.newBuilder().setRfc3339("").build())).hasMessageContaining("''");
-    assertThat(rejection(TimePoint.newBuilder().setRfc3339("9".repeat(100_000)).build()).getMessage())
+    assertThat(
+            rejection(TimePoint.newBuilder().setRfc3339("9".repeat(100_000)).build()).getMessage())
         .hasSizeLessThan(400);
   }
 

@@ -1,10 +1,10 @@
 package io.whence.bench.commit;
 
 /**
- * One size of load. Thread safety: immutable.
+ * One load configuration. Thread safety: immutable.
  *
- * @param partitions how many offsets a call commits
- * @param callers how many calls are under way at a time
+ * @param partitions the number of offsets that each call commits
+ * @param callers the number of concurrent calls
  */
 record Cell(int partitions, int callers) {
   Cell {

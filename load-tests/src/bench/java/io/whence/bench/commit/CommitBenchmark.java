@@ -21,22 +21,22 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The benchmark of commits; {@code load-tests/commits} builds and starts it, and says what the
- * options mean. Exit code 1 when a call failed or what was committed isn't there. Thread safety:
+ * The offset commit benchmark. {@code load-tests/commits} builds and runs it, and documents the
+ * options. It exits with 1 if a call fails or a committed offset is missing. Thread safety:
  * single-writer.
  */
 @Command(name = "load-tests/commits")
 final class CommitBenchmark implements Callable<Integer> {
-  /** Enough for several callers to commit for one group, each for partitions of its own. */
+  /** Enough for several callers to commit disjoint partitions for one group. */
   private static final int PARTITIONS_OF_ONE_GROUP = 2000;
 
-  /** As a broker has by default; the test kit makes do with one. */
+  /** Restores the broker default; the test kit uses one partition. */
   private static final Map<String, String> KAFKA_SETTINGS =
       Map.of("offsets.topic.num.partitions", "50");
 
   private static final int SMALL_BYTES = 100;
 
-  /** Held, or its level would be forgotten. */
+  /** A strong reference keeps the logger, and so its level, from being garbage collected. */
   private static final Logger ROOT_LOG = Logger.getLogger("");
 
   @Option(names = "--partitions", split = ",", defaultValue = "1,100,1000")
@@ -64,7 +64,6 @@ final class CommitBenchmark implements Callable<Integer> {
 
   private CommitBenchmark() {}
 
-  /** Runs the benchmark. */
   public static void main(String[] args) {
     // Otherwise the clients format debug messages for every request.
     ROOT_LOG.setLevel(Level.WARNING);
@@ -84,7 +83,7 @@ final class CommitBenchmark implements Callable<Integer> {
     return 0;
   }
 
-  /** Refuses now what would fail at the end. */
+  /** Validates the options early, so that a long run does not fail at its end. */
   private Plan plan() {
     Path parent = json.toAbsolutePath().getParent();
     if (parent == null || !Files.isDirectory(parent)) {

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Commits ever higher offsets for the same partitions. Thread safety: single-writer. */
+/** Commits increasing offsets for the same partitions. Thread safety: single-writer. */
 final class CommitCaller implements Caller {
-  /** Above all that is committed, so that a dry run finds nothing to refuse. */
+  /** Above every committed offset, so that a dry run is never rejected as a rewind. */
   private static final long DRY_RUN_OFFSET = 1L << 40;
 
   private final GroupOffsetsServiceBlockingStub stub;
@@ -50,7 +50,7 @@ final class CommitCaller implements Caller {
     allowRewind = !guarded;
   }
 
-  /** Commits nothing from now on. */
+  /** Switches to dry runs. */
   void onlyAsk() {
     dryRun = true;
     offset = DRY_RUN_OFFSET;
@@ -98,7 +98,7 @@ final class CommitCaller implements Caller {
     }
   }
 
-  /** Reads back what was committed. */
+  /** Fetches the committed offsets and compares them with the last commit. */
   void verify() {
     GroupQuery.Builder query = GroupQuery.newBuilder().setGroup(group);
     byTopic().values().forEach(query::addTopics);

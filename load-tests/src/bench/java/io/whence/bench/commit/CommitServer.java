@@ -16,24 +16,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A server with topics to commit for. Ends when closed. Thread safety: thread-safe.
+ * A server with topics to commit offsets for. Closing it stops the server. Thread safety:
+ * thread-safe.
  *
- * @param server the server
- * @param data its data directory
- * @param topicCount how many topics it has
+ * @param data the data directory
  */
 record CommitServer(WhenceServer server, Path data, int topicCount) implements AutoCloseable {
-  /** Partitions of each topic; one after the other they are numbered through. */
+  /** Partitions are numbered consecutively across topics of this size. */
   private static final int PARTITIONS_PER_TOPIC = 1000;
 
   /** Each partition has records, because a commit beyond the log end is audited. */
   static final int RECORDS = 5_000;
 
   /**
-   * Starts a server and makes topics.
-   *
-   * @param data for its data
-   * @param partitionCount how many partitions there must be, at least
+   * Writes topics with at least {@code partitionCount} partitions in total, and starts a server.
    */
   static CommitServer start(Path data, int partitionCount) throws Exception {
     int topicCount = (partitionCount + PARTITIONS_PER_TOPIC - 1) / PARTITIONS_PER_TOPIC;
@@ -59,12 +55,12 @@ record CommitServer(WhenceServer server, Path data, int topicCount) implements A
     return topicCount * PARTITIONS_PER_TOPIC;
   }
 
-  /** Returns a partition by its number, counted through all topics. */
+  /** Returns a partition by its index across all topics. */
   TopicPartition partition(int number) {
     return new TopicPartition(topic(number / PARTITIONS_PER_TOPIC), number % PARTITIONS_PER_TOPIC);
   }
 
-  /** Measures how many bytes a commit of so many partitions takes in the log. */
+  /** Measures how many bytes a commit of this many partitions adds to the offsets log. */
   int commitBytes(int partitions) {
     try (Channels channels = Channels.open(port(), 1)) {
       CommitCaller caller =
@@ -73,7 +69,7 @@ record CommitServer(WhenceServer server, Path data, int topicCount) implements A
               "load-size-" + partitions,
               IntStream.range(0, partitions).mapToObj(this::partition).toList());
       List<Long> sizes = Stream.generate(() -> grownBy(caller)).limit(5).sorted().toList();
-      // The middle one: a compaction may come between.
+      // Use the median, because compaction may shrink the log between two measurements.
       return Math.toIntExact(sizes.get(sizes.size() / 2));
     }
   }

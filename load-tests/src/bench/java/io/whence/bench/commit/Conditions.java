@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 
-/** What the figures depend on. Thread safety: immutable. */
+/** Describes the environment of a commit benchmark. Thread safety: immutable. */
 final class Conditions {
   private Conditions() {}
 
-  /** Returns the conditions by name, as they are before the load. */
+  /** Call it before applying load. */
   static Map<String, String> of(Plan plan) throws IOException {
     Map<String, String> conditions = Machine.conditions();
     conditions.put(

@@ -14,14 +14,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToIntFunction;
 
 /**
- * One thread that appends to a file and forces it, as a commit does: the least that a durable
- * commit can cost. Thread safety: immutable.
+ * One thread that appends to a file and calls fsync, which is the minimum cost of a durable commit.
+ * Thread safety: immutable.
  *
- * @param directory where the file is, on the disk of the servers
- * @param bytes how much to append in a cell
+ * @param directory holds the file, on the same disk as the servers' data
+ * @param bytes the size of each append, by load configuration
  */
 record FsyncPeer(Path directory, ToIntFunction<Cell> bytes) implements Peer {
-  /** As segments of the offsets topic do, the file begins anew at this size. */
+  /** The file rolls at this size, like a segment of the offsets topic. */
   private static final long SEGMENT_BYTES = 8 << 20;
 
   @Override
@@ -50,7 +50,7 @@ record FsyncPeer(Path directory, ToIntFunction<Cell> bytes) implements Peer {
     };
   }
 
-  /** Appends and forces. Thread safety: single-writer. */
+  /** Appends and calls fsync. Thread safety: single-writer. */
   private static final class Appender implements Caller {
     private final Path directory;
     private final ByteBuffer bytes;

@@ -5,13 +5,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What durable commits are to reach, and what they have reached. Thread safety: immutable.
- *
- * @param results what was measured
+ * Compares the results with the performance goals for durable commits. Thread safety: immutable.
  */
 record Goals(Results results) {
-  private static final double MOST_TIMES_FLOOR = 1.3;
-  private static final double LEAST_TIMES_KAFKA = 1;
+  private static final double MAX_RATIO_TO_FLOOR = 1.3;
+  private static final double MIN_RATIO_TO_KAFKA = 1;
   private static final List<Cell> LATENCY = List.of(new Cell(1, 1), new Cell(1000, 1));
   private static final Cell THROUGHPUT = new Cell(1000, 16);
 
@@ -39,9 +37,9 @@ record Goals(Results results) {
         Locale.ROOT,
         "%s: 1 caller, %,d partitions: p50 <= %.1f x (fsync + no-op); reached %.2f x"
             + " (%.3f ms against %.3f ms); with ListGroups as the no-op %.2f x",
-        reached <= MOST_TIMES_FLOOR ? "met" : "NOT MET",
+        reached <= MAX_RATIO_TO_FLOOR ? "met" : "NOT MET",
         cell.partitions(),
-        MOST_TIMES_FLOOR,
+        MAX_RATIO_TO_FLOOR,
         reached,
         results.whence(cell).sample().p50Ms(),
         results.floorMs(cell, Result.Role.NO_OP),
@@ -55,10 +53,10 @@ record Goals(Results results) {
         Locale.ROOT,
         "%s: %d callers, %,d partitions: entries/s >= %.0f x Kafka's; reached %.2f x"
             + " (%,.0f against %,.0f)",
-        ours >= LEAST_TIMES_KAFKA * theirs ? "met" : "NOT MET",
+        ours >= MIN_RATIO_TO_KAFKA * theirs ? "met" : "NOT MET",
         THROUGHPUT.callers(),
         THROUGHPUT.partitions(),
-        LEAST_TIMES_KAFKA,
+        MIN_RATIO_TO_KAFKA,
         ours / theirs,
         ours,
         theirs);

@@ -21,15 +21,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Commits of a real broker, through its own client: one consumer, with a group of its own, for each
- * caller. Thread safety: immutable.
+ * Commits to a real broker with Kafka's consumer. Each caller has its own consumer and group.
+ * Thread safety: immutable.
  *
- * @param broker the broker, which has the topic
+ * @param broker must already have the topic
  */
 record KafkaPeer(KafkaBroker broker) implements Peer {
   static final String TOPIC = "load";
 
-  /** Makes the topic. */
+  /** Creates the topic. */
   static KafkaPeer on(KafkaBroker broker, int partitionCount)
       throws ExecutionException, InterruptedException, TimeoutException {
     try (Admin admin = broker.admin()) {
@@ -80,7 +80,7 @@ record KafkaPeer(KafkaBroker broker) implements Peer {
     }
   }
 
-  /** Commits ever higher offsets for the same partitions. Thread safety: single-writer. */
+  /** Commits increasing offsets for the same partitions. Thread safety: single-writer. */
   private static final class Committer implements Caller {
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final String group;
@@ -111,7 +111,7 @@ record KafkaPeer(KafkaBroker broker) implements Peer {
 
     @Override
     public void check() {
-      // It throws unless all are committed.
+      // commitSync throws unless all offsets are committed.
     }
 
     void verify(Admin admin) throws Exception {

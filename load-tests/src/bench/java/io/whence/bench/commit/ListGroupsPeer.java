@@ -12,10 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * The smallest call of the server: lists groups with a prefix that none has. Thread safety:
+ * The server's cheapest call: ListGroups with a prefix that matches no group. Thread safety:
  * immutable.
- *
- * @param port where the server listens
  */
 record ListGroupsPeer(int port) implements Peer {
   private static final ListGroupsRequest REQUEST =
@@ -51,7 +49,6 @@ record ListGroupsPeer(int port) implements Peer {
     };
   }
 
-  /** Lists. Thread safety: single-writer. */
   private static final class Lister implements Caller {
     private final GroupOffsetsServiceBlockingStub stub;
     private ListGroupsResponse response = ListGroupsResponse.getDefaultInstance();

@@ -5,11 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * The results as Markdown: a line for each peer of each cell. Thread safety: immutable.
- *
- * @param results what was measured
- */
+/** Formats the results as Markdown, with one row per cell and peer. Thread safety: immutable. */
 record MarkdownTable(Results results) {
   private static final List<String> HEAD =
       List.of(
@@ -17,7 +13,6 @@ record MarkdownTable(Results results) {
               + "| p50: Whence ÷ this | p99: Whence ÷ this | calls/s: Whence ÷ this |",
           "| --: | --: | :-- | --: | --: | --: | --: | --: | --: | --: |");
 
-  /** Returns the lines. */
   List<String> lines() {
     List<String> lines = new ArrayList<>(HEAD);
     for (Result result : results.all()) {
@@ -29,7 +24,7 @@ record MarkdownTable(Results results) {
     return lines;
   }
 
-  /** The sum has no p99 and no throughput: these don't add up. */
+  /** This row has no p99 or throughput, because they are not additive. */
   private String floor(Cell cell) {
     return String.format(
         Locale.ROOT,

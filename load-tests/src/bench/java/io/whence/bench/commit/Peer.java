@@ -2,21 +2,21 @@ package io.whence.bench.commit;
 
 import io.whence.bench.Session;
 
-/** What is measured: the commits of Whence, or what they are compared with. */
+/** A system under test: Whence's commits, or a baseline for them. */
 interface Peer {
-  /** Returns whether it can be measured in a cell. */
+  /** Returns whether it supports this load configuration. */
   default boolean fits(Cell cell) {
     return true;
   }
 
-  /** Returns whether a short measurement tells as much: it neither waits for others nor queues. */
+  /** Returns whether a short measurement suffices, because its calls neither contend nor queue. */
   default boolean isBrief() {
     return false;
   }
 
-  /** Opens what it needs for a cell. */
+  /** Creates the callers for a load configuration. */
   Session open(Cell cell) throws Exception;
 
-  /** Returns the name for the table, exactly what it is. */
+  /** Returns a precise label for the results table. */
   String name(Cell cell);
 }

@@ -4,19 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What to measure, and for how long. Thread safety: immutable.
+ * The load configurations and durations of a run. Thread safety: immutable.
  *
- * @param cells in the order of the table
+ * @param cells in table order
  * @param rounds how often each peer is measured in each cell
- * @param seconds how long one measurement of commits takes
- * @param warmUpSeconds how long each peer runs first, before all cells and, a fifth of it, before
- *     each
+ * @param seconds the duration of one measurement of commits
+ * @param warmUpSeconds each peer's initial warm-up; a fifth of it is repeated before each cell
  */
 record Plan(List<Cell> cells, int rounds, double seconds, double warmUpSeconds) {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final int WARM_UP_PARTITIONS = 100;
   private static final int BRIEF = 5;
-  private static final double LEAST_SECONDS = 0.2;
+  private static final double MIN_SECONDS = 0.2;
 
   Plan {
     cells = cells.stream().distinct().toList();
@@ -26,16 +25,16 @@ record Plan(List<Cell> cells, int rounds, double seconds, double warmUpSeconds) 
     }
   }
 
-  /** Returns all combinations, with as much time to warm up as for one measurement. */
+  /** Returns all combinations, with a warm-up as long as one measurement. */
   static Plan of(List<Integer> partitions, List<Integer> callers, int rounds, double seconds) {
     List<Cell> cells = new ArrayList<>();
-    for (int ofCall : partitions) {
-      callers.forEach(atATime -> cells.add(new Cell(ofCall, atATime)));
+    for (int perCall : partitions) {
+      callers.forEach(concurrency -> cells.add(new Cell(perCall, concurrency)));
     }
     return new Plan(cells, rounds, seconds, seconds);
   }
 
-  /** Returns what shows that all works, and roughly how fast. */
+  /** Returns a smoke test that gives only rough results. */
   static Plan quick() {
     return new Plan(
         List.of(new Cell(1, 1), new Cell(100, 4), new Cell(1000, 1), new Cell(1000, 16)),
@@ -44,7 +43,9 @@ record Plan(List<Cell> cells, int rounds, double seconds, double warmUpSeconds) 
         0.5);
   }
 
-  /** Returns a cell to begin with that is not measured: what it commits is not met again. */
+  /**
+   * Returns a warm-up cell that differs from all measured ones, so that its groups are not reused.
+   */
   Cell warmUp() {
     Cell cell = new Cell(WARM_UP_PARTITIONS, 4);
     while (cells.contains(cell)) {
@@ -53,18 +54,18 @@ record Plan(List<Cell> cells, int rounds, double seconds, double warmUpSeconds) 
     return cell;
   }
 
-  /** Returns how long one measurement takes. */
+  /** Returns the duration of one measurement. */
   long nanos(Peer peer) {
-    double brief = Math.min(seconds, Math.max(seconds / BRIEF, LEAST_SECONDS));
+    double brief = Math.min(seconds, Math.max(seconds / BRIEF, MIN_SECONDS));
     return (long) (NANOS_PER_SECOND * (peer.isBrief() ? brief : seconds));
   }
 
-  /** Returns how long a peer runs before all cells. */
+  /** Returns the duration of a peer's initial warm-up. */
   long warmUpNanos() {
     return (long) (NANOS_PER_SECOND * warmUpSeconds);
   }
 
-  /** Returns how long a peer runs before a cell. */
+  /** Returns the duration of a peer's warm-up before each cell. */
   long warmUpNanosOfCell() {
     return warmUpNanos() / BRIEF;
   }

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is printed and what is written. Thread safety: immutable.
+ * The output of the commit benchmark, as Markdown or JSON. Thread safety: immutable.
  *
- * @param conditions of the machine and the run, by name, in order
+ * @param conditions describes the machine and the run, in display order
  * @param results the details of the embedded source; may be empty
  */
 record Report(Map<String, String> conditions, List<Comparison> headlines, Results results) {

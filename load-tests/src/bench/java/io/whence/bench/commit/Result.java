@@ -3,33 +3,32 @@ package io.whence.bench.commit;
 import io.whence.bench.Sample;
 
 /**
- * One line of the table. Thread safety: immutable.
+ * One row of the results table. Thread safety: immutable.
  *
- * @param cell the size of load
- * @param role what it stands for, in figures to come
- * @param peer what was measured, exactly
+ * @param role how the row is used in ratios and goals
+ * @param peer the label of the measured system
  * @param sample the medians over the rounds
  */
 record Result(Cell cell, Role role, String peer, Sample sample) {
-  /** What a peer stands for. */
+  /** A peer's role in the comparison. */
   enum Role {
-    /** Forces of a few bytes. */
+    /** An fsync of a few bytes. */
     SMALL_FSYNC,
-    /** Forces of as many bytes as a commit takes. */
+    /** An fsync of as many bytes as a commit writes. */
     FSYNC,
-    /** The smallest call. */
+    /** The server's cheapest call. */
     SMALLEST_CALL,
     /** A call with the same entries that commits nothing. */
     NO_OP,
-    /** Kafka. */
+    /** Kafka's commitSync. */
     KAFKA,
     /** Whence, one group per caller. */
     WHENCE,
-    /** Whence, one group. */
+    /** Whence, one group for all callers. */
     WHENCE_ONE_GROUP
   }
 
-  /** Returns how many offsets went through, or would have, in a second. */
+  /** Returns the offsets committed per second, or the equivalent rate for a baseline. */
   double entriesPerSecond() {
     return sample.callsPerSecond() * cell.partitions();
   }

@@ -10,19 +10,16 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Measures all peers in all cells. The rounds of a cell are interleaved: each peer once, then each
- * again, so that a disk or machine that gets slower does so for all. Thread safety: immutable.
+ * Measures all peers in all cells, in interleaved {@link Rounds}. Thread safety: immutable.
  *
- * @param plan what to measure
- * @param peers by their roles, in the order of the table
- * @param progress is told what is being done
+ * @param peers by role, in table order
+ * @param progress receives progress messages
  */
 record Run(Plan plan, Map<Result.Role, Peer> peers, Consumer<String> progress) {
   Run {
     peers = new EnumMap<>(peers);
   }
 
-  /** Measures. */
   Results measure() throws Exception {
     progress.accept("warming up");
     for (Peer peer : peers.values()) {

@@ -6,14 +6,9 @@ import io.whence.model.TopicPartition;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * CommitOffset over gRPC. Thread safety: immutable.
- *
- * @param server the server
- * @param kind which groups commit, and whether they do
- */
+/** CommitOffset over gRPC. Thread safety: immutable. */
 record WhencePeer(CommitServer server, Kind kind) implements Peer {
-  /** Which groups commit. */
+  /** How callers map to groups, and whether they commit. */
   enum Kind {
     /** Each caller commits for a group of its own. */
     OWN_GROUPS("Whence: CommitOffset, one group per caller"),
@@ -21,7 +16,7 @@ record WhencePeer(CommitServer server, Kind kind) implements Peer {
     BULK("Whence: CommitOffset"),
     /** All callers commit for one group, each for partitions of its own. */
     ONE_GROUP("Whence: CommitOffset, one group for all callers"),
-    /** Each caller asks what a commit would do, for a group of its own. */
+    /** Each caller sends dry runs for its own group. */
     DRY_RUN("no-op, same entries: CommitOffset with dry_run");
 
     private final String title;
@@ -43,7 +38,7 @@ record WhencePeer(CommitServer server, Kind kind) implements Peer {
 
   @Override
   public boolean fits(Cell cell) {
-    // With one caller both are the same.
+    // With one caller, ONE_GROUP would duplicate OWN_GROUPS.
     return kind != Kind.ONE_GROUP
         || cell.callers() > 1 && cell.partitions() * cell.callers() <= server.partitionCount();
   }

@@ -1,6 +1,6 @@
 /**
- * Commits of offsets under load, side by side with what they are compared with: one force of the
- * disk, a call that does nothing, and a real broker. Started by {@code load-tests/commits}.
+ * Benchmarks offset commits against three baselines: one fsync, a no-op call and a real broker. Run
+ * it with {@code load-tests/commits}.
  */
 @NullMarked
 package io.whence.bench.commit;

@@ -11,25 +11,24 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * A data directory of the embedded source, which a broker can open, too. Its .log files are written
- * here; all indexes are made by the source itself. Thread safety: thread-safe.
+ * Generates a data directory for the embedded source, which a broker can also open. This class
+ * writes the .log files, and the source builds all indexes. Thread safety: thread-safe.
  */
 public final class DataSet {
-  /** Records of any year, kept for ever. */
+  /** Accepts any timestamp and retains records forever. */
   private static final Map<String, String> CONFIG =
       Map.of(
           "retention.ms", "-1", "message.timestamp.after.max.ms", String.valueOf(Long.MAX_VALUE));
 
   private DataSet() {}
 
-  /** Does something with an open source. */
+  /** An action on an open source. */
   @FunctionalInterface
   public interface Use<R> {
-    /** Does it. */
     R with(EmbeddedSource source) throws Exception;
   }
 
-  /** Writes a directory with these logs, stopped in order. */
+  /** Writes these logs and leaves the directory cleanly shut down. */
   public static void write(Path data, List<LogPlan> plans) throws Exception {
     use(
         data,
@@ -58,7 +57,7 @@ public final class DataSet {
     }
   }
 
-  /** Opens a directory, does something with it, and closes it in order. */
+  /** Opens a directory, runs an action, and shuts the source down cleanly. */
   public static <R> R use(Path data, Use<R> use) throws Exception {
     try (OpenData open = OpenData.open(data)) {
       return use.with(open.source());

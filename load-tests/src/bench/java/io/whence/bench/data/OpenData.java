@@ -13,16 +13,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * A data directory that this JVM has open. Thread safety: immutable.
+ * A data directory that is open in this JVM. Thread safety: immutable.
  *
- * @param source the logs
- * @param opener opens them
- * @param scheduler deletes their files, in a day
+ * @param opener loads the logs
+ * @param scheduler runs file deletions, which are delayed by a day
  */
 public record OpenData(
     EmbeddedSource source, ExecutorService opener, ScheduledExecutorService scheduler)
     implements AutoCloseable {
-  /** Opens a directory, and makes one if there is none. */
+  /** Opens a directory, creating it if necessary. */
   public static OpenData open(Path data) throws IOException {
     ExecutorService opener =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors() * 2);
@@ -47,7 +46,7 @@ public record OpenData(
     }
   }
 
-  /** Closes it in order, so that everything is on disk. */
+  /** Shuts down cleanly, so that everything is on disk. */
   @Override
   public void close() throws IOException {
     try {

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Writes the .log files of the partitions of a topic. Each batch is encoded once; for each
- * partition only its times are moved. Thread safety: single-writer.
+ * Writes the .log files of a topic's partitions. Each batch is encoded once, and only its
+ * timestamps are shifted for each partition. Thread safety: single-writer.
  */
 final class SegmentWriter {
   private static final int VALUES = 64;
@@ -31,7 +31,7 @@ final class SegmentWriter {
     }
   }
 
-  /** Something that compresses as well as events do. */
+  /** Returns a value that compresses about as well as real events. */
   private byte[] value(int number) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; text.length() < plan.batches().valueBytes(); i++) {
@@ -46,7 +46,7 @@ final class SegmentWriter {
   /**
    * Writes all partitions.
    *
-   * @param directories one for each, without segments
+   * @param directories one per partition, without segments
    */
   void write(List<Path> directories) throws IOException {
     long ofSegment = (long) plan.batches().records() * plan.batches().perSegment();
@@ -69,7 +69,7 @@ final class SegmentWriter {
       try (FileChannel file =
           FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
         for (ByteBuffer batch : batches) {
-          move(batch, byMs);
+          shiftTimestamps(batch, byMs);
           ByteBuffer bytes = batch.duplicate();
           while (bytes.hasRemaining()) {
             file.write(bytes);
@@ -90,7 +90,7 @@ final class SegmentWriter {
     return batch;
   }
 
-  private static void move(ByteBuffer batch, long byMs) {
+  private static void shiftTimestamps(ByteBuffer batch, long byMs) {
     if (byMs != 0) {
       for (int field : List.of(BatchFormat.BASE_TIMESTAMP, BatchFormat.MAX_TIMESTAMP)) {
         batch.putLong(field, batch.getLong(field) + byMs);

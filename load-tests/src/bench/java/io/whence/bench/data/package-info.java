@@ -1,4 +1,4 @@
-/** Logs for load tests, of any size in little time, whose right answers are known. */
+/** Quickly generates logs of any size whose correct lookup results are known. */
 @NullMarked
 package io.whence.bench.data;
 

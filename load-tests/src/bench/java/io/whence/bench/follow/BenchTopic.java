@@ -10,11 +10,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A topic that is read again and again. Thread safety: immutable.
+ * A topic that the benchmark reads repeatedly. Thread safety: immutable.
  *
- * @param codec how its producer compresses
- * @param size how many bytes the value of a record has
- * @param records how many there are, the same number in each partition
+ * @param codec the producer's compression type
+ * @param size the size of a record's value, in bytes
+ * @param records the total count, divided evenly among the partitions
  */
 record BenchTopic(String name, int partitions, String codec, int size, long records) {
   /** Creates the topic, and writes its records. */
@@ -35,7 +35,7 @@ record BenchTopic(String name, int partitions, String codec, int size, long reco
     try (var producer =
         new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
       for (int i = 0; i < records; i++) {
-        // One partition after the other, so that batches get full.
+        // Fill one partition at a time, so that batches are full.
         int partition = Math.toIntExact((long) i * partitions / records);
         producer.send(new ProducerRecord<>(name, partition, null, value(i)));
       }
@@ -43,7 +43,7 @@ record BenchTopic(String name, int partitions, String codec, int size, long reco
     }
   }
 
-  /** Text with some likeness, as records have. */
+  /** Returns repetitive text that compresses like real records. */
   private byte[] value(int number) {
     byte[] value = new byte[size];
     for (int i = 0; i < value.length; i++) {

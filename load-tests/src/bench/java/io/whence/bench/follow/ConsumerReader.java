@@ -9,7 +9,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 
-/** A consumer that throws the records away. Thread safety: single-writer. */
+/** A Kafka consumer that discards the records. Thread safety: single-writer. */
 final class ConsumerReader implements Reader {
   private final String bootstrapServers;
 

@@ -1,4 +1,4 @@
-/** How fast partitions of a cluster are fetched, beside a consumer. */
+/** Compares replication throughput with that of a Kafka consumer. */
 @NullMarked
 package io.whence.bench.follow;
 

@@ -14,9 +14,9 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Sends the bytes of requests and takes those of answers, so that the time is the server's and not
- * that of messages of Java: to ResolveTimestamp, or to a method that does nothing with the same
- * bytes. Thread safety: single-writer.
+ * Sends serialized requests and keeps the responses as bytes, so that latency excludes the client's
+ * protobuf work. It calls ResolveTimestamp, or a no-op method that exchanges the same bytes. Thread
+ * safety: single-writer.
  */
 final class BytesClient implements LookupClient {
   private static final String NO_OP_SERVICE = "whence.bench.NoOpService";
@@ -36,14 +36,14 @@ final class BytesClient implements LookupClient {
     this.methods = methods;
   }
 
-  /** Makes a client of ResolveTimestamp. */
+  /** Creates a client of ResolveTimestamp. */
   static BytesClient ofWhence(Channel channel, List<Question> questions) {
     MethodDescriptor<byte[], byte[]> method =
         BytesMarshaller.method(ResolverServiceGrpc.SERVICE_NAME, "ResolveTimestamp");
     return new BytesClient(channel, questions, question -> method);
   }
 
-  /** Makes a client of the method that does nothing. */
+  /** Creates a client of the no-op methods. */
   static BytesClient ofNoOp(Channel channel, List<Question> questions) {
     List<MethodDescriptor<byte[], byte[]>> methods =
         IntStream.range(0, questions.size())
@@ -52,18 +52,18 @@ final class BytesClient implements LookupClient {
     return new BytesClient(channel, questions, methods::get);
   }
 
-  /** Returns the full name of the method that does nothing, for a question. */
+  /** Returns the full name of the no-op method for a request index. */
   static String noOpMethod(int question) {
     return MethodDescriptor.generateFullMethodName(NO_OP_SERVICE, ANSWER + question);
   }
 
-  /** Stores a response for the no-op method of a number, and returns that method. */
+  /** Stores the response of the no-op method with this index, and returns that method. */
   static MethodDescriptor<byte[], byte[]> storeNoOp(Channel channel, int number, byte[] response) {
     call(channel, BytesMarshaller.method(NO_OP_SERVICE, "Store" + number), response);
     return BytesMarshaller.method(NO_OP_SERVICE, ANSWER + number);
   }
 
-  /** Lets the method that does nothing answer the same as ResolveTimestamp does now. */
+  /** Stores ResolveTimestamp's current responses as those of the no-op methods. */
   static void teachNoOp(Channel channel, List<Question> questions) throws Exception {
     BytesClient whence = ofWhence(channel, questions);
     for (int i = 0; i < questions.size(); i++) {
@@ -89,7 +89,7 @@ final class BytesClient implements LookupClient {
     return WhenceClient.offsets(ResolveTimestampResponse.parseFrom(response));
   }
 
-  /** Returns how many bytes the last answer had. */
+  /** Returns the size of the last response. */
   int responseBytes() {
     return response.length;
   }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The first call after the page cache was dropped, again and again: how long it takes when files
- * have to be read. Thread safety: immutable.
+ * Measures the first call after each drop of the page cache, when files must be read from disk.
+ * Thread safety: immutable.
  */
 record ColdMeasurement() implements Measurement {
   private static final List<PeerKind> PEERS = List.of(PeerKind.KAFKA, PeerKind.WHENCE);
@@ -66,7 +66,7 @@ record ColdMeasurement() implements Measurement {
       for (int i = 0; i < repeats; i++) {
         for (PeerKind kind : PEERS) {
           lab.dropPageCache();
-          nanos.get(kind)[i] = one(sessions.get(kind).callers().get(0));
+          nanos.get(kind)[i] = timeOneCall(sessions.get(kind).callers().get(0));
         }
       }
     } finally {
@@ -86,7 +86,7 @@ record ColdMeasurement() implements Measurement {
     }
   }
 
-  private static long one(LookupCaller caller) throws Exception {
+  private static long timeOneCall(LookupCaller caller) throws Exception {
     caller.prepare();
     long began = System.nanoTime();
     caller.call();

@@ -17,15 +17,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How lookup time, memory and start time grow with records, segments, partitions of a call and
- * connections. Thread safety: immutable.
+ * Measures how latency, memory and startup time scale with records, segments, partitions per call
+ * and connections. Thread safety: immutable.
  */
 record GrowthMeasurement() implements Measurement {
   private static final double MEGABYTE = 1 << 20;
-  private static final double MOST_TIMES_TENTH = 1.3;
-  private static final int CALL_OF_CONNECTIONS = 100;
+  private static final double MAX_SLOWDOWN_PER_TENFOLD = 1.3;
+  private static final int PARTITIONS_PER_CONNECTION_CALL = 100;
 
-  /** Little data, so that very many records are soon written. */
+  /** Empty values, so that very many records can be written quickly. */
   private static final LogPlan.Batches DENSE =
       new LogPlan.Batches(CompressionCodec.LZ4, 5000, 2000, 0);
 
@@ -74,12 +74,12 @@ record GrowthMeasurement() implements Measurement {
       Path data = lab.write("records-" + records, plan);
       double nanos = InProcess.nanos(data, plan, lab.settings());
       List<Object> row = new ArrayList<>(List.of(records, nanos));
-      row.addAll(started(lab, data, plan));
+      row.addAll(measureServer(lab, data, plan));
       rows.add(row);
       if (tenthNanos > 0) {
         goals.add(
             Goal.atMost(
-                MOST_TIMES_TENTH,
+                MAX_SLOWDOWN_PER_TENFOLD,
                 "lookup in %,d records, in process".formatted(records),
                 "a tenth of the records",
                 nanos / tenthNanos));
@@ -110,7 +110,7 @@ record GrowthMeasurement() implements Measurement {
       Path data = lab.write("segments-" + segments, plan);
       double nanos = InProcess.nanos(data, plan, lab.settings());
       List<Object> row = new ArrayList<>(List.of(plan.segments(), records, nanos));
-      row.addAll(started(lab, data, plan));
+      row.addAll(measureServer(lab, data, plan));
       rows.add(row);
       lab.remove(data);
     }
@@ -129,7 +129,7 @@ record GrowthMeasurement() implements Measurement {
         rows);
   }
 
-  private static List<Object> started(Lab lab, Path data, LogPlan plan) throws Exception {
+  private static List<Object> measureServer(Lab lab, Path data, LogPlan plan) throws Exception {
     try (WhenceServer server = WhenceServer.start(data)) {
       Sample sample = sample(lab, server, plan, 1, 1);
       ServerMemory memory = ServerMemory.afterCollection(server);
@@ -177,7 +177,7 @@ record GrowthMeasurement() implements Measurement {
 
   private static Table connections(Lab lab, WhenceServer server, LogPlan plan) throws Exception {
     List<List<Object>> rows = new ArrayList<>();
-    int partitions = Math.min(CALL_OF_CONNECTIONS, plan.partitions());
+    int partitions = Math.min(PARTITIONS_PER_CONNECTION_CALL, plan.partitions());
     for (int connections : lab.settings().growth().connections()) {
       Machine.progress("growth: connections: " + connections);
       Sample sample = sample(lab, server, plan, partitions, connections);

@@ -10,18 +10,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The index files that a start reads, of our own format. Thread safety: immutable.
+ * Whence's own index files, which are read at startup. Thread safety: immutable.
  *
  * @param directory the data directory
- * @param suffix what their names end in
- * @param count how many there are
- * @param bytes how large they are together
+ * @param bytes their total size
  */
 record IndexFiles(Path directory, String suffix, long count, long bytes) {
   private static final List<String> SUFFIXES = List.of(".timeline", ".blockindex");
   private static final int LIMIT_SECONDS = 120;
 
-  /** Finds those that there are: the ones that are preferred by a start. */
+  /** Finds the files of the first format that exists, in the order that startup prefers. */
   static IndexFiles of(Path directory) throws IOException {
     for (String suffix : SUFFIXES) {
       try (Stream<Path> files =
@@ -40,7 +38,7 @@ record IndexFiles(Path directory, String suffix, long count, long bytes) {
     throw new IllegalStateException(directory + " has no index files");
   }
 
-  /** Reads all of them with cat; returns how long that took, in milliseconds. */
+  /** Reads all files with {@code cat}, and returns the elapsed milliseconds. */
   double catMs() throws IOException, InterruptedException {
     String command =
         String.format(

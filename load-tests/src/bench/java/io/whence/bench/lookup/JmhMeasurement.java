@@ -16,13 +16,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Lookups without a call, by JMH in a JVM of its own, with its allocation profiler. Thread safety:
- * immutable.
+ * Measures in-process lookups with JMH and its allocation profiler, in a separate JVM. Thread
+ * safety: immutable.
  */
 record JmhMeasurement() implements Measurement {
   private static final String MAIN = System.getProperty("bench.jmh.main");
   private static final String BENCHMARK = "LookupBenchmark";
-  private static final double MOST_TIMES_PLAIN = 0.6;
+  private static final double MAX_RATIO_TO_BINARY_SEARCH = 0.6;
 
   @Override
   public String name() {
@@ -53,11 +53,11 @@ record JmhMeasurement() implements Measurement {
                 rows)),
         List.of(
             Goal.atMost(
-                MOST_TIMES_PLAIN,
+                MAX_RATIO_TO_BINARY_SEARCH,
                 "lookup in process",
                 "binary search over a `long[]` of the same size",
                 lookup[0] / plain),
-            // The profiler's own garbage is a few thousandths of a byte.
+            // The profiler itself allocates a few thousandths of a byte per operation.
             Goal.atMost(0.1, "lookup in process", "bytes allocated", lookup[1])),
         List.of("measured with JMH; `load-tests/jmh` runs these and others for longer"));
   }
@@ -69,7 +69,7 @@ record JmhMeasurement() implements Measurement {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add("-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"));
-    // In short, only what is compared.
+    // A quick run includes only the benchmarks that the goals compare.
     String names = settings.rounds() > 1 ? BENCHMARK : BENCHMARK + "\\.(lookup|plain.*)$";
     command.addAll(List.of(MAIN, names, "-prof", "gc", "-f", "1"));
     command.addAll(List.of("-wi", "3", "-w", seconds, "-i", "" + settings.rounds(), "-r", seconds));
@@ -86,7 +86,7 @@ record JmhMeasurement() implements Measurement {
     return file;
   }
 
-  /** Returns time and allocated bytes of each benchmark. */
+  /** Returns each benchmark's time and allocated bytes per operation. */
   private static Map<String, double[]> scores(Path file) throws IOException {
     Map<String, double[]> scores = new TreeMap<>();
     for (JsonNode result : new ObjectMapper().readTree(file.toFile())) {

@@ -21,8 +21,8 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 
 /**
- * The bytes of Kafka's protocol over one connection, without a client: the least that a lookup of a
- * broker can take. Thread safety: single-writer.
+ * Sends serialized ListOffsets requests over one socket, which gives a broker's lookup latency
+ * without client overhead. Thread safety: single-writer.
  */
 final class KafkaSocket implements LookupClient, AutoCloseable {
   private static final ApiKeys API = ApiKeys.LIST_OFFSETS;
@@ -33,13 +33,13 @@ final class KafkaSocket implements LookupClient, AutoCloseable {
   private final DataInputStream in;
   private final List<Question> questions;
   private final List<byte[]> requests;
-  private Question asked;
+  private Question current;
   private byte[] response = {};
 
   KafkaSocket(int port, List<Question> questions) {
     this.questions = List.copyOf(questions);
     this.requests = questions.stream().map(KafkaSocket::request).toList();
-    this.asked = questions.get(0);
+    this.current = questions.get(0);
     try {
       socket = new Socket(InetAddress.getLoopbackAddress(), port);
       socket.setTcpNoDelay(true);
@@ -71,7 +71,7 @@ final class KafkaSocket implements LookupClient, AutoCloseable {
 
   @Override
   public void ask(int question) throws IOException {
-    asked = questions.get(question);
+    current = questions.get(question);
     socket.getOutputStream().write(requests.get(question));
     response = in.readNBytes(in.readInt());
   }
@@ -89,9 +89,9 @@ final class KafkaSocket implements LookupClient, AutoCloseable {
       }
       offsets.put(partition.partitionIndex(), partition.offset());
     }
-    long[] inOrder = new long[asked.partitions()];
+    long[] inOrder = new long[current.partitions()];
     for (int i = 0; i < inOrder.length; i++) {
-      inOrder[i] = offsets.get(asked.firstPartition() + i);
+      inOrder[i] = offsets.get(current.firstPartition() + i);
     }
     return inOrder;
   }

@@ -13,11 +13,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One call at a time, with the page cache warm: how long it takes. Thread safety: immutable. */
+/** Measures the latency of sequential calls with a warm page cache. Thread safety: immutable. */
 record LatencyMeasurement() implements Measurement {
-  private static final Map<Integer, Double> LEAST_TIMES_KAFKA =
+  private static final Map<Integer, Double> MIN_SPEEDUP_OVER_KAFKA =
       Map.of(1, 3.0, 100, 20.0, 1000, 30.0);
-  private static final Map<Integer, Double> MOST_TIMES_NO_OP = Map.of(1, 1.3, 100, 1.5, 1000, 1.8);
+  private static final Map<Integer, Double> MAX_RATIO_TO_NO_OP =
+      Map.of(1, 1.3, 100, 1.5, 1000, 1.8);
 
   @Override
   public String name() {
@@ -91,32 +92,36 @@ record LatencyMeasurement() implements Measurement {
 
   private static void addGoals(
       List<Goal> goals, int partitions, LogPlan plan, Map<PeerKind, Sample> samples) {
-    if (!LEAST_TIMES_KAFKA.containsKey(partitions)) {
+    if (!MIN_SPEEDUP_OVER_KAFKA.containsKey(partitions)) {
       return;
     }
     String call = "call of %,d, %s, ".formatted(partitions, plan.topic());
-    double faster = LEAST_TIMES_KAFKA.get(partitions);
-    double most = MOST_TIMES_NO_OP.get(partitions);
+    double minSpeedup = MIN_SPEEDUP_OVER_KAFKA.get(partitions);
+    double maxRatio = MAX_RATIO_TO_NO_OP.get(partitions);
     for (boolean p99 : List.of(false, true)) {
       String what = call + (p99 ? "p99" : "p50");
       goals.add(
           Goal.atLeast(
-              faster,
+              minSpeedup,
               what + ": times faster",
               "Kafka",
-              times(samples, PeerKind.KAFKA, PeerKind.WHENCE, p99)));
-      goals.add(
-          Goal.atMost(most, what, "no-op", times(samples, PeerKind.WHENCE, PeerKind.NO_OP, p99)));
+              latencyRatio(samples, PeerKind.KAFKA, PeerKind.WHENCE, p99)));
       goals.add(
           Goal.atMost(
-              most,
+              maxRatio,
+              what,
+              "no-op",
+              latencyRatio(samples, PeerKind.WHENCE, PeerKind.NO_OP, p99)));
+      goals.add(
+          Goal.atMost(
+              maxRatio,
               what,
               "no-op, both as bytes",
-              times(samples, PeerKind.WHENCE_BYTES, PeerKind.NO_OP_BYTES, p99)));
+              latencyRatio(samples, PeerKind.WHENCE_BYTES, PeerKind.NO_OP_BYTES, p99)));
     }
   }
 
-  private static double times(
+  private static double latencyRatio(
       Map<PeerKind, Sample> samples, PeerKind longer, PeerKind shorter, boolean p99) {
     Sample dividend = samples.get(longer);
     Sample divisor = samples.get(shorter);

@@ -1,10 +1,10 @@
 package io.whence.bench.lookup;
 
-/** Asks prepared questions, one at a time. Thread safety: single-writer. */
+/** Sends prepared lookup requests, one at a time. Thread safety: single-writer. */
 interface LookupClient {
-  /** Sends a question, by its number, and waits for the answer. */
+  /** Sends the request with this index and waits for the response. */
   void ask(int question) throws Exception;
 
-  /** Returns the offsets of the last answer, in the order of its partitions. */
+  /** Returns the offsets of the last response, in partition order. */
   long[] offsets() throws Exception;
 }

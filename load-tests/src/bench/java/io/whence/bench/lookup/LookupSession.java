@@ -4,10 +4,9 @@ import io.whence.bench.Session;
 import java.util.List;
 
 /**
- * Callers of one peer. Thread safety: immutable.
+ * The concurrent callers of one system under test. Thread safety: immutable.
  *
- * @param callers what runs side by side
- * @param release closes what they use
+ * @param release closes their connections
  */
 record LookupSession(List<LookupCaller> callers, Runnable release) implements Session {
   LookupSession {

@@ -2,11 +2,10 @@ package io.whence.bench.lookup;
 
 import io.whence.bench.report.Section;
 
-/** One part of the comparison. */
+/** One section of the lookup benchmark. */
 interface Measurement {
-  /** Returns the name by which it is asked for. */
+  /** Returns the name that selects it with {@code --only}. */
   String name();
 
-  /** Measures. */
   Section measure(Lab lab) throws Exception;
 }

@@ -1,18 +1,18 @@
 package io.whence.bench.lookup;
 
-/** What answers, and how it is asked. */
+/** A system under test and the client that calls it. */
 enum PeerKind {
-  /** Kafka's own client. */
+  /** Kafka, through the admin client. */
   KAFKA("Kafka: `Admin.listOffsets`"),
-  /** Kafka's protocol alone. */
+  /** Kafka, with serialized requests over a socket. */
   KAFKA_BYTES("Kafka: the same request as bytes, over a socket"),
-  /** Our generated client. */
+  /** Whence, through the generated client. */
   WHENCE("Whence: `ResolveTimestamp`, generated client"),
-  /** The same as bytes. */
+  /** The same, with serialized requests and unparsed responses. */
   WHENCE_BYTES("Whence: `ResolveTimestamp`, bytes"),
-  /** A method that does nothing, asked by the generated messages. */
+  /** A no-op method, through the generated client. */
   NO_OP("no-op method: same messages, generated client"),
-  /** The same as bytes. */
+  /** The same, with serialized requests and unparsed responses. */
   NO_OP_BYTES("no-op method: same bytes both ways");
 
   private final String title;
@@ -21,12 +21,12 @@ enum PeerKind {
     this.title = title;
   }
 
-  /** Returns the name for tables, exactly what it is. */
+  /** Returns a precise label for tables. */
   String title() {
     return title;
   }
 
-  /** Returns which of ours it is compared with: messages with messages, bytes with bytes. */
+  /** Returns the Whence variant with the same kind of client: generated messages or raw bytes. */
   PeerKind comparedWith() {
     return switch (this) {
       case KAFKA, WHENCE, NO_OP -> WHENCE;

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * The first lookups after a restart, with the page cache as it was and dropped, and what the server
- * reads for them: counted by the kernel. Thread safety: immutable.
+ * Measures the first lookups after a restart, with a warm and a dropped page cache, and the
+ * server's I/O as counted by the kernel. Thread safety: immutable.
  */
 record RestartMeasurement() implements Measurement {
   private static final List<String> COLUMNS =
@@ -36,13 +36,13 @@ record RestartMeasurement() implements Measurement {
           "read calls per call, sockets included");
   private static final int FIRST = 300;
   private static final int LATER = 3000;
-  private static final double MOST_TIMES_WARM = 2;
+  private static final double MAX_RATIO_TO_WARM = 2;
 
   /**
-   * What was measured after restarts.
+   * The calls measured after restarts.
    *
-   * @param nanos how long each call took
-   * @param counted what the kernel counted, in sum
+   * @param nanos the latency of each call
+   * @param counted the totals of the kernel's counters
    */
   private record Calls(long[] nanos, ProcessFigures counted) {
     static Calls sum(List<Calls> all) {
@@ -61,8 +61,8 @@ record RestartMeasurement() implements Measurement {
     }
   }
 
-  /** Asks. */
-  private interface Asking {
+  /** Sends the request with an index. */
+  private interface Sender {
     void ask(int question) throws Exception;
   }
 
@@ -104,7 +104,7 @@ record RestartMeasurement() implements Measurement {
   }
 
   private static void addKafka(List<List<Object>> rows, Lab lab, LogPlan plan) throws Exception {
-    // A broker takes long to stop and start.
+    // Restarting a broker is slow, so a run with a single restart skips it.
     if (lab.settings().growth().restarts() > 1) {
       rows.add(kafkaRow(lab, plan, false));
       rows.add(kafkaRow(lab, plan, true));
@@ -135,7 +135,7 @@ record RestartMeasurement() implements Measurement {
     List<Goal> goals = new ArrayList<>();
     goals.add(
         Goal.atMost(
-            MOST_TIMES_WARM,
+            MAX_RATIO_TO_WARM,
             "first lookups after a restart, page cache dropped, p99",
             "page cache warm",
             cold.sample().p99Ms() / warm.sample().p99Ms()));
@@ -176,10 +176,10 @@ record RestartMeasurement() implements Measurement {
     List<Question> questions = Question.of(plan, 1, FIRST);
     try (Channels channels = Channels.open(server.port(), 1)) {
       BytesClient client = BytesClient.ofWhence(channels.of(0), questions);
-      // Connects; not a lookup.
+      // Open the connection without running a lookup.
       BytesClient.ofNoOp(channels.of(0), questions).ask(0);
       ProcessFigures before = ProcessFigures.of(server.pid());
-      long[] nanos = ask(client::ask, count);
+      long[] nanos = timeCalls(client::ask, count);
       ProcessFigures counted = ProcessFigures.of(server.pid()).since(before);
       for (int i = 0; i < questions.size(); i++) {
         client.ask(i);
@@ -189,11 +189,11 @@ record RestartMeasurement() implements Measurement {
     }
   }
 
-  private static long[] ask(Asking asking, int count) throws Exception {
+  private static long[] timeCalls(Sender sender, int count) throws Exception {
     long[] nanos = new long[count];
     for (int i = 0; i < count; i++) {
       long began = System.nanoTime();
-      asking.ask(i % FIRST);
+      sender.ask(i % FIRST);
       nanos[i] = System.nanoTime() - began;
     }
     return nanos;
@@ -204,8 +204,8 @@ record RestartMeasurement() implements Measurement {
     List<Question> questions = Question.of(plan, 1, FIRST);
     try (Channels channels = Channels.open(server.port(), 1)) {
       BytesClient client = BytesClient.ofWhence(channels.of(0), questions);
-      ask(client::ask, LATER);
-      return FileReads.during(server.pid(), () -> ask(client::ask, LATER));
+      timeCalls(client::ask, LATER);
+      return FileReads.during(server.pid(), () -> timeCalls(client::ask, LATER));
     }
   }
 
@@ -222,7 +222,7 @@ record RestartMeasurement() implements Measurement {
     try (Admin admin = broker.admin()) {
       admin.listTopics().names().get(60, TimeUnit.SECONDS);
       AdminClient client = new AdminClient(admin, questions);
-      Sample sample = Sample.of(ask(client::ask, FIRST), 1);
+      Sample sample = Sample.of(timeCalls(client::ask, FIRST), 1);
       questions.get((FIRST - 1) % FIRST).check(client.offsets(), "Kafka");
       return List.of(
           "Kafka, first "

@@ -14,7 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** A start with very many segments, against reading its index files. Thread safety: immutable. */
+/**
+ * Compares the startup time for very many segments with the time to read their index files. Thread
+ * safety: immutable.
+ */
 record StartMeasurement() implements Measurement {
   private static final LogPlan.Batches SMALL =
       new LogPlan.Batches(CompressionCodec.LZ4, 100, 10, 0);
@@ -28,7 +31,7 @@ record StartMeasurement() implements Measurement {
           "open ÷ cat",
           "process start to ready ms");
   private static final int PARTITIONS = 10;
-  private static final double MOST_TIMES_CAT = 3;
+  private static final double MAX_RATIO_TO_CAT = 3;
 
   @Override
   public String name() {
@@ -89,26 +92,26 @@ record StartMeasurement() implements Measurement {
       start[i] = server.startMs();
       server.stop();
     }
-    double ratio = middle(open) / middle(cat);
+    double ratio = median(open) / median(cat);
     rows.add(
         List.of(
             dropped ? "dropped" : "warm",
             files.count(),
             files.bytes() / 1e6,
-            middle(cat),
-            middle(open),
+            median(cat),
+            median(open),
             ratio,
-            middle(start)));
+            median(start)));
     goals.add(
         Goal.atMost(
-            MOST_TIMES_CAT,
+            MAX_RATIO_TO_CAT,
             "start with %,d segments, page cache %s"
                 .formatted(files.count(), dropped ? "dropped" : "warm"),
             "cat of its index files",
             ratio));
   }
 
-  private static double middle(double[] figures) {
+  private static double median(double[] figures) {
     double[] sorted = figures.clone();
     Arrays.sort(sorted);
     return sorted[sorted.length / 2];

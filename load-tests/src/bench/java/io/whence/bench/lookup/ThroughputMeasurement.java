@@ -13,11 +13,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Sixteen calls at a time, of as many partitions as possible. Thread safety: immutable. */
+/**
+ * Measures the throughput of 16 concurrent callers with the largest partition count. Thread safety:
+ * immutable.
+ */
 record ThroughputMeasurement() implements Measurement {
   private static final int CALLERS = 16;
-  private static final int LONGER = 2;
-  private static final double LEAST_TIMES_KAFKA = 50;
+  private static final int DURATION_FACTOR = 2;
+  private static final double MIN_SPEEDUP_OVER_KAFKA = 50;
 
   @Override
   public String name() {
@@ -31,7 +34,7 @@ record ThroughputMeasurement() implements Measurement {
     List<Goal> goals = new ArrayList<>();
     int partitions = lab.settings().maxPartitions();
     lab.warmUp();
-    // The easiest and the hardest to look up.
+    // The topics with the cheapest and the most expensive lookups.
     for (LogPlan plan : List.of(lab.plans().get(0), lab.plans().get(3))) {
       Machine.progress(name() + ": topic " + plan.topic());
       Map<PeerKind, Sample> samples = measure(lab, plan, partitions);
@@ -72,7 +75,7 @@ record ThroughputMeasurement() implements Measurement {
       }
       Settings settings = lab.settings();
       return new Rounds(settings.rounds(), settings.nanos())
-          .measure(new LinkedHashMap<>(sessions), kind -> settings.nanos() * LONGER);
+          .measure(new LinkedHashMap<>(sessions), kind -> settings.nanos() * DURATION_FACTOR);
     } finally {
       sessions.values().forEach(LookupSession::close);
     }
@@ -95,7 +98,7 @@ record ThroughputMeasurement() implements Measurement {
   private static Goal goal(
       int partitions, LogPlan plan, Map<PeerKind, Sample> samples, PeerKind ours, PeerKind theirs) {
     return Goal.atLeast(
-        LEAST_TIMES_KAFKA,
+        MIN_SPEEDUP_OVER_KAFKA,
         "lookups/s, %d calls of %,d, %s".formatted(CALLERS, partitions, plan.topic()),
         theirs == PeerKind.KAFKA ? "Kafka" : "Kafka, both as bytes",
         samples.get(ours).callsPerSecond() / samples.get(theirs).callsPerSecond());

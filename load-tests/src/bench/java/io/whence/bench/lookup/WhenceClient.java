@@ -15,9 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * The generated messages, as users have them: encodes requests, decodes answers; of
- * ResolveTimestamp, or of a method that does nothing and answers the same. Thread safety:
- * single-writer.
+ * Encodes requests and decodes responses with the generated classes, as an application does. It
+ * calls ResolveTimestamp, or a no-op method with the same response. Thread safety: single-writer.
  */
 final class WhenceClient implements LookupClient {
   private static final long NO_OFFSET = -1;
@@ -36,7 +35,7 @@ final class WhenceClient implements LookupClient {
     this.methods = methods;
   }
 
-  /** Makes a client of ResolveTimestamp. */
+  /** Creates a client of ResolveTimestamp. */
   static WhenceClient ofWhence(Channel channel, List<Question> questions) {
     return new WhenceClient(
         channel,
@@ -44,7 +43,7 @@ final class WhenceClient implements LookupClient {
         Collections.nCopies(questions.size(), ResolverServiceGrpc.getResolveTimestampMethod()));
   }
 
-  /** Makes a client of the method that does nothing. */
+  /** Creates a client of the no-op methods. */
   static WhenceClient ofNoOp(Channel channel, List<Question> questions) {
     return new WhenceClient(
         channel,
@@ -74,7 +73,7 @@ final class WhenceClient implements LookupClient {
     return offsets(response);
   }
 
-  /** Returns the offsets of an answer; -1 where there is none. */
+  /** Returns the offsets of a response, with -1 for a partition without one. */
   static long[] offsets(ResolveTimestampResponse response) {
     return response.getResultsList().stream()
         .flatMap(result -> result.getAnswersList().stream())

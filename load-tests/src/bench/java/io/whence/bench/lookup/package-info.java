@@ -1,7 +1,6 @@
 /**
- * Lookups by time under load, side by side with what they are compared with: a real broker over the
- * same records, a method that does nothing, a plain binary search. Started by {@code
- * load-tests/compare}.
+ * Benchmarks timestamp lookups against three baselines: a real broker with the same records, a
+ * no-op method and a plain binary search. Run it with {@code load-tests/compare}.
  */
 @NullMarked
 package io.whence.bench.lookup;

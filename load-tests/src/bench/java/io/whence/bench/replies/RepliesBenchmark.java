@@ -34,8 +34,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Very many calls; {@code load-tests/replies} builds and starts it, and says what the options mean.
- * Exit code 1 when a call had no answer, more than one, or another's. Thread safety: single-writer.
+ * Checks that each of very many calls gets exactly its own response. {@code load-tests/replies}
+ * builds and runs it, and documents the options. It exits with 1 if a response is missing,
+ * duplicated or belongs to another call. Thread safety: single-writer.
  */
 @Command(name = "load-tests/replies")
 final class RepliesBenchmark implements Callable<Integer> {
@@ -43,7 +44,7 @@ final class RepliesBenchmark implements Callable<Integer> {
       Pattern.compile(
           "(?m)^whence_calls_seconds_count\\{[^}]*rpc=\"ResolveTimestamp\"[^}]*} (\\S+)$");
 
-  /** After a call has ended for its client the server counts it soon. */
+  /** The server may count a call shortly after the client sees it complete. */
   private static final Duration COUNT_LIMIT = Duration.ofSeconds(10);
 
   @Option(names = "--calls", defaultValue = "10000000")
@@ -65,7 +66,6 @@ final class RepliesBenchmark implements Callable<Integer> {
 
   private RepliesBenchmark() {}
 
-  /** Runs the benchmark. */
   public static void main(String[] args) {
     System.exit(new CommandLine(new RepliesBenchmark()).execute(args));
   }
@@ -106,7 +106,7 @@ final class RepliesBenchmark implements Callable<Integer> {
     ended.await();
   }
 
-  /** Returns how many calls the server has counted, once these are all or no more come. */
+  /** Returns the server's call count once it equals the number sent, or after the timeout. */
   private long awaitCount(WhenceServer server) {
     URI metrics = URI.create("http://127.0.0.1:" + server.httpPort() + "/q/metrics");
     AtomicLong counted = new AtomicLong();
@@ -119,7 +119,7 @@ final class RepliesBenchmark implements Callable<Integer> {
                 return counted.get() == calls;
               });
     } catch (ConditionTimeoutException e) {
-      return counted.get(); // The result says how many are missing.
+      return counted.get(); // The report shows how many are missing.
     }
     return counted.get();
   }

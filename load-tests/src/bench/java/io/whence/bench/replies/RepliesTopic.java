@@ -9,7 +9,7 @@ import io.whence.v1.LogServiceGrpc.LogServiceBlockingStub;
 import io.whence.v1.RecordData;
 import java.util.concurrent.TimeUnit;
 
-/** The topic of the calls: one partition whose records are all of another time. */
+/** A single-partition topic in which every record has a distinct timestamp. */
 final class RepliesTopic {
   static final String NAME = "replies";
   static final int RECORDS = 100_000;
@@ -27,7 +27,7 @@ final class RepliesTopic {
 
   static void create(Channel channel) {
     LogServiceBlockingStub log = LogServiceGrpc.newBlockingStub(channel);
-    within(log)
+    withDeadline(log)
         .createTopic(
             CreateTopicRequest.newBuilder()
                 .setTopic(NAME)
@@ -39,11 +39,11 @@ final class RepliesTopic {
       for (int offset = first; offset < first + PER_APPEND; offset++) {
         entry.addRecords(RecordData.newBuilder().setTimestampMs(timestampMs(offset)));
       }
-      within(log).append(AppendRequest.newBuilder().addEntries(entry).build());
+      withDeadline(log).append(AppendRequest.newBuilder().addEntries(entry).build());
     }
   }
 
-  private static LogServiceBlockingStub within(LogServiceBlockingStub log) {
+  private static LogServiceBlockingStub withDeadline(LogServiceBlockingStub log) {
     return log.withDeadlineAfter(LIMIT_SECONDS, TimeUnit.SECONDS);
   }
 }

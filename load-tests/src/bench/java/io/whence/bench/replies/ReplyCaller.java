@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends one call after the other, each as soon as the one before has ended, until there are no more
- * to send. Thread safety: single-writer, the thread on which the call ends.
+ * Sends calls back to back until none remain. Thread safety: confined to the thread that completes
+ * the current call.
  */
 final class ReplyCaller {
   private static final int LIMIT_SECONDS = 60;
@@ -28,10 +28,10 @@ final class ReplyCaller {
   private final CountDownLatch ended;
 
   /**
-   * Makes a caller.
+   * Creates a caller.
    *
-   * @param unsent how many calls all callers together still have to send
-   * @param ended is told once this one has none
+   * @param unsent the remaining calls, shared by all callers
+   * @param ended counted down when this caller finishes
    */
   ReplyCaller(Channel channel, AtomicLong unsent, ReplyTally tally, CountDownLatch ended) {
     this.channel = channel;
@@ -66,15 +66,15 @@ final class ReplyCaller {
     call.start(new Reply(offset), new Metadata());
     call.sendMessage(request);
     call.halfClose();
-    call.request(2); // One more than there may be.
+    call.request(2); // Request two, to detect a duplicate.
   }
 
-  /** What one call gets; a stub would hide a second answer, or a second end. */
+  /** Listens to the raw call, because a stub would hide a second response or a second close. */
   private final class Reply extends ClientCall.Listener<ResolveTimestampResponse> {
     private final long offset;
-    private int answers;
+    private int responses;
     private int ends;
-    private long answered = -1;
+    private long receivedOffset = -1;
 
     Reply(long offset) {
       this.offset = offset;
@@ -82,8 +82,8 @@ final class ReplyCaller {
 
     @Override
     public void onMessage(ResolveTimestampResponse response) {
-      answers++;
-      answered = response.getResults(0).getAnswers(0).getOffset();
+      responses++;
+      receivedOffset = response.getResults(0).getAnswers(0).getOffset();
       if (ends > 0) {
         tally.wrong("response after completion of the call for " + offset);
       }
@@ -97,9 +97,10 @@ final class ReplyCaller {
       }
       if (!status.isOk()) {
         tally.failed(status);
-      } else if (answers != 1 || answered != offset) {
+      } else if (responses != 1 || receivedOffset != offset) {
         tally.wrong(
-            "the call for %d had %d responses, the last %d".formatted(offset, answers, answered));
+            "the call for %d had %d responses, the last %d"
+                .formatted(offset, responses, receivedOffset));
       } else {
         tally.answered();
       }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what calls came to. Thread safety: thread-safe. */
+/** Counts call outcomes. Thread safety: thread-safe. */
 final class ReplyTally {
   private final LongAdder answered = new LongAdder();
   private final LongAdder wrong = new LongAdder();
@@ -16,7 +16,7 @@ final class ReplyTally {
     answered.increment();
   }
 
-  /** A call had no answer, several, or another's. */
+  /** Counts a call whose response was missing, duplicated or meant for another call. */
   void wrong(String what) {
     wrong.increment();
     firstProblem.compareAndSet("", what);

@@ -1,6 +1,6 @@
 /**
- * Very many calls over many connections, to see that each is answered once and with its own answer.
- * Started by {@code load-tests/replies}.
+ * Sends very many calls over many connections, and checks that each gets its own response exactly
+ * once. Run it with {@code load-tests/replies}.
  */
 @NullMarked
 package io.whence.bench.replies;

@@ -10,31 +10,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * What a load test found. Thread safety: immutable.
- *
- * @param sections its parts, in order
- */
+/** The results of a benchmark, as ordered sections. Thread safety: immutable. */
 public record Report(List<Section> sections) {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
-  /** Copies. */
   public Report {
     sections = List.copyOf(sections);
   }
 
-  /** Reads what {@link #write} wrote; nothing if there is no such file. */
+  /** Reads the output of {@link #write}. A missing file gives an empty report. */
   public static Report read(Path file) throws IOException {
     return Files.exists(file) ? JSON.readValue(file.toFile(), Report.class) : new Report(List.of());
   }
 
-  /** Writes it as JSON. */
+  /** Writes the report as JSON. */
   public void write(Path file) throws IOException {
     Files.writeString(file, JSON.writeValueAsString(this) + "\n");
   }
 
-  /** Returns this with the sections of another, which replace those of the same names. */
+  /** Merges two reports. A newer section replaces the one with the same name. */
   public Report with(Report newer) {
     Map<String, Section> byName = new LinkedHashMap<>();
     sections.forEach(section -> byName.put(section.name(), section));
@@ -42,7 +37,7 @@ public record Report(List<Section> sections) {
     return new Report(List.copyOf(byName.values()));
   }
 
-  /** Returns it as Markdown. */
+  /** Returns the report as Markdown. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     for (Section section : sections) {

@@ -27,14 +27,14 @@ class ReportTest {
   @TempDir private Path directory;
 
   @Test
-  void json_readBack_isTheSameReport() throws Exception {
+  void json_roundTrips() throws Exception {
     Path file = directory.resolve("report.json");
     new Report(List.of(SPEED)).write(file);
     assertThat(Report.read(file).lines()).isEqualTo(new Report(List.of(SPEED)).lines());
   }
 
   @Test
-  void json_ofNoFile_isEmpty() throws Exception {
+  void missingFile_readsAsAnEmptyReport() throws Exception {
     assertThat(Report.read(directory.resolve("none.json")).sections()).isEmpty();
   }
 
@@ -53,7 +53,7 @@ class ReportTest {
   }
 
   @Test
-  void newer_replacesTheSectionOfItsName() {
+  void newerSection_replacesTheOneWithTheSameName() {
     Section other = new Section("other", Map.of(), List.of(), List.of(), List.of("kept"));
     Section newer = new Section("speed", Map.of(), List.of(), List.of(), List.of("newer"));
     assertThat(new Report(List.of(SPEED, other)).with(new Report(List.of(newer))).sections())
@@ -61,7 +61,7 @@ class ReportTest {
   }
 
   @Test
-  void document_isFilledBetweenItsMarks_asOftenAsOneLikes() throws Exception {
+  void fill_replacesTheTextBetweenMarkersIdempotently() throws Exception {
     Path document = directory.resolve("doc.md");
     Files.writeString(document, "# A\n\n<!-- begin speed -->\nold\n<!-- end speed -->\n\nend\n");
     new Report(List.of(SPEED)).fill(document);
@@ -76,7 +76,7 @@ class ReportTest {
   }
 
   @Test
-  void document_withoutMarks_isRefused() throws Exception {
+  void documentWithoutMarkers_isRejected() throws Exception {
     Path document = directory.resolve("doc.md");
     Files.writeString(document, "# A\n");
     assertThatThrownBy(() -> new Report(List.of(SPEED)).fill(document))
@@ -121,7 +121,7 @@ class ReportTest {
   }
 
   @Test
-  void table_withARowOfOtherWidth_isRefused() {
+  void rowWithWrongColumnCount_isRejected() {
     assertThatThrownBy(() -> new Table("t", List.of("a"), List.of(List.of("x", "y"))))
         .isInstanceOf(IllegalArgumentException.class);
   }

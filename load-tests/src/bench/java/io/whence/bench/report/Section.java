@@ -5,13 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one part of a load test found. Thread safety: immutable.
+ * The results of one part of a benchmark. Thread safety: immutable.
  *
- * @param name the name by which it is asked for
- * @param conditions what the figures depend on, by name
- * @param tables the figures
- * @param goals what is to be reached
- * @param notes what a reader must know
+ * @param name selects the section on the command line and in the documentation
+ * @param conditions describes the machine and the run
+ * @param notes caveats for the reader
  */
 public record Section(
     String name,
@@ -19,7 +17,6 @@ public record Section(
     List<Table> tables,
     List<Goal> goals,
     List<String> notes) {
-  /** Copies. */
   public Section {
     tables = List.copyOf(tables);
     goals = List.copyOf(goals);
@@ -42,7 +39,6 @@ public record Section(
     return lines;
   }
 
-  /** Returns goals side by side. */
   private static Table goals(List<Goal> goals) {
     return new Table(
         "Goals",

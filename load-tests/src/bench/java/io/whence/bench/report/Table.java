@@ -10,14 +10,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Figures side by side. Thread safety: immutable.
+ * A table of results. Thread safety: immutable.
  *
- * @param title what it shows
- * @param columns the names of the columns
- * @param rows a text or a number for each column; an empty text for none
+ * @param rows a string or a number for each column; an empty string for a blank cell
  */
 public record Table(String title, List<String> columns, List<List<Object>> rows) {
-  /** Copies, and checks that each row has all columns. */
+  /** Rejects a row whose length differs from the number of columns. */
   public Table {
     columns = List.copyOf(columns);
     rows = rows.stream().map(List::copyOf).toList();
@@ -92,7 +90,7 @@ public record Table(String title, List<String> columns, List<List<Object>> rows)
     return rows.stream().noneMatch(row -> row.get(column) instanceof Number);
   }
 
-  /** Returns a number with as many digits as tell something. */
+  /** Formats a value. Larger numbers get fewer decimal places. */
   static String text(Object value) {
     if (!(value instanceof Number number)) {
       return value.toString();

@@ -1,4 +1,4 @@
-/** What a load test found: tables and goals, as Markdown, as JSON and in the documents. */
+/** Writes benchmark tables and goals as Markdown, as JSON and into the documentation. */
 @NullMarked
 package io.whence.bench.report;
 

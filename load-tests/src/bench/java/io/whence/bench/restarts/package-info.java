@@ -1,4 +1,4 @@
-/** The Kafka cluster that servers follow while they are restarted: {@code load-tests/restarts}. */
+/** The Kafka cluster for the server restart test, {@code load-tests/restarts}. */
 @NullMarked
 package io.whence.bench.restarts;
 

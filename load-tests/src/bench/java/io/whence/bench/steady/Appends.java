@@ -12,10 +12,7 @@ import io.whence.v1.OffsetRange;
 import io.whence.v1.RecordData;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Appends records to partitions that no other caller appends to, one partition after the other.
- * Thread safety: single-writer.
- */
+/** Appends round-robin to partitions that no other caller uses. Thread safety: single-writer. */
 final class Appends implements Caller {
   private static final int RECORDS = 50;
   private static final ByteString VALUE = ByteString.copyFrom(new byte[60]);

@@ -11,7 +11,7 @@ import io.whence.v1.GroupOffsetsServiceGrpc;
 import io.whence.v1.GroupOffsetsServiceGrpc.GroupOffsetsServiceBlockingStub;
 import java.util.concurrent.TimeUnit;
 
-/** Commits ever higher offsets of all partitions, for a group. Thread safety: single-writer. */
+/** Commits increasing offsets of all partitions for one group. Thread safety: single-writer. */
 final class Commits implements Caller {
   private final GroupOffsetsServiceBlockingStub stub;
   private final String group;

@@ -5,21 +5,21 @@ import io.whence.bench.Caller;
 
 /** A kind of call. Thread safety: immutable. */
 enum Kind {
-  /** Lookups by time. */
+  /** Timestamp lookups. */
   LOOKUP("lookups", 4) {
     @Override
     Caller caller(Channel channel, int number) {
       return new Lookups(channel);
     }
   },
-  /** Appends of records. */
+  /** Record appends. */
   APPEND("appends", 2) {
     @Override
     Caller caller(Channel channel, int number) {
       return new Appends(channel, number);
     }
   },
-  /** Commits of offsets. */
+  /** Offset commits. */
   COMMIT("commits", 2) {
     @Override
     Caller caller(Channel channel, int number) {
@@ -35,15 +35,15 @@ enum Kind {
     this.callers = callers;
   }
 
-  /** Returns a caller, by its number. */
+  /** Creates the caller with this index. */
   abstract Caller caller(Channel channel, int number);
 
-  /** Returns the name for tables. */
+  /** Returns the label for tables. */
   String title() {
     return title;
   }
 
-  /** Returns how many callers there are. */
+  /** Returns the number of concurrent callers. */
   int callers() {
     return callers;
   }

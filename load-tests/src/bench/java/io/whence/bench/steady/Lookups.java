@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Looks up several positions in all partitions. Thread safety: single-writer. */
 final class Lookups implements Caller {
-  private static final TimePoint SOON_AGO =
+  private static final TimePoint RECENT =
       TimePoint.newBuilder().setAgo(Duration.newBuilder().setSeconds(3)).build();
   private static final ResolveTimestampRequest REQUEST = request();
 
@@ -34,9 +34,9 @@ final class Lookups implements Caller {
     ResolveTimestampRequest.Builder request = ResolveTimestampRequest.newBuilder();
     for (Position position :
         List.of(
-            Position.newBuilder().setAtOrAfter(SOON_AGO).build(),
-            Position.newBuilder().setAtOrBefore(SOON_AGO).build(),
-            Position.newBuilder().setAllAfter(SOON_AGO).build(),
+            Position.newBuilder().setAtOrAfter(RECENT).build(),
+            Position.newBuilder().setAtOrBefore(RECENT).build(),
+            Position.newBuilder().setAllAfter(RECENT).build(),
             Position.newBuilder()
                 .setMaxTimestamp(MaxTimestampPosition.getDefaultInstance())
                 .build())) {

@@ -6,8 +6,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Calls at fixed times. A call that is late because the one before took long counts from when it
- * was due, so that what a slow server keeps waiting is seen. Thread safety: thread-safe.
+ * Sends calls at a fixed rate. Latency is measured from the scheduled time, so that a slow call
+ * also counts against those that it delays (no coordinated omission). Thread safety: thread-safe.
  */
 final class PacedCaller implements Callable<Void> {
   private final Object lock = new Object();
@@ -17,12 +17,7 @@ final class PacedCaller implements Callable<Void> {
   private long[] nanos = new long[1024];
   private int count;
 
-  /**
-   * Makes a caller.
-   *
-   * @param startNanos when its first call is due
-   * @param intervalNanos how much later each next one is
-   */
+  /** Schedules the first call at {@code startNanos}, and another every {@code intervalNanos}. */
   PacedCaller(Caller caller, long startNanos, long intervalNanos) {
     this.caller = caller;
     this.startNanos = startNanos;
@@ -58,7 +53,7 @@ final class PacedCaller implements Callable<Void> {
     }
   }
 
-  /** Returns how long the calls took since the last time it was asked. */
+  /** Returns and clears the latencies recorded so far. */
   long[] take() {
     synchronized (lock) {
       long[] taken = Arrays.copyOf(nanos, count);

@@ -23,20 +23,20 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The steady load; {@code load-tests/steady} builds and starts it, and says what the options mean.
- * Exit code 1 when something grows, or a call failed. Thread safety: single-writer.
+ * The soak test. {@code load-tests/steady} builds and runs it, and documents the options. It exits
+ * with 1 if resource use or latency grows, or if a call fails. Thread safety: single-writer.
  */
 @Command(name = "load-tests/steady")
 final class SteadyBenchmark implements Callable<Integer> {
   private static final double MEGABYTE = 1 << 20;
-  private static final int MOST_WINDOWS = 20;
-  private static final double LEAST_SECONDS = 3;
+  private static final int MAX_WINDOWS = 20;
+  private static final double MIN_WINDOW_SECONDS = 3;
 
-  /** The first part of the time is not judged: caches fill, code is compiled. */
+  /** The fraction of the run that trends exclude, while caches fill and the JIT compiles. */
   private static final double WARM_UP = 0.3;
 
   /** With fewer windows than these, noise looks like growth. */
-  private static final int LEAST_JUDGED = 6;
+  private static final int MIN_TREND_WINDOWS = 6;
 
   @Option(names = "--minutes", defaultValue = "10")
   private double minutes;
@@ -60,7 +60,6 @@ final class SteadyBenchmark implements Callable<Integer> {
 
   private SteadyBenchmark() {}
 
-  /** Runs the benchmark. */
   public static void main(String[] args) {
     System.exit(new CommandLine(new SteadyBenchmark()).execute(args));
   }
@@ -78,13 +77,13 @@ final class SteadyBenchmark implements Callable<Integer> {
         "%s lookups, %s appends and %s commits per second, for %s minutes"
             .formatted(lookups, appends, commits, minutes));
     List<Window> windows = run();
-    List<Window> judged = windows.subList((int) (windows.size() * WARM_UP), windows.size());
-    List<Trend> trends = trends(judged);
+    List<Window> afterWarmUp = windows.subList((int) (windows.size() * WARM_UP), windows.size());
+    List<Trend> trends = trends(afterWarmUp);
     List<String> notes = new ArrayList<>(trends.stream().map(Trend::toString).toList());
-    boolean isLong = judged.size() >= LEAST_JUDGED;
+    boolean isLong = afterWarmUp.size() >= MIN_TREND_WINDOWS;
     notes.add(
         isLong
-            ? "trend: the last " + judged.size() + " windows, by the median of all slopes"
+            ? "trend: the last " + afterWarmUp.size() + " windows, by the median of all slopes"
             : "run for at least a minute to get a trend");
     Report report =
         new Report(
@@ -95,7 +94,7 @@ final class SteadyBenchmark implements Callable<Integer> {
 
   private List<Window> run() throws Exception {
     double seconds = minutes * 60;
-    int count = (int) Math.max(2, Math.min(MOST_WINDOWS, seconds / LEAST_SECONDS));
+    int count = (int) Math.max(2, Math.min(MAX_WINDOWS, seconds / MIN_WINDOW_SECONDS));
     Map<Kind, Double> rates = new EnumMap<>(Kind.class);
     rates.put(Kind.LOOKUP, lookups);
     rates.put(Kind.APPEND, appends);

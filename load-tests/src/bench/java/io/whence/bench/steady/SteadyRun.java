@@ -26,24 +26,19 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Keeps up the load and looks at the server. Thread safety: single-writer.
- *
- * @param server the server
- * @param ratesPerSecond how many calls a second, by kind
- * @param windowCount how many windows
- * @param windowNanos how long each is
+ * Applies a constant load and samples the server after each window. Thread safety: single-writer.
  */
 record SteadyRun(
     WhenceServer server, Map<Kind, Double> ratesPerSecond, int windowCount, long windowNanos) {
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** How often callers are looked at. */
-  private static final long LOOK_NANOS = 200_000_000;
+  /** How often the callers are checked for failures. */
+  private static final long POLL_NANOS = 200_000_000;
 
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double NANOS_PER_MINUTE = 60e9;
 
-  /** Runs. */
+  /** Runs the load and returns the measurements of each window. */
   List<Window> windows() throws Exception {
     int threadCount = Arrays.stream(Kind.values()).mapToInt(Kind::callers).sum();
     ExecutorService threads = Executors.newFixedThreadPool(threadCount);
@@ -65,7 +60,7 @@ record SteadyRun(
     }
   }
 
-  /** Returns callers that have called as fast as they can for a while, so that code is compiled. */
+  /** Creates the callers and runs them unthrottled for a while, to warm up the JIT compiler. */
   private Map<Kind, List<Caller>> warmedUp(Channels channels) throws Exception {
     Map<Kind, List<Caller>> callers = new EnumMap<>(Kind.class);
     List<Caller> all = new ArrayList<>();
@@ -96,7 +91,7 @@ record SteadyRun(
     return paced;
   }
 
-  /** Waits until a time; fails at once if a caller does. */
+  /** Waits until {@code untilNanos}, but throws as soon as a caller fails. */
   private static void awaitFailure(List<Future<Void>> running, long untilNanos) throws Exception {
     while (System.nanoTime() < untilNanos) {
       for (Future<Void> caller : running) {
@@ -111,7 +106,7 @@ record SteadyRun(
       if (Thread.interrupted()) {
         throw new InterruptedException("during the load test");
       }
-      LockSupport.parkNanos(Math.min(untilNanos - System.nanoTime(), LOOK_NANOS));
+      LockSupport.parkNanos(Math.min(untilNanos - System.nanoTime(), POLL_NANOS));
     }
   }
 
@@ -126,7 +121,7 @@ record SteadyRun(
                     windowNanos)));
     ProcessFigures figures = ProcessFigures.of(server.pid());
     ServerMemory memory = ServerMemory.afterCollection(server);
-    // What the collection kept waiting is no call of a steady load.
+    // Discard the calls that the forced GC delayed.
     callers.values().forEach(all -> all.forEach(PacedCaller::take));
     Window window =
         new Window(

@@ -6,14 +6,14 @@ import io.whence.v1.LogServiceGrpc;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The topic of the load. Its partitions soon have as many records as are kept, so that from then on
- * as many go as come. Thread safety: immutable.
+ * The soak test's topic. Its partitions soon reach their retention size, after which records are
+ * deleted as fast as they arrive. Thread safety: immutable.
  */
 final class SteadyTopic {
   static final String NAME = "steady";
   static final int PARTITIONS = 20;
 
-  /** Of the server: so that what is removed goes within seconds. */
+  /** Makes the server delete expired data within seconds. */
   static final String[] SERVER_SETTINGS = {
     "whence.embedded.retention-interval=2s",
     "whence.embedded.file-delete-delay=2s",

@@ -6,20 +6,20 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Whether a figure grows. Thread safety: immutable.
+ * The linear trend of a metric over a run. Thread safety: immutable.
  *
- * @param what the figure and its unit
- * @param first what it is at the beginning, on the line that fits it
- * @param growth by how much it grows until the end, on that line
- * @param bound by how much it may
+ * @param what the metric and its unit
+ * @param first the fitted value at the start
+ * @param growth the fitted increase from start to end
+ * @param bound the allowed increase
  */
 record Trend(String what, double first, double growth, double bound) {
   /**
-   * Fits a line: its slope is the median of those between any two windows, which no single window
-   * moves.
+   * Fits a line whose slope is the median of all pairwise slopes (Theil-Sen), so that one outlier
+   * cannot move it.
    *
-   * @param share how much of its median it may grow by
-   * @param slack how much it may grow by in any case
+   * @param share the allowed growth, as a fraction of the median value
+   * @param slack the absolute growth that is always allowed
    */
   static Trend of(
       String what,
@@ -52,7 +52,7 @@ record Trend(String what, double first, double growth, double bound) {
     return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
   }
 
-  /** Returns whether it grows by no more than it may. */
+  /** Returns whether the growth is within the bound. */
   boolean isFlat() {
     return growth <= bound;
   }

@@ -22,13 +22,13 @@ class TrendTest {
   }
 
   @Test
-  void figure_thatGrowsByAThousandthAMinute_isFlat() {
+  void growthOfATenthPercentPerMinute_isFlat() {
     assertThat(trend(LongStream.range(0, 10).map(i -> 10_000 + 10 * i).toArray()).isFlat())
         .isTrue();
   }
 
   @Test
-  void figure_thatGrowsByAHundredthAMinute_grows() {
+  void growthOfOnePercentPerMinute_isDetected() {
     Trend trend = trend(LongStream.range(0, 10).map(i -> 10_000 + 100 * i).toArray());
     assertThat(trend.isFlat()).isFalse();
     assertThat(trend.growth()).isCloseTo(900, within(1e-6));
@@ -36,17 +36,17 @@ class TrendTest {
   }
 
   @Test
-  void figure_withOneHighValueAtTheEnd_isFlat() {
+  void singleOutlierAtTheEnd_isFlat() {
     assertThat(trend(100, 101, 100, 99, 100, 101, 100, 900).isFlat()).isTrue();
   }
 
   @Test
-  void figure_thatShrinks_isFlat() {
+  void decreasingMetric_isFlat() {
     assertThat(trend(500, 400, 300, 200).isFlat()).isTrue();
   }
 
   @Test
-  void window_alone_isRefused() {
+  void singleWindow_isRejected() {
     assertThatThrownBy(() -> trend(1)).isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -4,14 +4,13 @@ import io.whence.bench.Sample;
 import java.util.Map;
 
 /**
- * What was seen in a part of the time. Thread safety: immutable.
+ * The measurements of one time window. Process statistics are taken at its end. Thread safety:
+ * immutable.
  *
- * @param minutes when it ended, since the start of the load
- * @param calls how long calls took, by kind
- * @param heapBytes what was left of the heap after a full collection at its end
- * @param residentBytes memory of the process by then
- * @param openFiles files and connections that the process had open by then
- * @param threads threads that the process had by then
+ * @param minutes the window's end, relative to the start of the load
+ * @param calls the latencies by kind of call
+ * @param heapBytes the heap in use after a full GC
+ * @param openFiles the open file descriptors, including sockets
  */
 record Window(
     double minutes,

@@ -1,6 +1,6 @@
 /**
- * A steady load of lookups, appends and commits for a while, to see that nothing grows: neither
- * memory nor the time of calls. Started by {@code load-tests/steady}.
+ * A soak test that applies constant lookups, appends and commits, and checks that neither memory
+ * nor latency grows. Run it with {@code load-tests/steady}.
  */
 @NullMarked
 package io.whence.bench.steady;
