@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * The lookups of one call of 1,000 partitions, without the call: one time in each. Thread safety:
+ * Looks up one timestamp in each of 1,000 partitions, without RPC overhead. Thread safety:
  * single-writer.
  */
 @State(Scope.Thread)
@@ -28,11 +28,11 @@ public class BatchBenchmark {
   private static final LogPlan.Batches BATCHES =
       new LogPlan.Batches(CompressionCodec.LZ4, 100, 1000, 30);
 
-  /** When the records of each partition were made. */
+  /** The distribution of each partition's timestamps. */
   @Param({"ABOUT_EVERY_MS", "DISORDERED"})
   public Shape shape;
 
-  /** How many records each partition has. */
+  /** The number of records per partition. */
   @Param("10000")
   public int records;
 
@@ -44,7 +44,6 @@ public class BatchBenchmark {
     logs = new ResolverState(new LogPlan("many", PARTITIONS, records, shape, BATCHES));
   }
 
-  /** Closes them. */
   @TearDown(Level.Trial)
   public void close() throws IOException {
     logs.close();

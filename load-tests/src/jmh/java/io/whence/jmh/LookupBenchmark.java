@@ -24,8 +24,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * One lookup in one partition, at random times: by the resolver, by the timeline alone, and by a
- * plain binary search over an array of the timestamps. Thread safety: single-writer.
+ * Looks up random timestamps in one partition: through the resolver, in the timeline alone, and by
+ * binary search in an array of the timestamps. Thread safety: single-writer.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -35,32 +35,32 @@ public class LookupBenchmark {
   private static final int TARGETS = 1 << 16;
   private static final long SEED = 5;
 
-  /** By the resolver. */
+  /** Uses the resolver on ordered timestamps. */
   @Benchmark
   public long lookup(Ordered logs) {
     return logs.resolve();
   }
 
-  /** By the resolver, where timestamps are up to 5 s late. */
+  /** Uses the resolver on timestamps that are up to 5 s late. */
   @Benchmark
   public long lookupDisordered(Disordered logs) {
     return logs.resolve();
   }
 
-  /** By the timeline of one segment. */
+  /** Searches the timeline of one segment directly. */
   @Benchmark
   public long timelineAlone(Alone alone) {
     alone.timeline.firstAtOrAfter(alone.nextMs(), alone.hit);
     return alone.hit.offset();
   }
 
-  /** The yardstick. */
+  /** The baseline. */
   @Benchmark
   public int plainBinarySearch(Plain plain) {
     return Arrays.binarySearch(plain.timestamps, plain.nextMs());
   }
 
-  /** A partition. */
+  /** An open single-partition log. */
   @State(Scope.Thread)
   public abstract static class Partition {
     /** How many records the partition has. */
@@ -77,7 +77,6 @@ public class LookupBenchmark {
       logs = new ResolverState(new LogPlan("long", 1, records, shape(), BATCHES));
     }
 
-    /** Closes it. */
     @TearDown(Level.Trial)
     public void close() throws IOException {
       logs.close();
@@ -88,7 +87,7 @@ public class LookupBenchmark {
     }
   }
 
-  /** A partition whose timestamps never go back. */
+  /** A partition whose timestamps never decrease. */
   public static class Ordered extends Partition {
     @Override
     Shape shape() {
@@ -104,7 +103,7 @@ public class LookupBenchmark {
     }
   }
 
-  /** Times to look up, without a log. */
+  /** Target timestamps for the benchmarks that use no log. */
   @State(Scope.Thread)
   public abstract static class Times {
     /** How many records there are. */
@@ -114,7 +113,7 @@ public class LookupBenchmark {
     private final long[] targetMs = new long[TARGETS];
     private int next;
 
-    /** Makes records and times to look up. */
+    /** Generates the records and the target timestamps. */
     @Setup(Level.Trial)
     public void make() {
       Random random = new Random(SEED);

@@ -1,6 +1,6 @@
 /**
- * Benchmarks of what happens within a call, by JMH. Built by the Maven profile {@code bench} alone;
- * run by {@code load-tests/jmh}.
+ * JMH benchmarks of the work within a call. Only the Maven profile {@code bench} builds them. Run
+ * them with {@code load-tests/jmh}.
  */
 @NullMarked
 package io.whence.jmh;
