@@ -64,7 +64,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private Map<String, Object> configuredClient = Map.of();
   private @Nullable KafkaSource source;
   private @Nullable KafkaGroupOffsets groups;
-  private @Nullable LagPoller lagLooks;
+  private @Nullable LagPoller lagPoller;
   private Runnable unwatch = () -> {};
   private Runnable unwatchCluster = () -> {};
 
@@ -148,11 +148,11 @@ final class KafkaLifecycle implements SourceLifecycle {
     KafkaGroupOffsets offsets =
         KafkaGroupOffsets.open(groupOptions(client), opened.clients(), sharing(opened));
     groups = offsets;
-    lagLooks = config.lagInterval().isZero() ? null : lagLooks(opened, offsets);
+    lagPoller = config.lagInterval().isZero() ? null : lagPoller(opened, offsets);
     return opened;
   }
 
-  private LagPoller lagLooks(KafkaSource opened, KafkaGroupOffsets offsets) {
+  private LagPoller lagPoller(KafkaSource opened, KafkaGroupOffsets offsets) {
     // Group IDs can contain line breaks.
     Pattern wanted = Pattern.compile(config.lagGroups().orElse(".*"), Pattern.DOTALL);
     Predicate<String> owned =
@@ -242,16 +242,16 @@ final class KafkaLifecycle implements SourceLifecycle {
     try {
       unwatch.run();
       unwatchCluster.run();
-      LagPoller looks = lagLooks;
-      if (looks != null) {
-        looks.stop();
+      LagPoller poller = lagPoller;
+      if (poller != null) {
+        poller.stop();
       }
       KafkaGroupOffsets offsets = groups;
       if (offsets != null) {
-        offsets.close(); // Ends what a look waits for, too.
+        offsets.close(); // Also ends the waits of a running poll.
       }
-      if (looks != null) {
-        looks.close();
+      if (poller != null) {
+        poller.close();
       }
       KafkaSource opened = source;
       if (opened != null) {

@@ -2,7 +2,7 @@ package io.whence.app;
 
 import io.whence.app.threads.NamedThreads;
 import io.whence.app.threads.PeriodicThread;
-import io.whence.commit.lag.LagFindings;
+import io.whence.commit.lag.LagPollResult;
 import io.whence.commit.lag.LagSurvey;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
@@ -63,7 +63,7 @@ final class LagPoller implements AutoCloseable {
         };
     long startNanos = System.nanoTime();
     try {
-      LagFindings findings = survey.look(cancellation);
+      LagPollResult findings = survey.poll(cancellation);
       board.show(findings, System.nanoTime() - startNanos);
       logIfChanged(findings.problem());
     } catch (RuntimeException e) {

@@ -75,7 +75,7 @@ class Preloading implements AutoCloseable {
     try {
       boolean more = true;
       while (more && !closed) {
-        more = preload.look(clock.millis());
+        more = preload.loadNext(clock.millis());
       }
     } catch (RuntimeException e) {
       LOG.error("preload failed, retrying", e);

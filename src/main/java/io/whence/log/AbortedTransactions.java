@@ -22,23 +22,23 @@ public final class AbortedTransactions {
   private final Map<Long, Long> open;
 
   private final OptionalLong firstOpenOffset;
-  private final List<Damage> unknownFates;
+  private final List<Damage> unknownOutcomes;
 
   /**
    * Creates the state of a log.
    *
    * @param firstOpenOffset the first offset that is not known to be stable
-   * @param unknownFates the ranges whose transaction outcome is unknown
+   * @param unknownOutcomes the ranges whose transaction outcome is unknown
    */
   AbortedTransactions(
       AbortedSpans aborted,
       Map<Long, Long> open,
       OptionalLong firstOpenOffset,
-      List<Damage> unknownFates) {
+      List<Damage> unknownOutcomes) {
     this.aborted = aborted;
     this.open = Map.copyOf(open);
     this.firstOpenOffset = firstOpenOffset;
-    this.unknownFates = List.copyOf(unknownFates);
+    this.unknownOutcomes = List.copyOf(unknownOutcomes);
   }
 
   /**
@@ -61,12 +61,12 @@ public final class AbortedTransactions {
   }
 
   /** Returns the ranges whose outcome is unknown because a marker may be corrupt. */
-  List<Damage> unknownFates() {
-    return unknownFates;
+  List<Damage> unknownOutcomes() {
+    return unknownOutcomes;
   }
 
   /** Returns the outcome of a transactional batch, ignoring corruption. */
-  TransactionOutcome fate(long producerId, long baseOffset) {
+  TransactionOutcome transactionOutcome(long producerId, long baseOffset) {
     Long openFrom = open.get(producerId);
     if (openFrom != null && openFrom <= baseOffset) {
       return TransactionOutcome.OPEN;

@@ -80,7 +80,7 @@ final class BlockReader {
 
   private static WhenceException damaged(
       BlockCursor cursor, long position, String expected, String found) {
-    cursor.view().file().foundDamaged(position, expected, found);
+    cursor.view().file().reportCorruption(position, expected, found);
     String path = cursor.view().file().path().toString();
     return StorageFailures.corruption("corrupt segment", path, position, expected, found);
   }

@@ -171,7 +171,7 @@ public final class LogSnapshot {
   public List<SegmentInfo> segments() {
     List<SegmentInfo> infos = new ArrayList<>(segmentCount());
     // A timeline with deleted records counts as not loaded until it is trimmed.
-    Optional<SegmentView> uncut = HeadCut.due(this);
+    Optional<SegmentView> uncut = LogStartTrim.due(this);
     for (int i = 0; i < segmentCount(); i++) {
       SegmentView view = segment(i);
       SegmentIndex index = view.index();
@@ -190,7 +190,7 @@ public final class LogSnapshot {
 
   /** Trims the first timeline to the log start in place. Only for logs whose start never moves. */
   public void cutLoadedHead() {
-    HeadCut.apply(views(), logStartOffset());
+    LogStartTrim.apply(views(), logStartOffset());
   }
 
   /**
@@ -297,10 +297,10 @@ public final class LogSnapshot {
       }
     }
     if (isolation == IsolationLevel.READ_COMMITTED) {
-      for (Damage fate : transactions.unknownFates()) {
+      for (Damage unknown : transactions.unknownOutcomes()) {
         // A result's record is directly before or after the range.
-        if (fate.range().intersects(startOffset - 1, endOffset + 1)) {
-          return Optional.of(fate);
+        if (unknown.range().intersects(startOffset - 1, endOffset + 1)) {
+          return Optional.of(unknown);
         }
       }
     }
@@ -343,7 +343,7 @@ public final class LogSnapshot {
 
   /**
    * Reads all data records in offset order, including those of aborted and open transactions. The
-   * visitor may call {@link #fate}, but must not read other records.
+   * visitor may call {@link #unknown}, but must not read other records.
    *
    * @param fromOffset the first offset; clamped to the log start
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if a record is unreadable; known
@@ -426,7 +426,8 @@ public final class LogSnapshot {
   /** Returns whether corruption hides no record or transaction outcome. */
   private boolean isIntact(IsolationLevel isolation) {
     return damages.isEmpty()
-        && (isolation == IsolationLevel.READ_UNCOMMITTED || transactions.unknownFates().isEmpty());
+        && (isolation == IsolationLevel.READ_UNCOMMITTED
+            || transactions.unknownOutcomes().isEmpty());
   }
 
   /** Returns whether a record at or after a time may precede the indexed offsets. */
@@ -439,16 +440,16 @@ public final class LogSnapshot {
    *
    * @throws io.whence.model.WhenceException {@code DAMAGED_LOG} if corruption hides the outcome
    */
-  public TransactionOutcome fate(RecordBatch batch) {
+  public TransactionOutcome transactionOutcome(RecordBatch batch) {
     if (!batch.isTransactional() || batch.isControl()) {
       return TransactionOutcome.NONE;
     }
-    for (Damage unknown : transactions.unknownFates()) {
+    for (Damage unknown : transactions.unknownOutcomes()) {
       if (unknown.range().intersects(batch.baseOffset(), batch.nextOffset())) {
         throw unknown.asFailure();
       }
     }
-    return transactions.fate(batch.producerId(), batch.baseOffset());
+    return transactions.transactionOutcome(batch.producerId(), batch.baseOffset());
   }
 
   boolean isAborted(RecordBatch batch) {

@@ -115,7 +115,7 @@ public class CallMetrics implements CallListener {
   }
 
   @Override
-  public void onAnswers(String rpc, String position, String outcome, long count) {
+  public void onResults(String rpc, String position, String outcome, long count) {
     of(rpc).answers(position, outcome, count);
   }
 
@@ -156,10 +156,10 @@ public class CallMetrics implements CallListener {
 
   /** Registers a worker pool's gauges under the {@code lane} label. */
   public void watchWorkers(
-      String lane, IntSupplier queueDepth, IntSupplier busy, IntSupplier callsInFlight) {
-    CallMetric.WORKERS_QUEUE_DEPTH.gauge(registry, queueDepth::getAsInt, lane);
-    CallMetric.WORKERS_BUSY.gauge(registry, busy::getAsInt, lane);
-    CallMetric.CALLS_IN_FLIGHT.gauge(registry, callsInFlight::getAsInt, lane);
+      String pool, IntSupplier queueDepth, IntSupplier busy, IntSupplier callsInFlight) {
+    CallMetric.WORKERS_QUEUE_DEPTH.gauge(registry, queueDepth::getAsInt, pool);
+    CallMetric.WORKERS_BUSY.gauge(registry, busy::getAsInt, pool);
+    CallMetric.CALLS_IN_FLIGHT.gauge(registry, callsInFlight::getAsInt, pool);
   }
 
   public void watchStreams(IntSupplier streams) {

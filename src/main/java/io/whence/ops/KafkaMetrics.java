@@ -41,7 +41,7 @@ public class KafkaMetrics {
             KafkaMetric.LISTED.gauge(registry, () -> listed.getAsBoolean() ? 1 : 0, source),
             gauge(KafkaMetric.PARTITIONS, source, health, Partitions::followed),
             gauge(KafkaMetric.CAUGHT_UP_PARTITIONS, source, health, Partitions::caughtUp),
-            gauge(KafkaMetric.ANSWERING_PARTITIONS, source, health, Partitions::answering),
+            gauge(KafkaMetric.ANSWERING_PARTITIONS, source, health, Partitions::serving),
             gauge(KafkaMetric.FAILING_PARTITIONS, source, health, Partitions::failing),
             gauge(
                 KafkaMetric.OLDEST_STALENESS_MS,
@@ -57,12 +57,12 @@ public class KafkaMetrics {
                 KafkaMetric.OLDEST_COMPACTION_CHECK_MS,
                 source,
                 health,
-                partitions -> knownMs(partitions.removalsUnseenMs())),
+                partitions -> knownMs(partitions.compactionCheckAgeMs())),
             gauge(
                 KafkaMetric.OLDEST_COMPACTION_CHECK_SECONDS,
                 source,
                 health,
-                partitions -> knownMs(partitions.removalsUnseenMs()) / 1000));
+                partitions -> knownMs(partitions.compactionCheckAgeMs()) / 1000));
     return () -> gauges.forEach(registry::remove);
   }
 

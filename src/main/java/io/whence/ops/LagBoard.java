@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-import io.whence.commit.lag.LagFindings;
+import io.whence.commit.lag.LagPollResult;
 import io.whence.commit.lag.TopicLag;
 import io.whence.model.UnreadRecords;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ public final class LagBoard implements AutoCloseable {
    *
    * @param nanos the duration of the poll
    */
-  public void show(LagFindings findings, long nanos) {
+  public void show(LagPollResult findings, long nanos) {
     polls.record(nanos, TimeUnit.NANOSECONDS);
     unknownPartitions = findings.unknownPartitions();
     failedGroups = findings.failedGroups();

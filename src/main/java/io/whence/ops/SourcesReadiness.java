@@ -34,7 +34,7 @@ class SourcesReadiness implements HealthCheck {
       response
           .withData(name + ".partitions", partitions.followed())
           .withData(name + ".caught_up", partitions.caughtUp())
-          .withData(name + ".answering", partitions.answering())
+          .withData(name + ".answering", partitions.serving())
           .withData(name + ".failing", partitions.failing());
       partitions
           .oldestStalenessMs()

@@ -44,7 +44,7 @@ public final class BatchStripper {
   }
 
   /** Truncates the output to {@code endPosition} bytes. */
-  public void cutTo(int endPosition) {
+  public void truncateTo(int endPosition) {
     if (endPosition < 0 || endPosition > size) {
       throw new IllegalArgumentException("end " + endPosition + " of " + size + " bytes");
     }

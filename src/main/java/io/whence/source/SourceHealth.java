@@ -28,20 +28,20 @@ public record SourceHealth(State state, Partitions partitions, String reason) {
    *
    * @param followed the number of replicas
    * @param caughtUp those that have caught up with their leaders since startup
-   * @param answering those that serve lookups: caught up, and confirmed recently enough
+   * @param serving those that serve lookups: caught up, and confirmed recently enough
    * @param failing those whose fetches currently fail for a known reason
    * @param oldestMs the longest time since a leader confirmed a replica; negative if none has been
    *     confirmed yet
-   * @param removalsUnseenMs the age of the oldest compaction check, which bounds how long removed
-   *     records may have stayed in a replica; negative if no partition has been checked
+   * @param compactionCheckAgeMs the age of the oldest compaction check, which bounds how long
+   *     removed records may have stayed in a replica; negative if no partition has been checked
    */
   public record Partitions(
       int followed,
       int caughtUp,
-      int answering,
+      int serving,
       int failing,
       long oldestMs,
-      long removalsUnseenMs) {
+      long compactionCheckAgeMs) {
     /** Returns {@link #oldestMs}, or empty if no replica has been confirmed yet. */
     public OptionalLong oldestStalenessMs() {
       return oldestMs < 0 ? OptionalLong.empty() : OptionalLong.of(oldestMs);

@@ -84,7 +84,7 @@ class KafkaLifecycleIT {
             new Following(
                 InstantSource.system(),
                 LogEvents.NOOP,
-                LogMemory.usual(),
+                LogMemory.defaults(),
                 new KafkaMetrics(registry),
                 Peers.NONE,
                 false),

@@ -52,7 +52,12 @@ class KafkaStopIT {
         directory.resolve(name),
         config.groups(),
         new Following(
-            InstantSource.system(), LogEvents.NOOP, LogMemory.usual(), metrics, Peers.NONE, false),
+            InstantSource.system(),
+            LogEvents.NOOP,
+            LogMemory.defaults(),
+            metrics,
+            Peers.NONE,
+            false),
         Optional.empty());
   }
 

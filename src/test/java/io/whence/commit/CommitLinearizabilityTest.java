@@ -155,8 +155,8 @@ class CommitLinearizabilityTest {
       if (answer instanceof RecordedOp.Results results) {
         tally.merge(results.replayed() ? "replayed" : "answered", 1, Integer::sum);
         results.verdicts().forEach(v -> tally.merge(v.outcome() + v.reason(), 1, Integer::sum));
-      } else if (answer instanceof RecordedOp.Rejected refused) {
-        tally.merge(refused.reason().name(), 1, Integer::sum);
+      } else if (answer instanceof RecordedOp.Rejected rejected) {
+        tally.merge(rejected.reason().name(), 1, Integer::sum);
       } else {
         tally.merge(answer.getClass().getSimpleName(), 1, Integer::sum);
       }

@@ -62,14 +62,14 @@ public record GroupOp(Kind kind, String group, long offset, List<Integer> partit
     List<CommitEntry> entries = new ArrayList<>();
     for (int partition : partitions) {
       boolean last = entries.size() == partitions.size() - 1;
-      boolean refused = kind != Kind.COMMIT && last;
+      boolean rejected = kind != Kind.COMMIT && last;
       entries.add(
           new CommitEntry(
               partition(partition),
               offset,
               7,
               metadata(),
-              refused ? new Expected.Offset(1) : Expected.ANYTHING,
+              rejected ? new Expected.Offset(1) : Expected.ANYTHING,
               -1,
               null,
               false,

@@ -170,7 +170,7 @@ final class GroupScale implements AutoCloseable {
                 Duration.ofDays(1),
                 Duration.ofDays(1),
                 LogEvents.NOOP,
-                LogMemory.usual()));
+                LogMemory.defaults()));
     GroupOptions options =
         new GroupOptions(
             clock, Duration.ofDays(7), 1, Duration.ofMinutes(15), 1_000, 4_096, 8 << 20);

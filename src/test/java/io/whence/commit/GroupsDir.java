@@ -75,7 +75,7 @@ public final class GroupsDir implements AutoCloseable {
                   Duration.ofDays(1),
                   Duration.ofDays(1),
                   LogEvents.NOOP,
-                  LogMemory.usual()),
+                  LogMemory.defaults()),
               disk);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

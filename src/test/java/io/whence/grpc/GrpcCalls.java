@@ -15,7 +15,7 @@ import io.whence.service.call.CallListener;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Dispatcher;
-import io.whence.service.call.HandLoop;
+import io.whence.service.call.ManualEventLoop;
 import io.whence.service.call.OpenSources;
 import io.whence.service.call.Operation;
 import io.whence.service.call.RequestContext;
@@ -60,13 +60,13 @@ public final class GrpcCalls {
       WatchTimestampRequest request,
       StreamObserver<WatchTimestampResponse> observer) {
     ServerStreamCall.run(
-        dispatcher(new HandLoop(), source),
+        dispatcher(new ManualEventLoop(), source),
         new Operation.Streaming<>("WatchTimestamp", Permission.LOOKUP, watches::watch),
         request,
         observer);
   }
 
-  public static Dispatcher dispatcher(HandLoop loop, LogSource source) {
+  public static Dispatcher dispatcher(ManualEventLoop loop, LogSource source) {
     return new Dispatcher(
         loop.threads(),
         () -> Instant.ofEpochMilli(WatchHarness.NOW),
@@ -104,7 +104,7 @@ public final class GrpcCalls {
         listener,
         AccessControl.NONE.authorize(request).join(),
         Peers.NONE,
-        HandLoop::new);
+        ManualEventLoop::new);
   }
 
   public static InputStream bytes(EncodedMessage message) {

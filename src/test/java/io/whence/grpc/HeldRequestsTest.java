@@ -51,7 +51,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
 
     assertThat(greedy.held().bytes())
         .isEqualTo(RequestBytes.of(MANY_QUERIES) + RequestBytes.of(request(query("mixed"))));
-    loop.runTurns();
+    loop.runLoop();
     assertThat(greedy.held().bytes()).isEqualTo(RequestBytes.of(request(query("mixed"))));
     loop.runWork();
     assertThat(greedy.held().bytes()).isZero();
@@ -66,7 +66,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
     RecordedResponses rejected = send(greedy, MANY_QUERIES);
     RecordedResponses fromMemory = send(greedy, request(query("memory", 1, 2)));
     RecordedResponses ofOther = send(modest, MANY_QUERIES);
-    loop.runTurns();
+    loop.runLoop();
 
     assertOverloaded(
         rejected, "pending requests on this connection already use " + limit + " bytes");
@@ -74,14 +74,14 @@ class HeldRequestsTest extends TimestampLookupFixture {
     assertThat(ofOther.status()).isEqualTo("OK");
     greedy.held().leave(limit);
     RecordedResponses again = send(greedy, MANY_QUERIES);
-    loop.runTurns();
+    loop.runLoop();
     assertThat(again.status()).isEqualTo("OK");
     assertThat(many.callsInFlight()).isZero();
   }
 
   @Test
   void exhaustedGlobalQuota_rejectsQueuedCalls() {
-    long limit = HeldRequests.maxBytesOfAll();
+    long limit = HeldRequests.maxServerBytes();
     assertThat(new Connection(unreadOfAll, heldByAll).held().enter(limit)).isEmpty();
 
     RecordedResponses rejected = send(modest, MANY_QUERIES);
@@ -92,7 +92,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
 
   @Test
   void requestAboveTheQuota_isAdmittedIfNoOtherIsPending() {
-    long tooMuch = 2 * HeldRequests.maxBytesOfAll();
+    long tooMuch = 2 * HeldRequests.maxServerBytes();
 
     assertThat(greedy.held().enter(tooMuch)).isEmpty();
     assertThat(modest.held().enter(1)).isPresent();
@@ -113,7 +113,7 @@ class HeldRequestsTest extends TimestampLookupFixture {
                     .toArray(new TimestampQuery[0])));
     assertThat(bad.status()).isNull();
 
-    loop.runTurns();
+    loop.runLoop();
 
     assertThat(bad.status()).isEqualTo("INVALID_ARGUMENT");
   }

@@ -245,11 +245,11 @@ class PeerRoutingTest {
             () -> Instant.ofEpochMilli(T + 500),
             () -> PeerReplicas.perSearch(entry.peers));
 
-    assertThat(survey.look(Cancellation.NONE).lags())
+    assertThat(survey.poll(Cancellation.NONE).lags())
         .containsExactly(new TopicLag("g", "t", 95, 95, 490));
 
     cluster.firstLog = LogSnapshot.unindexed("a", 0, 100, 100);
-    assertThat(survey.look(Cancellation.NONE).lags())
+    assertThat(survey.poll(Cancellation.NONE).lags())
         .extracting(TopicLag::offsets)
         .containsExactly(95L);
   }

@@ -150,7 +150,7 @@ final class PolicyServer implements EventLoop, CallWorkers, CallListener, AutoCl
                 DAY,
                 DAY,
                 LogEvents.NOOP,
-                LogMemory.usual()));
+                LogMemory.defaults()));
     sources.add(source);
     groups.put(
         name,

@@ -137,7 +137,7 @@ final class TestNodes implements AutoCloseable {
                 DAY,
                 DAY,
                 LogEvents.NOOP,
-                LogMemory.usual()));
+                LogMemory.defaults()));
     groups =
         EmbeddedGroupOffsets.open(
             kafka, new GroupOptions(clock, DAY, 10, DAY, 1_000, 4_096, 1 << 20), Runnable::run);

@@ -12,7 +12,7 @@ import io.whence.service.call.CallListener;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
 import io.whence.service.call.Dispatcher;
-import io.whence.service.call.HandLoop;
+import io.whence.service.call.ManualEventLoop;
 import io.whence.service.call.OpenSources;
 import io.whence.service.lookup.CountingResolver;
 import io.whence.service.lookup.SharedLogs;
@@ -42,7 +42,7 @@ class TimestampStreamTest {
   private static final Duration STALL = Duration.ofSeconds(30);
   private static final int WINDOW = 2;
 
-  private final HandLoop loop = new HandLoop();
+  private final ManualEventLoop loop = new ManualEventLoop();
   private final CountingResolver resolver = new CountingResolver();
   private final SharedLogs logs = new SharedLogs();
   private final RecordedResponses client = new RecordedResponses();

@@ -8,7 +8,7 @@ import io.whence.auth.Permission;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
 import io.whence.service.call.Dispatcher;
-import io.whence.service.call.HandLoop;
+import io.whence.service.call.ManualEventLoop;
 import io.whence.service.call.Operation;
 import io.whence.service.call.UnreadResponses;
 import io.whence.service.call.WorkerPool;
@@ -51,7 +51,7 @@ class UnreadResponsesTest {
   void response_isChargedUntilReadOrCancelled() {
     for (boolean cancelled : new boolean[] {false, true}) {
       RecordingCall<ListTopicsResponse> call = new RecordingCall<>();
-      HandLoop loop = new HandLoop();
+      ManualEventLoop loop = new ManualEventLoop();
       Dispatcher dispatcher = GrpcCalls.dispatcher(loop, new SharedLogs());
       ListTopicsResponse answer =
           ListTopicsResponse.newBuilder().addSources(SourceInfo.newBuilder().setName("x")).build();

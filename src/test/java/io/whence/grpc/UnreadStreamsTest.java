@@ -10,7 +10,7 @@ import io.whence.service.call.CallListener;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
 import io.whence.service.call.Dispatcher;
-import io.whence.service.call.HandLoop;
+import io.whence.service.call.ManualEventLoop;
 import io.whence.service.call.OpenSources;
 import io.whence.service.call.UnreadResponses;
 import io.whence.service.lookup.TimestampLookupFixture;
@@ -51,7 +51,7 @@ class UnreadStreamsTest extends TimestampLookupFixture {
     assertThat(connection.unread().bytes())
         .isEqualTo(answers.messages.get(0).length)
         .isGreaterThan(100_000);
-    assertThat(loop.timers).extracting(HandLoop.Timer::delay).containsExactly(STALL);
+    assertThat(loop.timers).extracting(ManualEventLoop.Timer::delay).containsExactly(STALL);
     answers.ready = true;
     answers.onReady.run();
     assertThat(connection.unread().bytes()).isZero();

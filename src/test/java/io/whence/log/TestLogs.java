@@ -46,7 +46,7 @@ public final class TestLogs {
   public static Loaded loadArchive(Path directory, long logStartOffset) {
     ArchiveRules rules =
         new ArchiveRules(
-            true, logStartOffset, null, null, 0, false, null, LogMemory.usual(), LogEvents.NOOP);
+            true, logStartOffset, null, null, 0, false, null, LogMemory.defaults(), LogEvents.NOOP);
     try {
       ArchivedLog.Loaded loaded = ArchivedLog.load(directory, rules);
       // Generated logs have compaction gaps between segments, which only cause a warning.
@@ -103,10 +103,10 @@ public final class TestLogs {
     AbortedTransactions transactions =
         AbortedTransactions.of(
             views.stream().map(SegmentView::index).toList(), Map.of(), List.of());
-    HeadCut.apply(views, logStartOffset);
+    LogStartTrim.apply(views, logStartOffset);
     return new Loaded(
         new LogSnapshot(views, logStartOffset, highWatermark, transactions, List.of())
-            .withCommittedTimelines(LogMemory.usual().timelines()));
+            .withCommittedTimelines(LogMemory.defaults().timelines()));
   }
 
   private static SegmentView scan(Path path, long baseOffset, int indexIntervalBytes)

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.whence.commit.lag.LagFindings;
+import io.whence.commit.lag.LagPollResult;
 import io.whence.commit.lag.TopicLag;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ class LagBoardTest {
   }
 
   private static void show(LagBoard board, TopicLag... lags) {
-    board.show(new LagFindings(List.of(lags), 0, 0, ""), 1);
+    board.show(new LagPollResult(List.of(lags), 0, 0, ""), 1);
   }
 
   /** Returns the values of a metric by group and topic. */
@@ -138,7 +138,7 @@ class LagBoardTest {
   @Test
   void failedPoll_removesOutdatedSeries() {
     LagBoard board = new LagBoard("prod", 5, registry);
-    board.show(new LagFindings(List.of(lag("a", "t", 1, 1)), 3, 2, "a problem"), 1);
+    board.show(new LagPollResult(List.of(lag("a", "t", 1, 1)), 3, 2, "a problem"), 1);
     assertThat(registry.get("whence.group.lag.unknown.partitions").gauge().value()).isEqualTo(3);
     assertThat(registry.get("whence.group.lag.failed.groups").gauge().value()).isEqualTo(2);
 
@@ -160,7 +160,7 @@ class LagBoardTest {
         for (int i = 0; i < round % 7; i++) {
           lags.add(lag("g" + (i * round) % 11, "t" + i, 1, 1));
         }
-        board.show(new LagFindings(lags, 0, 0, ""), 1);
+        board.show(new LagPollResult(lags, 0, 0, ""), 1);
         assertThat(own.find("whence.group.lag.messages").gauges()).hasSizeLessThanOrEqualTo(max);
         assertThat(
                 own.find("whence.group.lag.messages").gauges().stream()

@@ -155,7 +155,7 @@ class PreloadedLogOracleTest {
             return List.of(new Log(new TopicPartition("t", 0), log.snapshot(), log::cutLoadedHead));
           }
         });
-    while (preload.look(Long.MAX_VALUE)) {}
+    while (preload.loadNext(Long.MAX_VALUE)) {}
   }
 
   private void checkTimes(LogSnapshot log, BruteForce oracle, IsolationLevel isolation) {

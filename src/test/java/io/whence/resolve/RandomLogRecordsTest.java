@@ -62,7 +62,7 @@ class RandomLogRecordsTest {
   }
 
   private static OracleRecord.Kind kind(LogSnapshot log, RecordBatch batch) {
-    TransactionOutcome fate = log.fate(batch);
+    TransactionOutcome fate = log.transactionOutcome(batch);
     assertThat(fate == TransactionOutcome.NONE).isEqualTo(!batch.isTransactional());
     return switch (fate) {
       case NONE, COMMITTED -> OracleRecord.Kind.DATA;

@@ -35,10 +35,10 @@ public final class RandomLogs {
    *
    * @param test the test name, printed with the seed
    * @param usualCount the number of logs, unless the system property overrides it
-   * @param leastQuestions the minimum average number of queries per log
+   * @param minQueries the minimum average number of queries per log
    * @param check called by several threads
    */
-  public static void check(String test, int usualCount, int leastQuestions, Check check) {
+  public static void check(String test, int usualCount, int minQueries, Check check) {
     int count = Integer.getInteger("whence.oracle.logs", usualCount);
     System.out.println(test + " seed=" + SEED + " logs=" + count);
     RandomLogs logs = new RandomLogs(count, check);
@@ -46,8 +46,7 @@ public final class RandomLogs {
     IntStream.range(0, THREADS).parallel().forEach(logs::checkLogs);
 
     assertThat(logs.failures).isEmpty();
-    assertThat(logs.questions.get())
-        .isGreaterThan(ONLY_LOG < 0 ? (long) leastQuestions * count : 0);
+    assertThat(logs.questions.get()).isGreaterThan(ONLY_LOG < 0 ? (long) minQueries * count : 0);
   }
 
   private void checkLogs(int thread) {

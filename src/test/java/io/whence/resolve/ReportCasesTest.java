@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReportCasesTest extends WrittenLogFixture {
   private static final long DAY_MS = 86_400_000;
 
-  // Report 1.
   @ParameterizedTest
   @CsvSource({"102, 2, 102", "104, 4, 104", "105, 5, 200", "201, 6, 201"})
   void atOrAfter_insideBatches_isTheRecordNotItsBatch(long target, long offset, long timestampMs) {
@@ -44,7 +43,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertFound(resolve(log, new AtOrAfter(target)), offset, timestampMs);
   }
 
-  // Report 2.
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
   void atOrAfter_anyCodec_isTheSame(CompressionCodec codec) {
@@ -53,7 +51,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertFound(resolve(log, new AtOrAfter(150)), 1, 200);
   }
 
-  // Report 4.
   @Test
   void disorderedLog_twoPositions_giveDifferentOffsets() {
     LogSnapshot log = load(log("0:500 1:100 2:600"));
@@ -62,7 +59,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertFound(resolve(log, new AllAfter(300)), 2, 600);
   }
 
-  // Report 5.
   @ParameterizedTest
   @CsvSource({"2, 0, 2", "3, 1, 4", "5, 2, 6", "7, 3, 8"})
   void atOrAfter_betweenRecords_isTheLaterOne(long target, long offset, long timestampMs) {
@@ -81,7 +77,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertNothing(resolve(ten, new AtOrAfter(10)), Outcome.AFTER_END, 10);
   }
 
-  // Report 8.
   @Test
   void atOrAfter_openTransaction_isHiddenUnderReadCommitted() {
     byte[] undecided = BatchBuilder.batch(2).producer(7, 0).transactional().record(30).build();
@@ -92,7 +87,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertFound(resolve(log, new AtOrAfter(25), READ_UNCOMMITTED), 2, 30);
   }
 
-  // Report 14.
   @Test
   void emptyPartition_everyPosition_returnsNoSubstituteOffset() {
     LogSnapshot log = load(log("0:1 1:2 2:3 3:4 4:5 5:6 6:7").startingAt(7));
@@ -104,7 +98,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertThat(resolve(log, new Latest()).record()).isNull();
   }
 
-  // Report 17.
   @ParameterizedTest
   @EnumSource(CompressionCodec.class)
   void atOrAfter_logStartInsideABatch_setsStartCut(CompressionCodec codec) {
@@ -118,13 +111,11 @@ class ReportCasesTest extends WrittenLogFixture {
     assertThat(answer.startCut()).isTrue();
   }
 
-  // Report 22.
   @Test
   void atOrAfter_betweenTwoSegments_isTheLaterSegmentsFirstRecord() {
     assertFound(resolve(load(log("0:0 1:10 || 2:40 3:50")), new AtOrAfter(25)), 2, 40);
   }
 
-  // Report 23.
   @Test
   void atOrAfter_emptyLastSegment_doesNotEndTheSearch() {
     LogSnapshot log = load(log("0:10 1:20 ||"));
@@ -134,7 +125,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertNothing(resolve(log, new AtOrAfter(21)), Outcome.AFTER_END, 2);
   }
 
-  // Report 26.
   @Test
   void window_endingAfterEverything_endsAtTheEnd() {
     LogSnapshot log = load(log("0:0 1:1 2:2 3:3 4:4 5:5 6:6 7:7 8:8 9:9"));
@@ -146,7 +136,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertThat(answer.outsideCount()).isZero();
   }
 
-  // Report 28.
   @Test
   void atOrAfter_equalTimestamps_isTheFirstRecordAtAnyLogSize() {
     for (int size = 1; size <= 64; size++) {
@@ -158,7 +147,6 @@ class ReportCasesTest extends WrittenLogFixture {
     }
   }
 
-  // Report 31.
   @Test
   void timeBetweenRecords_atOrAfterAndAtOrBefore_differ() {
     LogSnapshot log = load(log("0:10 1:20"));
@@ -167,7 +155,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertFound(resolve(log, new AtOrBefore(15)), 0, 10);
   }
 
-  // Report 35.
   @Test
   void atOrAfter_offsetsAndTimesMonthsApart_isTheLowestOffset() {
     long june = ms("2026-06-29T00:00:00Z");
@@ -180,7 +167,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertFound(resolve(log, new AllAfter(april)), 24440, april);
   }
 
-  // Report 38.
   @Test
   void compactedLogStart_timeLookup_findsTheFirstRemainingRecord() {
     LogSnapshot log = load(empty().segment(0, BatchBuilder.batch(7).records(50, 60).build()));
@@ -191,7 +177,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertThat(Objects.requireNonNull(earliest.record()).offset()).isEqualTo(7);
   }
 
-  // Report 40.
   @Test
   void compactedOffset_resolvesToTheNextRecordAndItsTimestamp() {
     LogSnapshot log = load(log("0:1 1:2 2:3 3:4 4:5 | 7:50"));
@@ -204,7 +189,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertThat(Objects.requireNonNull(answer.record()).timestampMs()).isEqualTo(50);
   }
 
-  // Report 41.
   @Test
   void atOrAfter_nowInAnIdlePartition_isNotAnError() {
     long now = ms("2026-08-01T00:00:00Z");
@@ -226,7 +210,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertThat(offsets).containsExactly(0L, 1L, 2L, 1L);
   }
 
-  // Report 50.
   @Test
   void noMatch_threeCauses_haveDistinctOutcomes() throws IOException {
     assertNothing(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
@@ -235,7 +218,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertNothing(resolve(load(log("")), new AtOrAfter(11)), Outcome.EMPTY, 0);
   }
 
-  // Report 65.
   @Test
   void emptyPartition_stillReportsItsBounds() {
     Resolution answer = resolve(load(log("0:1 1:2 2:3 3:4").startingAt(4)), new AtOrAfter(2));
@@ -244,7 +226,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertThat(answer.bounds()).isEqualTo(new LogBounds(4, 4));
   }
 
-  // Report 98.
   @Test
   void leaderEpoch_afterLaterEpochs_isTheRecordsOwn() {
     WrittenLog written =
@@ -261,7 +242,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertThat(Objects.requireNonNull(answer.record()).leaderEpoch()).hasValue(2);
   }
 
-  // Report 176.
   @Test
   void window_disorderedLog_countsTheRecordsOutsideIt() {
     WindowResolution answer =

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ReportScaleTest extends WrittenLogFixture {
   private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
 
-  // Report 20.
   @Test
   void atOrAfter_laterThanFiveThousandSegments_readsNoFile() throws IOException {
     WrittenLog written = empty();
@@ -49,7 +48,6 @@ class ReportScaleTest extends WrittenLogFixture {
     assertThat(answer.origin()).isEqualTo(Origin.MEMORY);
   }
 
-  // Report 29.
   @Test
   void changedFileTimes_doNotAffectResults(@TempDir Path copy) throws IOException {
     LogSnapshot log = load(log("0:10 1:20 | 2:-1 || 3:5 4:40 || 5:30"));
@@ -64,7 +62,6 @@ class ReportScaleTest extends WrittenLogFixture {
     assertThat(answers(load(new WrittenLog(copy)))).isEqualTo(before);
   }
 
-  // Report 34.
   @Test
   void randomLogs_timeAndOffsetLookups_findTheSameRecord() {
     System.out.println("ReportScaleTest seed=" + SEED);
@@ -86,7 +83,6 @@ class ReportScaleTest extends WrittenLogFixture {
     }
   }
 
-  // Report 37.
   @Test
   void atOrAfter_matchInTheLastOfAMillion_readsOneBlock() throws IOException {
     LogSnapshot log = load(million().indexIntervalBytes(4096));

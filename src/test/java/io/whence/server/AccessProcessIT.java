@@ -182,7 +182,9 @@ class AccessProcessIT {
   void invalidPolicy_stopsStartupWithItsLine() throws IOException {
     Path policy =
         Files.writeString(directory.resolve("policy.yaml"), POLICY.replace("commit", "comit"));
-    assertThat(ServerProcess.refusal(directory.resolve("data"), "whence.access.policy=" + policy))
+    assertThat(
+            ServerProcess.startupFailure(
+                directory.resolve("data"), "whence.access.policy=" + policy))
         .contains("whence.access.policy: " + policy + ": line 6: permissions")
         .doesNotContain("InvalidPolicyException");
   }

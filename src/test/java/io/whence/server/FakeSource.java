@@ -79,7 +79,7 @@ final class FakeSource implements WritableLogSource, AutoCloseable {
                 Duration.ofHours(1),
                 Duration.ZERO,
                 LogEvents.NOOP,
-                LogMemory.usual()));
+                LogMemory.defaults()));
   }
 
   static boolean isGated(LogSnapshot log) {

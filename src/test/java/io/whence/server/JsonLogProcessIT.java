@@ -49,7 +49,7 @@ class JsonLogProcessIT {
 
   @Test
   void startupFailure_isLoggedAsJson() throws JsonProcessingException {
-    String log = ServerProcess.refusal(home.resolve("data"), JSON, "whence.workers.queue=0");
+    String log = ServerProcess.startupFailure(home.resolve("data"), JSON, "whence.workers.queue=0");
     assertThat(messages(log)).contains("not started: whence.workers.queue: 0 is not positive");
     assertThat(json.readTree(log.lines().findFirst().orElseThrow()).get("level").asText())
         .isEqualTo("FATAL");
@@ -59,7 +59,7 @@ class JsonLogProcessIT {
   void capitalizedTrue_enablesJson() throws JsonProcessingException {
     assertThat(
             messages(
-                ServerProcess.refusal(
+                ServerProcess.startupFailure(
                     home.resolve("data"), "whence.log.json=True", "whence.workers.queue=0")))
         .isNotEmpty();
   }

@@ -14,7 +14,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.whence.app.server.GrpcServerHandle;
 import io.whence.cluster.Cluster;
-import io.whence.commit.lag.LagFindings;
+import io.whence.commit.lag.LagPollResult;
 import io.whence.commit.lag.TopicLag;
 import io.whence.kafka.KafkaFault;
 import io.whence.model.ErrorReason;
@@ -165,7 +165,7 @@ class OperationsTest {
   void documentedMetrics_areTheRegisteredOnes() throws Exception {
     metrics.ended("ResolveTimestamp", "OK", 1);
     metrics.onLookups("ResolveTimestamp", "memory", 1);
-    metrics.onAnswers("ResolveTimestamp", "none", "found", 1);
+    metrics.onResults("ResolveTimestamp", "none", "found", 1);
     metrics.onPartitions("ResolveTimestamp", 1);
     metrics.onOverload("ResolveTimestamp");
     metrics.onAbandoned("ResolveTimestamp");
@@ -242,7 +242,7 @@ class OperationsTest {
         kafkaMetrics.watch("prod", () -> true, () -> SourceHealth.of(State.READY, ""));
     kafkaMetrics
         .lags("prod", 10)
-        .show(new LagFindings(List.of(new TopicLag("g", "orders", 1, 1, 1)), 0, 0, ""), 1);
+        .show(new LagPollResult(List.of(new TopicLag("g", "orders", 1, 1, 1)), 0, 0, ""), 1);
   }
 
   private static Set<String> names(String text, String pattern) {

@@ -157,7 +157,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Asserts that startup fails with exit code 1, and returns the output. */
-  static String refusal(Path data, String... settings) {
+  static String startupFailure(Path data, String... settings) {
     try (ServerProcess server = launch(data, settings)) {
       assertThat(server.exitCode()).as(server.log()).isEqualTo(1);
       return server.log();

@@ -30,7 +30,7 @@ class StartProcessIT {
   @Test
   void dataDirectoryBelowAFile_failsStartup() throws IOException {
     Path file = Files.createFile(home.resolve("file"));
-    assertThat(ServerProcess.refusal(data, "whence.data=" + file.resolve("data")))
+    assertThat(ServerProcess.startupFailure(data, "whence.data=" + file.resolve("data")))
         .containsPattern(
             "FATAL .*not started: whence\\.data: " + file + "/data: .*Not a directory\n")
         .doesNotContain("\tat ");
@@ -98,7 +98,7 @@ class StartProcessIT {
   @Test
   void unknownKeysAndWrongTypes_named() {
     assertThat(
-            ServerProcess.refusal(
+            ServerProcess.startupFailure(
                 data,
                 "whence.grpc.prot=1",
                 "whence.workers.queue=many",
@@ -120,7 +120,7 @@ class StartProcessIT {
   }
 
   private void assertStartupFails(String problem, String... settings) {
-    assertThat(ServerProcess.refusal(data, settings))
+    assertThat(ServerProcess.startupFailure(data, settings))
         .containsOnlyOnce("FATAL")
         .contains("not started: " + problem + "\n")
         .doesNotContain("\tat ");

@@ -158,7 +158,7 @@ class StopProcessIT {
         Client client = first.client()) {
       client.topic("orders", 1, 1_717_200_000_000L);
 
-      String refusal = ServerProcess.refusal(data);
+      String refusal = ServerProcess.startupFailure(data);
 
       assertThat(refusal)
           .containsPattern(

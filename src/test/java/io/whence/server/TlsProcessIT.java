@@ -185,7 +185,7 @@ class TlsProcessIT {
     String expected =
         "not started: whence.grpc.tls." + problem.replace("{", used + "/").replace("}", "");
 
-    assertThat(ServerProcess.refusal(data, files(certificate, key, clientCa)))
+    assertThat(ServerProcess.startupFailure(data, files(certificate, key, clientCa)))
         .containsOnlyOnce("FATAL")
         .contains(expected)
         .doesNotContain("\tat ");

@@ -150,7 +150,7 @@ class TracesProcessIT {
   @Test
   void invalidEndpointAndRatio_failStartup() {
     assertThat(
-            ServerProcess.refusal(
+            ServerProcess.startupFailure(
                 home.resolve("data"),
                 "whence.traces.endpoint=localhost",
                 "whence.traces.ratio=1.5"))

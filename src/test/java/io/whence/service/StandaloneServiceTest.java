@@ -14,7 +14,7 @@ import io.whence.service.call.CallListener;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
 import io.whence.service.call.Dispatcher;
-import io.whence.service.call.HandLoop;
+import io.whence.service.call.ManualEventLoop;
 import io.whence.service.call.OpenSources;
 import io.whence.service.call.Operation;
 import io.whence.service.call.RequestContext;
@@ -62,7 +62,7 @@ class StandaloneServiceTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final int MAX_BROKER_WAITS = 256;
 
-  private final HandLoop loop = new HandLoop();
+  private final ManualEventLoop loop = new ManualEventLoop();
   private final CompletableFuture<Void> broker = new CompletableFuture<>();
   private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
   private final Operations operations = GrpcCalls.operations(new LogResolver());
@@ -158,7 +158,7 @@ class StandaloneServiceTest {
     loop.workersAreFull = true;
 
     broker.complete(null);
-    loop.runTurns();
+    loop.runLoop();
 
     assertFailed(window, ErrorReason.OVERLOADED);
     assertThat(latest).isCompleted();

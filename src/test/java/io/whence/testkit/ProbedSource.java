@@ -51,7 +51,7 @@ public final class ProbedSource implements LogSource, AutoCloseable {
                 Duration.ofDays(1),
                 Duration.ofDays(1),
                 LogEvents.NOOP,
-                LogMemory.usual()));
+                LogMemory.defaults()));
   }
 
   /** Calls back before each snapshot. */

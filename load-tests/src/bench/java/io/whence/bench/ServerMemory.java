@@ -27,7 +27,7 @@ public record ServerMemory(long heapBytes, long residentBytes) {
       throws IOException, InterruptedException {
     collect(server.pid());
     return new ServerMemory(
-        heapBytes(server.httpPort()), ProcessFigures.of(server.pid()).residentBytes());
+        heapBytes(server.httpPort()), ProcessStats.of(server.pid()).residentBytes());
   }
 
   private static void collect(long pid) throws IOException, InterruptedException {

@@ -36,7 +36,7 @@ import io.whence.service.call.CallListener;
 import io.whence.service.call.CallThreads;
 import io.whence.service.call.Dispatcher;
 import io.whence.service.call.EventLoop;
-import io.whence.service.call.HandLoop;
+import io.whence.service.call.ManualEventLoop;
 import io.whence.service.call.OpenSources;
 import io.whence.source.SourceCatalog;
 import io.whence.source.embedded.EmbeddedOptions;
@@ -98,7 +98,7 @@ public final class AccessBenchmark {
                 DAY,
                 DAY,
                 LogEvents.NOOP,
-                LogMemory.usual()));
+                LogMemory.defaults()));
     OidcIssuer issuer = new OidcIssuer();
     Authenticator policy = new Authenticator(policy(issuer), clock, Runnable::run);
     AccessControl guarded = new AccessControl(() -> policy, false, AuditLog.NONE, System::nanoTime);
@@ -140,7 +140,7 @@ public final class AccessBenchmark {
 
   private Channel serve(AccessControl access) throws IOException {
     OpenSources sources = new OpenSources(new SourceCatalog(List.of(source)), Map.of());
-    HandLoop workers = new HandLoop();
+    ManualEventLoop workers = new ManualEventLoop();
     workers.workersAreFull = true; // A lookup that misses memory fails the run.
     EventLoop loop = new NettyLoop(serverLoop.next());
     Dispatcher dispatcher =

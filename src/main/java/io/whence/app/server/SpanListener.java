@@ -16,9 +16,9 @@ final class SpanListener implements CallListener {
   }
 
   @Override
-  public void onAnswers(String rpc, String position, String outcome, long count) {
+  public void onResults(String rpc, String position, String outcome, long count) {
     span.outcomes(outcome, count);
-    listener.onAnswers(rpc, position, outcome, count);
+    listener.onResults(rpc, position, outcome, count);
   }
 
   @Override

@@ -47,8 +47,8 @@ public final class Consent {
   }
 
   /** Prompts on standard error and returns whether the user confirmed. */
-  public static boolean isGranted(String question, OutputOptions output) {
-    output.err().print(DisplayText.printable(question) + " [y/N] ");
+  public static boolean isGranted(String prompt, OutputOptions output) {
+    output.err().print(DisplayText.printable(prompt) + " [y/N] ");
     output.err().flush();
     return YES.contains(answer());
   }

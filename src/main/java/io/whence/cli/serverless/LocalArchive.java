@@ -22,7 +22,7 @@ record LocalArchive(String name, List<Path> directories) implements LocalSource 
   @Override
   public OpenSources open(Pattern topics, boolean withGroups, LocalThreads threads) {
     // Timelines only pay off over many lookups.
-    LogMemory memory = new LogMemory(LogMemory.usual().blocks(), timelineBytes -> false);
+    LogMemory memory = new LogMemory(LogMemory.defaults().blocks(), timelineBytes -> false);
     ExecutorService loader =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors(), threads);
     try {

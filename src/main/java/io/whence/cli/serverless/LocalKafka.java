@@ -112,7 +112,7 @@ final class LocalKafka implements LocalSource {
         new KafkaOptions.Timing(Duration.ZERO, requestTimeout, UNLIMITED, UNLIMITED),
         1,
         new KafkaOptions.Resources(
-            Clock.systemUTC(), scheduler, threads, events, LogEvents.NOOP, LogMemory.usual()),
+            Clock.systemUTC(), scheduler, threads, events, LogEvents.NOOP, LogMemory.defaults()),
         IndexLimits.DEFAULT,
         writable);
   }

@@ -44,7 +44,7 @@ public final class OffsetsReplay {
   }
 
   private boolean visit(RecordBatch batch, RecordCursor record) {
-    TransactionOutcome outcome = log.fate(batch);
+    TransactionOutcome outcome = log.transactionOutcome(batch);
     byte[] key = record.key();
     if (key == null
         || outcome == TransactionOutcome.ABORTED

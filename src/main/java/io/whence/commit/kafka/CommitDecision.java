@@ -36,7 +36,7 @@ record CommitDecision(
       CommitRequest request, List<EntryFacts> facts, Group before, long nowMs) {
     List<CommitResult> results = new ArrayList<>(facts.size());
     Map<TopicPartition, CommitEntry> writes = new LinkedHashMap<>();
-    List<CommitResult> checked = CommitRules.judge(request, facts, before, nowMs);
+    List<CommitResult> checked = CommitRules.validate(request, facts, before, nowMs);
     for (int i = 0; i < checked.size(); i++) {
       CommitResult result = checked.get(i);
       CommitEntry entry = request.entries().get(i);
@@ -67,9 +67,9 @@ record CommitDecision(
   }
 
   private static boolean isReadable(EntryFacts facts) {
-    WhenceException refusal = facts.refusal();
-    return refusal == null
-        || switch (refusal.reason()) {
+    WhenceException rejection = facts.rejection();
+    return rejection == null
+        || switch (rejection.reason()) {
           case UNKNOWN_TOPIC, UNKNOWN_PARTITION, NOT_AUTHORIZED, LEADER_UNAVAILABLE -> false;
           default -> true;
         };
@@ -135,8 +135,8 @@ record CommitDecision(
       TopicPartition partition = facts.get(i).partition();
       if (writes.containsKey(partition) && rejected.containsKey(partition)) {
         long stored = updated.get(i).before();
-        WhenceException refusal = Objects.requireNonNull(rejected.get(partition));
-        updated.set(i, new CommitResult(CommitOutcome.FAILED, stored, stored, refusal));
+        WhenceException rejection = Objects.requireNonNull(rejected.get(partition));
+        updated.set(i, new CommitResult(CommitOutcome.FAILED, stored, stored, rejection));
       }
     }
     return List.copyOf(updated);

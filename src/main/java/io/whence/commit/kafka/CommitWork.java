@@ -116,7 +116,9 @@ final class CommitWork {
               .map(
                   facts -> {
                     WhenceException failure = failed.get(facts.partition());
-                    return failure == null ? facts : EntryFacts.refused(facts.partition(), failure);
+                    return failure == null
+                        ? facts
+                        : EntryFacts.rejected(facts.partition(), failure);
                   })
               .toList());
       Map<TopicPartition, WhenceException> rejected =
@@ -189,9 +191,9 @@ final class CommitWork {
       CommitRequest request, Map<TopicPartition, WhenceException> rejected, Deadline deadline) {
     try {
       for (EntryFacts facts : checks.facts(request, deadline)) {
-        WhenceException refusal = facts.refusal();
-        if (refusal != null && !refusal.reason().isRetriable()) {
-          rejected.replace(facts.partition(), refusal);
+        WhenceException rejection = facts.rejection();
+        if (rejection != null && !rejection.reason().isRetriable()) {
+          rejected.replace(facts.partition(), rejection);
         }
       }
     } catch (WhenceException e) {

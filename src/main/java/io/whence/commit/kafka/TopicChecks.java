@@ -87,7 +87,7 @@ final class TopicChecks {
         return Optional.empty();
       }
       EntryFacts known = facts(entry, topic);
-      if (known.refusal() != null) {
+      if (known.rejection() != null) {
         return Optional.empty();
       }
       facts.add(known);
@@ -141,14 +141,14 @@ final class TopicChecks {
     for (CommitEntry entry : entries) {
       EntryFacts known = facts(entry, topics, request.partitionCounts());
       facts.add(known);
-      if (known.refusal() == null && !entry.allowOutOfRange()) {
+      if (known.rejection() == null && !entry.allowOutOfRange()) {
         bounded.add(known.partition());
       }
     }
     if (!bounded.isEmpty()) {
       Bounds bounds = new Bounds(bounded, deadline);
       for (int i = 0; i < facts.size(); i++) {
-        if (facts.get(i).refusal() == null && !entries.get(i).allowOutOfRange()) {
+        if (facts.get(i).rejection() == null && !entries.get(i).allowOutOfRange()) {
           facts.set(i, bounds.addTo(facts.get(i)));
         }
       }
@@ -203,15 +203,15 @@ final class TopicChecks {
     TopicDescription topic = topics.described().get(partition.topic());
     if (topic == null) {
       WhenceException failure = topics.failed().get(partition.topic());
-      return EntryFacts.refused(partition, Objects.requireNonNull(failure));
+      return EntryFacts.rejected(partition, Objects.requireNonNull(failure));
     }
     EntryFacts facts = facts(entry, topic);
     int count = topic.partitions().size();
     int expected = counts.getOrDefault(topic.name(), count);
-    if (facts.refusal() != null || expected == count) {
+    if (facts.rejection() != null || expected == count) {
       return facts;
     }
-    return EntryFacts.refused(
+    return EntryFacts.rejected(
         partition,
         WhenceException.of(
             ErrorReason.PARTITION_COUNT_CHANGED,
@@ -233,7 +233,7 @@ final class TopicChecks {
 
       return new EntryFacts(partition, TopicIds.of(topic), UNBOUNDED, null);
     } catch (WhenceException e) {
-      return EntryFacts.refused(partition, e);
+      return EntryFacts.rejected(partition, e);
     }
   }
 
@@ -335,7 +335,7 @@ final class TopicChecks {
         LogBounds bounds = new LogBounds(end(earliest, facts), end(latest, facts));
         return new EntryFacts(facts.partition(), facts.id(), bounds, null);
       } catch (RuntimeException e) {
-        return EntryFacts.refused(facts.partition(), failures.ofPartition(e, facts.partition()));
+        return EntryFacts.rejected(facts.partition(), failures.ofPartition(e, facts.partition()));
       }
     }
 

@@ -76,7 +76,7 @@ public final class LagSurvey {
    *
    * @throws WhenceException if no group can be read, or if the poll is cancelled
    */
-  public LagFindings look(Cancellation cancellation) {
+  public LagPollResult poll(Cancellation cancellation) {
     GroupsRead read = groups.get();
     List<Lookup> lookups = new ArrayList<>();
     read.groups()
@@ -92,7 +92,7 @@ public final class LagSurvey {
         read.failures().isEmpty()
             ? totals.problem
             : String.valueOf(read.failures().get(0).getMessage());
-    return new LagFindings(totals.lags, totals.unknown, read.failures().size(), problem);
+    return new LagPollResult(totals.lags, totals.unknown, read.failures().size(), problem);
   }
 
   /** Polling never scans unindexed records, so a large lag there has no record count. */

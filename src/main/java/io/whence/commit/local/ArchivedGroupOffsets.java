@@ -251,7 +251,7 @@ public final class ArchivedGroupOffsets implements GroupOffsets {
 
     private boolean visit(RecordBatch batch, RecordCursor record) {
       byte[] key = record.key();
-      TransactionOutcome outcome = log.fate(batch);
+      TransactionOutcome outcome = log.transactionOutcome(batch);
       boolean counts = outcome != TransactionOutcome.ABORTED && outcome != TransactionOutcome.OPEN;
       if (counts && key != null && isWanted(record, key)) {
         byte[] value = record.value();

@@ -16,7 +16,7 @@ final class CommitGuards {
   /** Returns the error that rejects a commit; null if it is allowed. */
   static @Nullable WhenceException check(
       CommitEntry entry, EntryFacts facts, Optional<CommittedOffset> stored) {
-    WhenceException known = facts.refusal();
+    WhenceException known = facts.rejection();
     if (known != null) {
       return known;
     }

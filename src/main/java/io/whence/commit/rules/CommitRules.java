@@ -34,7 +34,7 @@ public final class CommitRules {
    * @param nowMs the current time, in epoch milliseconds
    * @return one result per entry, in order; the caller writes those that are {@code COMMITTED}
    */
-  public static List<CommitResult> judge(
+  public static List<CommitResult> validate(
       CommitRequest request, List<EntryFacts> facts, Group before, long nowMs) {
     return List.copyOf(Verdicts.of(request, facts, before, nowMs, 0).results());
   }

@@ -42,7 +42,7 @@ public final class EntryChecks {
       requireMetadataLength(entry, metadataMaxChars);
       return new EntryFacts(known, topic.id(), log.bounds(IsolationLevel.READ_UNCOMMITTED), null);
     } catch (WhenceException e) {
-      return EntryFacts.refused(partition, e);
+      return EntryFacts.rejected(partition, e);
     }
   }
 

@@ -12,17 +12,18 @@ import org.jspecify.annotations.Nullable;
  * @param partition the partition, with the source's own topic name string
  * @param id the topic ID; null if it has none
  * @param bounds the log bounds
- * @param refusal the error that rejects the entry regardless of the committed offset; null for none
+ * @param rejection the error that rejects the entry regardless of the committed offset; null for
+ *     none
  */
 public record EntryFacts(
     TopicPartition partition,
     @Nullable TopicId id,
     LogBounds bounds,
-    @Nullable WhenceException refusal) {
+    @Nullable WhenceException rejection) {
   private static final LogBounds NO_BOUNDS = new LogBounds(0, 0);
 
   /** Returns the facts for an entry that is rejected regardless of the committed offset. */
-  public static EntryFacts refused(TopicPartition partition, WhenceException refusal) {
-    return new EntryFacts(partition, null, NO_BOUNDS, refusal);
+  public static EntryFacts rejected(TopicPartition partition, WhenceException rejection) {
+    return new EntryFacts(partition, null, NO_BOUNDS, rejection);
   }
 }

@@ -1,8 +1,8 @@
 package io.whence.log.archive;
 
 import io.whence.log.AbortedTransactions;
-import io.whence.log.HeadCut;
 import io.whence.log.LogSnapshot;
+import io.whence.log.LogStartTrim;
 import io.whence.log.SegmentView;
 import io.whence.log.file.Damage;
 import io.whence.log.file.Disk;
@@ -238,7 +238,7 @@ public final class ArchivedLog {
     List<Damage> known = new ArrayList<>(damages);
     known.addAll(truncations);
     head.ifPresent(absent -> known.add(0, absent));
-    HeadCut.apply(segments, logStartOffset);
+    LogStartTrim.apply(segments, logStartOffset);
     return new LogSnapshot(segments, logStartOffset, logEndOffset, transactions, known)
         .withCommittedTimelines(rules.memory().timelines());
   }

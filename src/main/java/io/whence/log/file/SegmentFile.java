@@ -200,7 +200,7 @@ public final class SegmentFile {
   }
 
   /** Truncates and fsyncs the file, discarding data that a failed fsync may have lost. */
-  public void cutTo(long size) throws IOException {
+  public void truncateTo(long size) throws IOException {
     synchronized (forceLock) {
       forceFailed = true;
       truncate(size);
@@ -302,7 +302,7 @@ public final class SegmentFile {
   }
 
   /** Reports corruption at a byte position of a file that was intact when opened. */
-  public void foundDamaged(long position, String expected, String found) {
+  public void reportCorruption(long position, String expected, String found) {
     boolean isFirst;
     synchronized (lock) {
       isFirst = !damaged;
@@ -320,7 +320,7 @@ public final class SegmentFile {
   private WhenceException endedEarly(long expectedSize, long size) {
     String expected = "at least " + expectedSize + " bytes";
     String found = "the end of the file";
-    foundDamaged(size, expected, found);
+    reportCorruption(size, expected, found);
     return StorageFailures.corruption(
         "truncated segment", path().toString(), size, expected, found);
   }

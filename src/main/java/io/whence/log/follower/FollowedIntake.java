@@ -169,7 +169,7 @@ final class FollowedIntake {
         segments.roll(followsGap ? stats.baseOffset() : end);
       }
     } catch (IOException | RuntimeException e) {
-      stripper.cutTo(start);
+      stripper.truncateTo(start);
       throw e;
     }
     pending.add(stats);

@@ -201,7 +201,7 @@ final class FollowedLoader {
     // Indexes first: stale ones could appear to match the refetched data.
     PartitionFiles.deleteIndexes(context.directory(), baseOffset);
     SegmentFile file = context.writableFile(path);
-    file.cutTo(fault.position());
+    file.truncateTo(fault.position());
     file.close();
   }
 

@@ -142,7 +142,7 @@ public final class FollowedLog {
         publish();
       }
     }
-    watchers.tellAll(); // A watch for that timestamp may now have a result.
+    watchers.notifyAllListeners(); // A watch for that timestamp may now have a result.
   }
 
   /**
@@ -211,7 +211,7 @@ public final class FollowedLog {
         contents.maybeCheckpoint();
       }
     } finally {
-      watchers.tell(snapshot);
+      watchers.notifyReached(snapshot);
     }
   }
 
@@ -223,7 +223,7 @@ public final class FollowedLog {
         publish();
       }
     }
-    watchers.tell(snapshot);
+    watchers.notifyReached(snapshot);
   }
 
   /**
@@ -301,7 +301,7 @@ public final class FollowedLog {
         publish();
       }
     }
-    watchers.tellAll();
+    watchers.notifyAllListeners();
     return true;
   }
 
@@ -365,8 +365,8 @@ public final class FollowedLog {
   }
 
   /** Notifies all watchers that the log is available again, or permanently unavailable. */
-  public void tellWatchers() {
-    watchers.tellAll();
+  public void notifyWatchers() {
+    watchers.notifyAllListeners();
   }
 
   public int watchCount() {
@@ -404,7 +404,7 @@ public final class FollowedLog {
         }
       }
     } finally {
-      watchers.tellAll();
+      watchers.notifyAllListeners();
     }
   }
 

@@ -1,9 +1,9 @@
 package io.whence.log.follower;
 
 import io.whence.log.AbortedTransactions;
-import io.whence.log.HeadCut;
 import io.whence.log.LogExtent;
 import io.whence.log.LogSnapshot;
+import io.whence.log.LogStartTrim;
 import io.whence.log.TimelineSearch;
 import io.whence.log.UnfollowedHead;
 import io.whence.log.file.Damage;
@@ -145,7 +145,7 @@ final class FollowedSegments extends LogSegments {
       return false;
     }
     Optional<SegmentTimeline> whole = head.view().timeline();
-    Optional<SegmentTimeline> rest = HeadCut.of(head.view(), logStartOffset, Long.MAX_VALUE);
+    Optional<SegmentTimeline> rest = LogStartTrim.of(head.view(), logStartOffset, Long.MAX_VALUE);
     if (rest.isEmpty() || rest.equals(whole)) {
       return false;
     }

@@ -269,7 +269,7 @@ public final class IndexFiles {
   }
 
   private WhenceException damaged(Damage damage) {
-    log.foundDamaged(damage.position(), damage.expected(), damage.found());
+    log.reportCorruption(damage.position(), damage.expected(), damage.found());
     return damage.asFailure();
   }
 

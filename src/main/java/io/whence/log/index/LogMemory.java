@@ -6,7 +6,7 @@ public record LogMemory(BlockIndexCache blocks, TimelineBudget timelines) {
   public static final long USUAL_BLOCK_BYTES = 64L << 20;
 
   /** Returns a new cache of the default size with an unlimited timeline budget. */
-  public static LogMemory usual() {
+  public static LogMemory defaults() {
     return new LogMemory(new BlockIndexCache(USUAL_BLOCK_BYTES), TimelineBudget.UNLIMITED);
   }
 }

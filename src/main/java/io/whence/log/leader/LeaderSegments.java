@@ -1,9 +1,9 @@
 package io.whence.log.leader;
 
 import io.whence.log.AbortedTransactions;
-import io.whence.log.HeadCut;
 import io.whence.log.LogExtent;
 import io.whence.log.LogSnapshot;
+import io.whence.log.LogStartTrim;
 import io.whence.log.SegmentView;
 import io.whence.log.file.Damage;
 import io.whence.log.segment.LogSegment;
@@ -88,7 +88,7 @@ final class LeaderSegments extends LogSegments {
   /** Truncates the tail left by a failed flush (I2). */
   void truncateFailedTail() throws IOException {
     if (flushFailed) {
-      segments.set(segments.size() - 1, active().cutTo(durable));
+      segments.set(segments.size() - 1, active().truncateTo(durable));
       flushFailed = false;
     }
   }
@@ -106,7 +106,7 @@ final class LeaderSegments extends LogSegments {
   private void cutHead(long maxOffsets) {
     LogSegment head = segments.get(0);
     if (logStartOffset > head.baseOffset()) {
-      HeadCut.of(head.view(), logStartOffset, maxOffsets)
+      LogStartTrim.of(head.view(), logStartOffset, maxOffsets)
           .ifPresent(rest -> setHeadTimeline(head, rest));
     }
   }

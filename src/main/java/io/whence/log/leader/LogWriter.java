@@ -287,6 +287,6 @@ final class LogWriter {
       settled = commits.takeSettled();
     }
     settled.forEach(Runnable::run);
-    watchers.tell(snapshot);
+    watchers.notifyReached(snapshot);
   }
 }

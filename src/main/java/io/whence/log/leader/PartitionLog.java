@@ -1,8 +1,8 @@
 package io.whence.log.leader;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.whence.log.HeadCut;
 import io.whence.log.LogSnapshot;
+import io.whence.log.LogStartTrim;
 import io.whence.log.LogWatch;
 import io.whence.log.SegmentView;
 import io.whence.log.file.EpochEntry;
@@ -220,14 +220,14 @@ public final class PartitionLog {
    */
   public void cutLoadedHead() {
     LogSnapshot seen = snapshot();
-    Optional<SegmentView> head = HeadCut.due(seen);
+    Optional<SegmentView> head = LogStartTrim.due(seen);
     if (head.isEmpty()) {
       return;
     }
     if (head.get().equals(seen.segment(seen.segmentCount() - 1))) {
       cutGrowingHead(head.get(), seen.logStartOffset());
     } else {
-      HeadCut.of(head.get(), seen.logStartOffset(), Long.MAX_VALUE)
+      LogStartTrim.of(head.get(), seen.logStartOffset(), Long.MAX_VALUE)
           .map(SegmentTimeline::compacted)
           .ifPresent(rest -> replaceHead(seen, head.get(), rest));
     }
@@ -235,7 +235,7 @@ public final class PartitionLog {
 
   private void cutGrowingHead(SegmentView head, long logStartOffset) {
     long knownFrom = head.timeline().orElse(SegmentTimeline.EMPTY).knownFrom(logStartOffset);
-    HeadCut.hidden(head, logStartOffset, knownFrom)
+    LogStartTrim.hidden(head, logStartOffset, knownFrom)
         .ifPresent(
             hidden -> {
               synchronized (lock) {
@@ -296,7 +296,7 @@ public final class PartitionLog {
       }
     } finally {
       writer.notifyCompleted();
-      writer.watchers().tellAll();
+      writer.watchers().notifyAllListeners();
     }
   }
 

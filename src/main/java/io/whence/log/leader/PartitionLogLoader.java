@@ -162,7 +162,7 @@ public final class PartitionLogLoader {
       damages.add(missing(loaded, acknowledgedEnd));
     } else if (loaded.tail().isPresent()) {
       context.warn("truncating an incomplete write left by a crash: " + loaded.tail().get());
-      segment.file().cutTo(segment.sizeBytes());
+      segment.file().truncateTo(segment.sizeBytes());
     }
     if (segment.bytesSinceCheckpoint() > 0) {
       // Data written before the crash may not be durable yet, and is about to be published.

@@ -1,7 +1,7 @@
 package io.whence.log.preload;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.whence.log.HeadCut;
+import io.whence.log.LogStartTrim;
 import io.whence.log.index.PreloadEvents;
 import io.whence.log.index.TimelineBudget;
 import io.whence.log.index.TimelineSlot;
@@ -120,7 +120,7 @@ public final class Preload implements TimelineBudget {
     sources.add(source);
   }
 
-  /** Loads the timelines that startup waits for, newest first. {@link #look} loads the rest. */
+  /** Loads the timelines that startup waits for, newest first. {@link #loadNext} loads the rest. */
   public void start(Executor loader, int threads, long nowMs) throws InterruptedException {
     synchronized (passLock) {
       PreloadPlan plan = plan(nowMs);
@@ -192,7 +192,7 @@ public final class Preload implements TimelineBudget {
   }
 
   /** Runs one pass, which may read files. Returns whether more timelines remain to be loaded. */
-  public boolean look(long nowMs) {
+  public boolean loadNext(long nowMs) {
     synchronized (passLock) {
       long pass = passCount.incrementAndGet();
       cutHeads();
@@ -225,7 +225,7 @@ public final class Preload implements TimelineBudget {
   private void cutHeads() {
     for (PreloadSource source : sources) {
       for (PreloadSource.Log log : source.preloadedLogs()) {
-        if (!stopped && HeadCut.due(log.snapshot()).isPresent()) {
+        if (!stopped && LogStartTrim.due(log.snapshot()).isPresent()) {
           log.headLoaded().run();
         }
       }

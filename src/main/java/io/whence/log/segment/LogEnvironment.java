@@ -35,7 +35,7 @@ public record LogEnvironment(
       int checkpointBytes,
       LogEvents events,
       Disk disk) {
-    this(clock, flusher, deleter, checkpointBytes, events, disk, LogMemory.usual());
+    this(clock, flusher, deleter, checkpointBytes, events, disk, LogMemory.defaults());
   }
 
   /** Uses the real file system. */

@@ -291,8 +291,8 @@ public final class LogSegment {
    * @param durable what is
    * @return what to go on with instead of this
    */
-  public LogSegment cutTo(SegmentView durable) throws IOException {
-    file.cutTo(durable.index().sizeBytes());
+  public LogSegment truncateTo(SegmentView durable) throws IOException {
+    file.truncateTo(durable.index().sizeBytes());
     SegmentIndexBuilder rest =
         SegmentIndexBuilder.resume(durable.index(), durable.timeline(), indexIntervalBytes);
     LogSegment cut = new LogSegment(directory, file, rest, createdMs, checkpoint);

@@ -54,7 +54,7 @@ public final class LogWatchers {
   }
 
   /** Notifies listeners whose target may have been reached. Do not hold the log's lock. */
-  public void tell(LogSnapshot log) {
+  public void notifyReached(LogSnapshot log) {
     long lowest = lowestTargetMs;
     if (lowest == NO_TARGET) {
       return;
@@ -79,7 +79,7 @@ public final class LogWatchers {
   }
 
   /** Notifies all listeners, because the log was deleted or more of it is known. */
-  public void tellAll() {
+  public void notifyAllListeners() {
     if (lowestTargetMs != NO_TARGET) {
       reachedBy(NO_TARGET - 1).forEach(Runnable::run);
     }

@@ -59,7 +59,7 @@ final class SealedBatches {
   }
 
   WhenceException damaged(String expected, String found) {
-    view.file().foundDamaged(position, expected, found);
+    view.file().reportCorruption(position, expected, found);
     OffsetRange range = new OffsetRange(view.index().baseOffset(), view.index().nextOffset());
     String path = view.file().path().toString();
     return new Damage(range, path, position, expected, found).asFailure();

@@ -8,7 +8,7 @@ public interface CallListener {
    * Counts results by position kind, such as {@code at_or_after} or {@code none}, and by outcome,
    * such as {@code found}. Counts of results, lookups, commits and appends are positive.
    */
-  default void onAnswers(String rpc, String position, String outcome, long count) {}
+  default void onResults(String rpc, String position, String outcome, long count) {}
 
   /** Counts lookups by the path that served them, such as {@code memory}. */
   default void onLookups(String rpc, String path, long count) {}

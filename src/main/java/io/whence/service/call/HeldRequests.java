@@ -21,12 +21,12 @@ public final class HeldRequests {
     this.serverBytes = serverBytes;
   }
 
-  public static long maxBytesOfAll() {
+  public static long maxServerBytes() {
     return Runtime.getRuntime().maxMemory() / MEMORY_SHARE;
   }
 
   public static long maxBytes() {
-    return maxBytesOfAll() / CONNECTION_SHARE;
+    return maxServerBytes() / CONNECTION_SHARE;
   }
 
   /** Charges a request until {@link #leave}, or returns a rejection reason and charges nothing. */
@@ -38,7 +38,7 @@ public final class HeldRequests {
       rejection =
           Optional.of(
               "pending requests on this connection already use " + before + " bytes of memory");
-    } else if (serverBefore > 0 && serverBefore + requestBytes > maxBytesOfAll()) {
+    } else if (serverBefore > 0 && serverBefore + requestBytes > maxServerBytes()) {
       rejection =
           Optional.of(
               "server overloaded: pending requests already use "

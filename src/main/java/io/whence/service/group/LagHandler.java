@@ -181,7 +181,7 @@ public final class LagHandler {
 
     private Row row(Lookup lookup, Function<Lookup, Row> lags) {
       TopicPartition partition = lookup.partition();
-      return PartitionGuard.answer(
+      return PartitionGuard.isolate(
           scope,
           partition.topic(),
           partition.partition(),
@@ -237,7 +237,7 @@ public final class LagHandler {
           (status, count) ->
               scope
                   .listener()
-                  .onAnswers(scope.rpc(), "none", status.name().toLowerCase(Locale.ROOT), count));
+                  .onResults(scope.rpc(), "none", status.name().toLowerCase(Locale.ROOT), count));
     }
   }
 }

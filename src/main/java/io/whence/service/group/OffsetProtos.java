@@ -69,7 +69,7 @@ final class OffsetProtos {
   OffsetResult of(Group group, String topic, int partition) {
     scope.cancellation().check();
     OffsetResult result =
-        PartitionGuard.answer(
+        PartitionGuard.isolate(
             scope,
             topic,
             partition,
@@ -93,7 +93,7 @@ final class OffsetProtos {
         (status, count) ->
             scope
                 .listener()
-                .onAnswers(
+                .onResults(
                     scope.rpc(),
                     "none",
                     status.name().substring(STATUS_PREFIX.length()).toLowerCase(Locale.ROOT),

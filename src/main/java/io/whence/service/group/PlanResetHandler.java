@@ -145,7 +145,7 @@ public final class PlanResetHandler {
         (outcome, count) ->
             scope
                 .listener()
-                .onAnswers(scope.rpc(), "none", outcome.name().toLowerCase(Locale.ROOT), count));
+                .onResults(scope.rpc(), "none", outcome.name().toLowerCase(Locale.ROOT), count));
   }
 
   private static PlanResetResponse response(ResetPlan plan, ResetTarget target, CallScope scope) {

@@ -137,7 +137,7 @@ public final class HistogramHandler {
 
   private PartitionHistogram resultOrError(
       TopicPartition partition, Function<TopicPartition, PartitionHistogram> results) {
-    return PartitionGuard.answer(
+    return PartitionGuard.isolate(
         scope,
         partition.topic(),
         partition.partition(),

@@ -137,7 +137,7 @@ public final class OffsetHandler {
     }
 
     OffsetQueryResult result(int index, OffsetQuery query, Results results) {
-      return PartitionGuard.answer(
+      return PartitionGuard.isolate(
           scope,
           query.getTopic(),
           query.getPartition(),
@@ -161,7 +161,7 @@ public final class OffsetHandler {
     }
 
     private OffsetAnswer answer(Results results, OffsetQuery query, long offset) {
-      return PartitionGuard.answer(
+      return PartitionGuard.isolate(
           scope,
           query.getTopic(),
           query.getPartition(),

@@ -16,7 +16,7 @@ public final class PartitionGuard {
   private PartitionGuard() {}
 
   /** Converts a failure into a result. Only {@code DEADLINE_EXCEEDED} fails the whole call. */
-  public static <A> A answer(
+  public static <A> A isolate(
       CallScope scope,
       String topic,
       int partition,

@@ -53,7 +53,7 @@ public final class ResultTally {
       if (counts[i] > 0) {
         String position = POSITIONS[i / OUTCOMES.length];
         String outcome = OUTCOMES[i % OUTCOMES.length];
-        scope.listener().onAnswers(scope.rpc(), position, outcome, counts[i]);
+        scope.listener().onResults(scope.rpc(), position, outcome, counts[i]);
       }
     }
     for (int i = 0; i < lookups.length; i++) {

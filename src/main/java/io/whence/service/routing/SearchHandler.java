@@ -130,7 +130,7 @@ public final class SearchHandler {
       for (PartitionSearches partition : request.getPartitionsList()) {
         TopicPartition name = name(partition);
         results.add(
-            PartitionGuard.answer(
+            PartitionGuard.isolate(
                 scope,
                 name.topic(),
                 name.partition(),
@@ -170,7 +170,7 @@ public final class SearchHandler {
       Protos.setAge(topic.compactionCheckAgeMs(name.partition()), results::setCompactionCheckAgeMs);
       for (LogSearch search : partition.getSearchesList()) {
         SearchResult result =
-            PartitionGuard.answer(
+            PartitionGuard.isolate(
                 scope,
                 name.topic(),
                 name.partition(),

@@ -33,7 +33,7 @@ final class TimestampReports {
 
   /** A read failure becomes the report's error. */
   TimestampReport report(TopicPartition partition, LogSnapshot log) {
-    return PartitionGuard.answer(
+    return PartitionGuard.isolate(
         scope,
         partition.topic(),
         partition.partition(),

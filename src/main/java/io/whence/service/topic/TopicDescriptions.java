@@ -137,7 +137,7 @@ public final class TopicDescriptions {
       TimestampReports reports,
       CallScope scope) {
     scope.cancellation().check();
-    return PartitionGuard.answer(
+    return PartitionGuard.isolate(
         scope,
         partition.topic(),
         partition.partition(),

@@ -204,7 +204,7 @@ final class TimestampWatch implements WatchRouter.Owner {
   private void check(WatchTarget target, WatchPlan current) {
     int partition = target.partition().partition();
     Optional<TimestampAnswer> answer =
-        PartitionGuard.answer(
+        PartitionGuard.isolate(
             scope,
             target.partition().topic(),
             partition,
@@ -240,7 +240,7 @@ final class TimestampWatch implements WatchRouter.Owner {
     target.close();
     events.add(target, answer);
     boolean found = answer.getOutcome() == io.whence.v1.Outcome.OUTCOME_FOUND;
-    scope.listener().onAnswers(scope.rpc(), "at_or_after", found ? "found" : "failed", 1);
+    scope.listener().onResults(scope.rpc(), "at_or_after", found ? "found" : "failed", 1);
   }
 
   private Optional<TimestampAnswer> answer(WatchTarget target, LogSnapshot log, WatchPlan current) {

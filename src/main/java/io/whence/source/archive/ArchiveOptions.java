@@ -53,7 +53,7 @@ public record ArchiveOptions(
   /** Returns options with defaults: all topics, no salvage, no cache. */
   public static ArchiveOptions of(List<Path> logDirectories) {
     return new ArchiveOptions(
-        logDirectories, false, ALL_TOPICS, null, LogMemory.usual(), LogEvents.NOOP);
+        logDirectories, false, ALL_TOPICS, null, LogMemory.defaults(), LogEvents.NOOP);
   }
 
   public ArchiveOptions withCache(Path directory) {

@@ -339,7 +339,7 @@ final class KafkaTopicCache implements Indexer.Topics {
     publish(
         name,
         unchanged ? known : new FollowedTopic(source, name, seen.id(), count, hosted, status));
-    dropped.forEach(replica -> replica.log().tellWatchers());
+    dropped.forEach(replica -> replica.log().notifyWatchers());
   }
 
   private boolean isNeeded(FollowedPartition replica) {

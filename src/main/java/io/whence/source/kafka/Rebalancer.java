@@ -129,7 +129,7 @@ final class Rebalancer {
             ? health.withOptionalIndex(refresh.isReachable(), problem, replicas)
             : health.evaluate(true, true, problem, replicas);
     SourceHealth.Partitions counts = result.partitions();
-    if (options.start().isEager() && counts.caughtUp() > 0 && counts.answering() == 0) {
+    if (options.start().isEager() && counts.caughtUp() > 0 && counts.serving() == 0) {
       return new SourceHealth(SourceHealth.State.NOT_SERVING, counts, result.reason());
     }
     if (result.isServing()) {

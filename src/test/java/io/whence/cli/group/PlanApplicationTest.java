@@ -145,10 +145,10 @@ class PlanApplicationTest {
     }
     server.fail(failure(code, reason));
 
-    CallFailedException refused =
+    CallFailedException rejected =
         catchThrowableOfType(CallFailedException.class, () -> apply("billing"));
 
-    assertThat(Failure.of(refused).reason()).isEqualTo(reason);
+    assertThat(Failure.of(rejected).reason()).isEqualTo(reason);
     assertThat(pauses).hasSize(afterUnknown ? 1 : 0);
   }
 

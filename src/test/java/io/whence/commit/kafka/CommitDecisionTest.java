@@ -117,8 +117,8 @@ class CommitDecisionTest {
     assertThat(
             CommitDecision.readable(
                 List.of(
-                    EntryFacts.refused(P0, WhenceException.of(ErrorReason.UNKNOWN_TOPIC, "u")),
-                    EntryFacts.refused(P1, WhenceException.of(ErrorReason.STALE_TOPIC, "s")))))
+                    EntryFacts.rejected(P0, WhenceException.of(ErrorReason.UNKNOWN_TOPIC, "u")),
+                    EntryFacts.rejected(P1, WhenceException.of(ErrorReason.STALE_TOPIC, "s")))))
         .containsExactly(P1);
   }
 }

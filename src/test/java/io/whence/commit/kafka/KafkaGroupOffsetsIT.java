@@ -115,12 +115,12 @@ class KafkaGroupOffsetsIT {
     assertThat(results).extracting(CommitResult::now).containsExactly(7L, 0L);
     Group group = offsets.group("round-trip").orElseThrow();
     assertThat(group.partitions()).containsExactly(P0, P1);
-    CommittedOffset told = group.offset(P0).orElseThrow();
-    assertThat(told.nextOffset()).isEqualTo(7);
-    assertThat(told.leaderEpoch()).hasValue(3);
-    assertThat(told.metadata()).isEqualTo("é meta");
+    CommittedOffset committed = group.offset(P0).orElseThrow();
+    assertThat(committed.nextOffset()).isEqualTo(7);
+    assertThat(committed.leaderEpoch()).hasValue(3);
+    assertThat(committed.metadata()).isEqualTo("é meta");
     assertThat(group.offset(P1).orElseThrow().leaderEpoch()).isEmpty();
-    assertThat(offsets.expiresAtMs(group, told)).isEmpty();
+    assertThat(offsets.expiresAtMs(group, committed)).isEmpty();
     assertThat(offsets.history("round-trip", P0, 10, Cancellation.NONE))
         .singleElement()
         .satisfies(change -> assertThat(change.after()).isEqualTo(7));

@@ -118,16 +118,16 @@ class KafkaGroupOutageIT {
         commit(patient, request("g", anywhere(0, i)));
       }
       TopicPartition partition = new TopicPartition(Writes.TOPIC, 0);
-      AtomicInteger looks = new AtomicInteger();
+      AtomicInteger checks = new AtomicInteger();
       Cancellation pausing =
           () -> {
-            if (looks.incrementAndGet() == 20) {
+            if (checks.incrementAndGet() == 20) {
               cluster.broker.pause();
             }
           };
       try {
         assertUnavailable(() -> offsets.history("g", partition, 5, pausing));
-        assertThat(looks).hasValueGreaterThan(20);
+        assertThat(checks).hasValueGreaterThan(20);
       } finally {
         cluster.broker.resume();
       }
@@ -182,8 +182,8 @@ class KafkaGroupOutageIT {
   }
 
   private static boolean isUnavailable(Throwable failure) {
-    return failure instanceof WhenceException told
-        && told.reason() == ErrorReason.LEADER_UNAVAILABLE;
+    return failure instanceof WhenceException known
+        && known.reason() == ErrorReason.LEADER_UNAVAILABLE;
   }
 
   private static void assertUnavailable(ThrowingCallable work) {

@@ -57,8 +57,8 @@ class LagSurveyTest {
     opened.forEach(TestLogs.Loaded::close);
   }
 
-  private LagFindings poll(List<WhenceException> failures, Group... groups) {
-    return survey(failures, groups).look(Cancellation.NONE);
+  private LagPollResult poll(List<WhenceException> failures, Group... groups) {
+    return survey(failures, groups).poll(Cancellation.NONE);
   }
 
   private LagSurvey survey(List<WhenceException> failures, Group... groups) {
@@ -75,7 +75,7 @@ class LagSurveyTest {
 
   @Test
   void severalPartitions_sumRecordsAndReportMaxStaleness() {
-    LagFindings found =
+    LagPollResult found =
         poll(
             List.of(),
             group("b", Map.of("orders", Map.of(0, Commits.offset(3)))),
@@ -89,7 +89,7 @@ class LagSurveyTest {
 
     assertThat(found)
         .isEqualTo(
-            new LagFindings(
+            new LagPollResult(
                 List.of(
                     new TopicLag("a", "events", 2, 2, -1),
                     new TopicLag("a", "orders", 3, 3, NOW_MS - 80),
@@ -101,7 +101,7 @@ class LagSurveyTest {
 
   @Test
   void missingOrRecreatedPartitions_areOmittedWithoutFailure() {
-    LagFindings found =
+    LagPollResult found =
         poll(
             List.of(),
             group(
@@ -111,7 +111,7 @@ class LagSurveyTest {
                     "orders", Map.of(0, Commits.offset(5, EARLIER), 7, Commits.offset(1)))),
             Group.empty("nothing"));
 
-    assertThat(found).isEqualTo(new LagFindings(List.of(), 0, 0, ""));
+    assertThat(found).isEqualTo(new LagPollResult(List.of(), 0, 0, ""));
   }
 
   @Test
@@ -121,7 +121,7 @@ class LagSurveyTest {
         new TopicPartition("events", 0),
         WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "the leader is unreachable"));
 
-    LagFindings found =
+    LagPollResult found =
         poll(
             List.of(),
             group(
@@ -141,7 +141,7 @@ class LagSurveyTest {
 
   @Test
   void failedGroups_areCountedAndOthersReported() {
-    LagFindings found =
+    LagPollResult found =
         poll(
             List.of(WhenceException.of(ErrorReason.LEADER_UNAVAILABLE, "group 'c': unreachable")),
             group("a", Map.of("orders", Map.of(0, Commits.offset(2)))));
@@ -166,6 +166,6 @@ class LagSurveyTest {
             group("a", Map.of("orders", Map.of(0, Commits.offset(0), 1, Commits.offset(0)))),
             group("b", Map.of("orders", Map.of(0, Commits.offset(0), 1, Commits.offset(0)))));
 
-    assertThatThrownBy(() -> survey.look(cancellation)).hasMessage("stop");
+    assertThatThrownBy(() -> survey.poll(cancellation)).hasMessage("stop");
   }
 }

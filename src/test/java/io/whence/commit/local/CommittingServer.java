@@ -61,7 +61,7 @@ public final class CommittingServer implements AutoCloseable {
                 Duration.ofDays(1),
                 Duration.ofMillis(20),
                 LogEvents.NOOP,
-                LogMemory.usual()));
+                LogMemory.defaults()));
     GroupOptions options =
         new GroupOptions(
             clock, RETENTION, 10, Duration.ofHours(1), 1_000_000, 4_096, SEGMENT_BYTES);

@@ -303,7 +303,7 @@ class SourceGroupTest {
     new LeaderEpochCheckpoint(partition.resolve(LeaderEpochCheckpoint.FILE_NAME))
         .write(List.of(new EpochEntry(0, 0)));
     ArchiveRules rules =
-        new ArchiveRules(true, 0L, 3L, 3L, 0, false, null, LogMemory.usual(), LogEvents.NOOP);
+        new ArchiveRules(true, 0L, 3L, 3L, 0, false, null, LogMemory.defaults(), LogEvents.NOOP);
     here.log(0, 5, "5:100 6:200 7:300");
     try (TestLogs.Loaded tiered = new TestLogs.Loaded(ArchivedLog.load(partition, rules).log())) {
       there.source.put(ORDERS, tiered.log(), PlannerLogs.NEW_ID);

@@ -46,7 +46,7 @@ class FollowedDamageTest {
     return follower.log().snapshot().damages().stream().map(Damage::range).toList();
   }
 
-  private static List<OffsetRange> unknownFates(Follower follower) {
+  private static List<OffsetRange> unknownOutcomes(Follower follower) {
     LogSnapshot log = follower.log().snapshot();
     return log.firstDamage(0, Long.MAX_VALUE - 1, READ_COMMITTED).stream()
         .map(Damage::range)
@@ -175,12 +175,12 @@ class FollowedDamageTest {
       follower.log().confirm(new FollowedEnds(0, 5, 5));
 
       assertThat(follower.log().snapshot().lastStableOffset()).isEqualTo(5);
-      assertThat(unknownFates(follower)).containsExactly(new OffsetRange(0, 5));
+      assertThat(unknownOutcomes(follower)).containsExactly(new OffsetRange(0, 5));
       follower.log().snapshot().requireReadable(0, 5, READ_UNCOMMITTED);
       follower.appendWith(8, batch(6, 6, 7));
       follower.log().snapshot().requireReadable(7, 8, READ_COMMITTED);
       follower.reopen();
-      assertThat(unknownFates(follower)).containsExactly(new OffsetRange(0, 5));
+      assertThat(unknownOutcomes(follower)).containsExactly(new OffsetRange(0, 5));
     }
   }
 
@@ -197,7 +197,7 @@ class FollowedDamageTest {
       follower
           .log()
           .append(Follower.joined(BatchBuilder.commit(5, 7, 0, 6)), new FollowedEnds(3, 6, 6));
-      assertThat(unknownFates(follower)).isEmpty();
+      assertThat(unknownOutcomes(follower)).isEmpty();
       assertThat(follower.offsets(READ_COMMITTED)).containsExactly(3L, 4L);
     }
   }

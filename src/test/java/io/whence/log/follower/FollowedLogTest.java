@@ -265,46 +265,46 @@ class FollowedLogTest {
 
   @Test
   void watch_isNotifiedAtItsTimestampAndAgainAfterTruncation() throws IOException {
-    List<String> told = new ArrayList<>();
+    List<String> notifications = new ArrayList<>();
     try (Follower follower = Follower.open(directory, 0)) {
-      follower.log().watch(100, () -> told.add("told"));
+      follower.log().watch(100, () -> notifications.add("told"));
       follower.append(batch(0, 50));
-      assertThat(told).isEmpty();
+      assertThat(notifications).isEmpty();
       follower.append(batch(1, 100), batch(2, 60));
-      assertThat(told).hasSize(1);
+      assertThat(notifications).hasSize(1);
       follower.log().truncateTo(1);
       follower.append(batch(1, 70));
-      assertThat(told).hasSize(1);
+      assertThat(notifications).hasSize(1);
       follower.append(batch(2, 200));
-      assertThat(told).hasSize(2);
+      assertThat(notifications).hasSize(2);
     }
   }
 
   @Test
   void readCommittedWatch_isNotifiedWhenTheTransactionCompletes() throws IOException {
-    List<Long> told = new ArrayList<>();
+    List<Long> notifications = new ArrayList<>();
     try (Follower follower = Follower.open(directory, 0)) {
       FollowedLog log = follower.log();
-      log.watch(100, () -> told.add(log.snapshot().lastStableOffset()));
+      log.watch(100, () -> notifications.add(log.snapshot().lastStableOffset()));
       follower.appendWith(0, transactional(0, 7, 100));
       follower.appendWith(0, BatchBuilder.commit(1, 7, 0, 1));
-      assertThat(told).containsExactly(0L, 2L);
+      assertThat(notifications).containsExactly(0L, 2L);
     }
   }
 
   @Test
   void watch_isNotifiedWhenOffsetsBecomeStableAndWhenTheLogIsAbandoned() throws IOException {
-    List<Long> told = new ArrayList<>();
+    List<Long> notifications = new ArrayList<>();
     Follower follower = Follower.open(directory, 5);
     FollowedLog log = follower.log();
-    log.watch(100, () -> told.add(log.snapshot().lastStableOffset()));
+    log.watch(100, () -> notifications.add(log.snapshot().lastStableOffset()));
     follower.appendWith(4, batch(5, 100));
     log.confirm(new FollowedEnds(5, 6, 6));
-    assertThat(told).containsExactly(5L, 6L);
+    assertThat(notifications).containsExactly(5L, 6L);
 
     log.abandon();
 
-    assertThat(told).hasSize(3);
+    assertThat(notifications).hasSize(3);
     assertThat(log.watchCount()).isEqualTo(1);
     assertThatThrownBy(() -> log.confirm(NOTHING_OPEN))
         .isInstanceOfSatisfying(

@@ -46,7 +46,6 @@ class OwnLogReportsTest {
 
   @TempDir Path directory;
 
-  // Report 10.
   @Test
   void latest_excludesUnflushedRecords() {
     try (OpenLog log = open()) {
@@ -67,7 +66,6 @@ class OwnLogReportsTest {
     }
   }
 
-  // Report 11.
   @Test
   void allRecordsExpired_earliestEqualsLatest() {
     try (OpenLog log = open("retention.ms", HOUR)) {
@@ -86,7 +84,6 @@ class OwnLogReportsTest {
     }
   }
 
-  // Report 64.
   @Test
   void noMatch_returnedEndOffsetDoesNotSkipLaterRecord() {
     try (OpenLog log = open()) {
@@ -102,7 +99,6 @@ class OwnLogReportsTest {
     }
   }
 
-  // Report 119.
   @ParameterizedTest
   @ValueSource(ints = {1, 1000})
   void timeIndex_paddedWithZeros_isRebuiltAndDeletesNothing(int entries) throws IOException {
@@ -124,7 +120,6 @@ class OwnLogReportsTest {
     }
   }
 
-  // Report 127.
   @Test
   void open_oneIndexCorrupt_scansOnlyThatSegment() throws IOException {
     try (OpenLog log = open()) {
@@ -147,7 +142,6 @@ class OwnLogReportsTest {
     }
   }
 
-  // Report 128.
   @Test
   void open_afterCrash_scansOnlyAfterTheCheckpoint(@TempDir Path elsewhere) throws IOException {
     Path copy =
@@ -187,7 +181,6 @@ class OwnLogReportsTest {
     }
   }
 
-  // Report 133.
   @Test
   void logAppendTime_futureProducerTimestamp_isIgnored() {
     long in2099 = 4_070_908_800_000L;
@@ -204,7 +197,6 @@ class OwnLogReportsTest {
     }
   }
 
-  // Report 134.
   @Test
   void append_timestampInNanoseconds_isRejectedWithRecordIndex() {
     try (OpenLog log = open()) {

@@ -62,7 +62,7 @@ public final class OwnedLog implements AutoCloseable {
   public long recoveryPoint;
   public long storedStart;
   public int checkpointBytes = 16 << 20;
-  public LogMemory memory = LogMemory.usual();
+  public LogMemory memory = LogMemory.defaults();
   CompressionCodec codec = CompressionCodec.NONE;
   private final LogConfig config;
   private final AtomicLong nowMs = new AtomicLong(1_000_000);

@@ -150,7 +150,7 @@ class PartitionLogTest {
       owned.append(1);
       batch = (int) owned.snapshot().sizeBytes();
     }
-    // Kafka's case 43: n batches do not fit in n * (batch size - 1) bytes.
+    // n batches do not fit in n * (batch size - 1) bytes.
     try (OwnedLog owned = OwnedLog.open(directory.resolve("b"), "segment.bytes", 20 * (batch - 1));
         OwnedLog exact = OwnedLog.open(directory.resolve("c"), "segment.bytes", 20 * batch)) {
       for (int i = 0; i < 20; i++) {
@@ -241,7 +241,7 @@ class PartitionLogTest {
       owned.append(1, 0);
       owned.append(2);
     }
-    // Kafka's case 20 at an interval of 0: entry (2, 2) for the second batch, and the maximum.
+    // At an interval of 0: entry (2, 2) for the second batch, and the maximum.
     byte[] times =
         java.nio.file.Files.readAllBytes(directory.resolve("0".repeat(20) + ".timeindex"));
     assertThat(times).containsExactly(0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 2);

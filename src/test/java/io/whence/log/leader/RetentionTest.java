@@ -40,7 +40,6 @@ class RetentionTest {
     log.close();
   }
 
-  // Report 136.
   @Test
   void retain_keepsSegmentUntilItsNewestRecordExpires() {
     log.append(NOW - 2 * HOUR, NOW - HOUR / 2);

@@ -84,12 +84,12 @@ class CompleteTimelinesTest extends PreloadFixture {
         .startsWith("3 of 5 segments across all sources are in memory only for timestamp lookups");
     log.assertExact();
     events.clear();
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
     assertThat(events).as("a stable plan loads nothing").isEmpty();
 
     log.trim(log.baseOffsets().get(2) + 700);
     log.assertExact();
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
     assertThat(bytesInMemory(logs)).isLessThanOrEqualTo(budget);
     log.assertExact();
   }
@@ -108,7 +108,7 @@ class CompleteTimelinesTest extends PreloadFixture {
     logs.remove(1).close();
     log.trim(log.baseOffsets().get(1));
     log.disk.resetReadBytes();
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
 
     assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
     assertThat(log.disk.readBytes()).isZero();
@@ -127,7 +127,7 @@ class CompleteTimelinesTest extends PreloadFixture {
     assertTimestampLookupsInMemory(log);
     assertThat(offsetOrigins(log)).startsWith(Origin.LOG_SCAN).endsWith(Origin.MEMORY);
     log.assertExact();
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
     assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
 
     log.disk.resetReadBytes();
@@ -146,7 +146,7 @@ class CompleteTimelinesTest extends PreloadFixture {
       throws IOException, InterruptedException {
     OwnedLog log = closedJitteredLog();
     FirstVersionFiles.downgrade(log.file(0, ".timeline").getParent());
-    open(all(1 << 20)).look(NOW_MS);
+    open(all(1 << 20)).loadNext(NOW_MS);
     Path first = log.file(0, ".timeline.upgraded");
     Path second = log.file(log.baseOffsets().get(1), ".timeline.upgraded");
     closeAll();
@@ -155,7 +155,7 @@ class CompleteTimelinesTest extends PreloadFixture {
 
     Preload preload = open(all(1 << 20));
     log.assertExact();
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
 
     assertThat(offsetOrigins(log)).containsOnly(Origin.MEMORY);
     log.assertExact();
@@ -171,8 +171,8 @@ class CompleteTimelinesTest extends PreloadFixture {
     Files.write(log.file(0, ".log"), bytes);
 
     Preload preload = open(all(1 << 20));
-    preload.look(NOW_MS);
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
+    preload.loadNext(NOW_MS);
 
     assertThat(events).containsOnlyOnce("failed 0 DAMAGED_LOG");
     assertThat(timelines(log))

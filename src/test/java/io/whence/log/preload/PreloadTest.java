@@ -81,7 +81,7 @@ class PreloadTest extends PreloadFixture {
     while (log.baseOffsets().size() < 14) {
       log.append(5000, 5001, 5002);
     }
-    while (preload.look(NOW_MS)) {}
+    while (preload.loadNext(NOW_MS)) {}
 
     assertThat(loadedBases(log)).doesNotContain(0L).containsAll(log.baseOffsets().subList(8, 14));
     assertThat(events).contains("dropped 0");
@@ -89,7 +89,7 @@ class PreloadTest extends PreloadFixture {
     log.assertExact();
 
     log.trim(log.baseOffsets().get(7));
-    while (preload.look(NOW_MS)) {}
+    while (preload.loadNext(NOW_MS)) {}
 
     assertThat(loadedBases(log)).isEqualTo(log.baseOffsets());
     assertThat(preload.status().unloadedCount()).isZero();
@@ -109,7 +109,7 @@ class PreloadTest extends PreloadFixture {
     SegmentView wanted = log.snapshot().views().get(4);
     long ms = wanted.index().timestamps().minMs();
     assertThat(search(log, ms)).isEqualTo(TimelineSearch.Result.NOT_LOADED);
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
     assertThat(search(log, ms)).isEqualTo(TimelineSearch.Result.FOUND);
     assertThat(loadedBases(log)).hasSize(2);
     closeAll();
@@ -127,7 +127,7 @@ class PreloadTest extends PreloadFixture {
     assertThat(loadedBases(recent)).hasSize(5);
     assertThat(loadedBases(old)).as("only the active segment").hasSize(1);
     assertThat(preload.status().settled()).isTrue();
-    while (preload.look(NOW_MS)) {}
+    while (preload.loadNext(NOW_MS)) {}
     assertThat(loadedBases(old)).hasSize(5);
     closeAll();
   }
@@ -155,7 +155,7 @@ class PreloadTest extends PreloadFixture {
 
     assertThat(preload.reserve((1 << 20) - all / 2)).isFalse();
     assertThat(preload.reserve(1000)).isTrue();
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
 
     assertThat(preload.status().loadedBytes()).isEqualTo(all + 1000);
     assertThat(loadedBases(log)).hasSize(6);
@@ -179,8 +179,8 @@ class PreloadTest extends PreloadFixture {
         .as("startup does not wait for a scan")
         .isEqualTo(2);
     assertThat(preload.warning()).isPresent();
-    preload.look(NOW_MS);
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
+    preload.loadNext(NOW_MS);
     assertThat(events)
         .contains("rebuilt " + log.file(bases.get(1), ".log").getFileName())
         .contains("loaded " + bases.get(1))
@@ -197,14 +197,14 @@ class PreloadTest extends PreloadFixture {
     Files.delete(log.file(0, ".timeline"));
     Preload preload = open(all(1 << 20));
     log.disk.failsReads = true;
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
     assertThat(events).contains("failed 0 STORAGE_ERROR");
     log.disk.failsReads = false;
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
     assertThat(loadedBases(log)).as("after a pause").doesNotContain(0L);
 
     for (int i = 0; i < 10; i++) {
-      preload.look(NOW_MS);
+      preload.loadNext(NOW_MS);
     }
 
     assertThat(loadedBases(log)).hasSize(3);
@@ -230,7 +230,7 @@ class PreloadTest extends PreloadFixture {
     for (int i = 0; i < 300; i++) {
       OwnedLog log = logs.get(random.nextInt(logs.size()));
       change(log, random);
-      preload.look(NOW_MS);
+      preload.loadNext(NOW_MS);
       assertThat(bytesInMemory(logs)).as("round %d", i).isLessThanOrEqualTo(budget);
       assertNewestFirst();
       if (i % 20 == 0) {

@@ -64,7 +64,7 @@ class PreloadedHeadTest extends PreloadFixture {
           }
         });
 
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
 
     assertThat(log.snapshot().logStartOffset()).isEqualTo(2);
     assertAnsweredFromMemory(log);
@@ -102,7 +102,7 @@ class PreloadedHeadTest extends PreloadFixture {
     while (owned.baseOffsets().size() < 2) {
       owned.append(LongStream.range(0, 500).map(k -> 1000 + k).toArray());
     }
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
     assertAnsweredFromMemory(owned);
     closeAll();
   }
@@ -123,7 +123,7 @@ class PreloadedHeadTest extends PreloadFixture {
       owned.append(LongStream.range(0, 5000).map(k -> 1000 + k % 200).toArray());
     }
 
-    preload.look(NOW_MS);
+    preload.loadNext(NOW_MS);
 
     assertAnsweredFromMemory(owned);
     owned.reopen();

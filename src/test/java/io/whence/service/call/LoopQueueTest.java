@@ -41,11 +41,11 @@ class LoopQueueTest extends TimestampLookupFixture {
   @Test
   void callsWaitingForDisk_doNotDelayInMemoryCallsOnAnyConnection() {
     send(greedy, "files", 2 * LoopQueue.MAX_AT_WORKERS);
-    loop.runTurns();
+    loop.runLoop();
 
     List<RecordedResponses> otherConnection = send(modest, "memory", 2);
     List<RecordedResponses> sameConnection = send(greedy, "memory", 2);
-    loop.runTurns();
+    loop.runLoop();
 
     assertThat(otherConnection).extracting(RecordedResponses::status).containsOnly("OK");
     assertThat(sameConnection).extracting(RecordedResponses::status).containsOnly("OK");
@@ -55,12 +55,12 @@ class LoopQueueTest extends TimestampLookupFixture {
   @Test
   void oneConnection_cannotTakeAllWorkerSlots() {
     List<RecordedResponses> first = send(greedy, "files", 10);
-    loop.runTurns();
+    loop.runLoop();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
 
     List<RecordedResponses> second = send(modest, "files", 10);
     send(new Connection(), "files", 1);
-    loop.runTurns();
+    loop.runLoop();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
 
     loop.runAll();
@@ -72,11 +72,11 @@ class LoopQueueTest extends TimestampLookupFixture {
   @Test
   void freedWorkerSlots_areAssignedRoundRobinByConnection() {
     send(greedy, "files", 10);
-    loop.runTurns();
+    loop.runLoop();
     List<RecordedResponses> second = send(modest, "files", 1);
     send(new Connection(), "files", 1);
     List<RecordedResponses> third = send(new Connection(), "files", 1);
-    loop.runTurns();
+    loop.runLoop();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
 
     loop.work.remove().run();
@@ -93,10 +93,10 @@ class LoopQueueTest extends TimestampLookupFixture {
   @Test
   void noFreeWorkerSlot_callReleasesItsBuffersAndRestartsLater() {
     send(greedy, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
-    loop.runTurns();
+    loop.runLoop();
 
     List<RecordedResponses> late = send(greedy, "late files", 3);
-    loop.runTurns();
+    loop.runLoop();
     int fromMemory = resolver.fromMemory;
     assertThat(fromMemory).isEqualTo(3 * 299);
     Workspace released = workspaces.take();
@@ -118,11 +118,11 @@ class LoopQueueTest extends TimestampLookupFixture {
     try (Context.CancellableContext client = Context.current().withCancellation()) {
       List<RecordedResponses> cancelled = new ArrayList<>();
       client.run(() -> cancelled.addAll(send(modest, "files", 5)));
-      loop.runTurns();
+      loop.runLoop();
       assertThat(many.callsInFlight()).isEqualTo(7);
 
       client.cancel(null);
-      loop.runTurns();
+      loop.runLoop();
 
       assertThat(many.callsInFlight()).isEqualTo(2);
       assertThat(cancelled).extracting(RecordedResponses::status).containsOnly("DEADLINE_EXCEEDED");
@@ -160,7 +160,7 @@ class LoopQueueTest extends TimestampLookupFixture {
       client.run(() -> send(greedy, "mixed", 1));
       assertThat(loop.work).hasSize(1);
       client.cancel(null);
-      loop.runTurns();
+      loop.runLoop();
     }
 
     assertThat(many.callsInFlight()).isZero();
@@ -172,7 +172,7 @@ class LoopQueueTest extends TimestampLookupFixture {
   void deadlinePassesWhileQueued_failsWithDeadlineExceeded() {
     send(greedy, "files", LoopQueue.MAX_AT_WORKERS_PER_CONNECTION);
     List<RecordedResponses> queued = send(greedy, "files", 1);
-    loop.runTurns();
+    loop.runLoop();
     assertThat(loop.timers).hasSize(3);
 
     loop.timers.get(2).task().run();
@@ -191,12 +191,12 @@ class LoopQueueTest extends TimestampLookupFixture {
   void estimatedQueueTimeExceedsDeadline_rejectsSmallAndLargeCalls(String topic) {
     loop.expectedWaitNanos = TimeUnit.SECONDS.toNanos(50);
     List<RecordedResponses> hasTime = send(modest, topic, 1);
-    loop.runTurns();
+    loop.runLoop();
     assertThat(loop.work).hasSize(1);
     loop.expectedWaitNanos = TimeUnit.SECONDS.toNanos(61);
 
     List<RecordedResponses> rejected = send(modest, topic, 1);
-    loop.runTurns();
+    loop.runLoop();
 
     assertThat(loop.work).hasSize(1);
     assertThat(rejected.get(0).status()).isEqualTo("RESOURCE_EXHAUSTED");
@@ -211,7 +211,7 @@ class LoopQueueTest extends TimestampLookupFixture {
     loop.expectedWaitNanos = TimeUnit.HOURS.toNanos(1);
 
     List<RecordedResponses> calls = send(modest, "memory", 1);
-    loop.runTurns();
+    loop.runLoop();
 
     assertThat(calls.get(0).status()).isEqualTo("OK");
   }

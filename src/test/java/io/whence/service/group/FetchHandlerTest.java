@@ -81,7 +81,7 @@ class FetchHandlerTest {
         "FetchOffset",
         new CallListener() {
           @Override
-          public void onAnswers(String rpc, String position, String outcome, long count) {
+          public void onResults(String rpc, String position, String outcome, long count) {
             answers.merge(outcome, count, Long::sum);
           }
         });

@@ -260,7 +260,6 @@ class LagHandlerTest {
     assertThat(reads).containsExactly("a", "b", "orders-0", "orders-1");
   }
 
-  // Report 112.
   @Test
   void commitsUnderLoad_noLagIsNegativeOrAheadOfTheEnd() {
     AtomicBoolean stop = new AtomicBoolean();

@@ -89,7 +89,7 @@ final class ResetCalls implements AutoCloseable {
                 java.time.Duration.ofDays(1),
                 java.time.Duration.ofDays(1),
                 LogEvents.NOOP,
-                LogMemory.usual()));
+                LogMemory.defaults()));
     offsets =
         EmbeddedGroupOffsets.open(
             source,

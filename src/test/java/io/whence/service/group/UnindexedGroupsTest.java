@@ -120,7 +120,7 @@ class UnindexedGroupsTest {
         new LagSurvey(
             source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagReader(), CLOCK);
 
-    assertThat(survey.look(Cancellation.NONE).lags())
+    assertThat(survey.poll(Cancellation.NONE).lags())
         .containsExactly(new TopicLag("g", "t", 600, UnreadRecords.UNCOUNTED, 4600));
     assertThat(source.requestedIndexes).isEmpty();
   }
@@ -143,7 +143,7 @@ class UnindexedGroupsTest {
     var found =
         new LagSurvey(
                 source, () -> new GroupsRead(List.of(GROUP), List.of()), new LagReader(), CLOCK)
-            .look(Cancellation.NONE);
+            .poll(Cancellation.NONE);
 
     assertThat(found.lags())
         .containsExactly(new TopicLag("g", "t", 600, UnreadRecords.UNCOUNTED, -1));

@@ -17,7 +17,7 @@ import io.whence.service.call.CallListener;
 import io.whence.service.call.Caller;
 import io.whence.service.call.Connection;
 import io.whence.service.call.Dispatcher;
-import io.whence.service.call.HandLoop;
+import io.whence.service.call.ManualEventLoop;
 import io.whence.service.call.OpenSources;
 import io.whence.service.call.RequestContext;
 import io.whence.source.BrokerWait;
@@ -53,7 +53,7 @@ class HistogramHandlerTest {
   }
 
   private GetHistogramResponse call(LogSource source) {
-    HandLoop loop = new HandLoop();
+    ManualEventLoop loop = new ManualEventLoop();
     OpenSources sources = new OpenSources(new SourceCatalog(List.of(source)), Map.of());
     Dispatcher dispatcher =
         new Dispatcher(

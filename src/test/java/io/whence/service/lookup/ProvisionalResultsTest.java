@@ -84,18 +84,18 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
     ResolveTimestampRequest request = request(queries);
     GrpcCalls.sliced(
         many, client, scope -> new TimestampLookup(new LogResolver(), request, scope, workspaces));
-    loop.runTurns();
+    loop.runLoop();
   }
 
   @Test
   void unchangedReplicas_areResolvedOnce_withoutAWorker() {
     GrpcCalls.sliced(many, answers, scope -> call(request(atOrBefore("wide")), scope));
-    loop.runTurns();
+    loop.runLoop();
     assertThat(resolver.fromMemory).isEqualTo(1_000);
     assertThat(answers.status()).as("before the confirmation").isNull();
 
     roundTrip.complete(null);
-    loop.runTurns();
+    loop.runLoop();
 
     assertThat(partitions()).hasSize(1_000);
     assertThat(resolver.fromMemory).isEqualTo(1_000);
@@ -108,7 +108,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
     replicate(0, T + 2);
     replicate(1, T + 2);
     roundTrip.complete(null);
-    loop.runTurns();
+    loop.runLoop();
 
     assertThat(confirmed).extracting(TopicPartition::partition).containsExactly(1, 2);
     assertThat(response().getResults(0).getAnswersList())
@@ -124,7 +124,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
     send(answers, query("followed", 1), atOrBefore("followed"));
 
     failConfirmation(1);
-    loop.runTurns();
+    loop.runLoop();
 
     assertThat(reasons(response(), 0)).containsExactly("");
     assertThat(reasons(response(), 1)).containsExactly("", "ERROR_REASON_LEADER_UNAVAILABLE", "");
@@ -144,7 +144,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
     send(answers, atOrBefore("followed"));
 
     roundTrip.complete(null);
-    loop.runTurns();
+    loop.runLoop();
 
     assertThat(response().getResults(0).getAnswersList())
         .extracting(TimestampAnswer::getStalenessMs)
@@ -159,7 +159,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
     send(answers, atOrBefore("followed", 0), query("truncated"));
 
     roundTrip.complete(null);
-    loop.runTurns();
+    loop.runLoop();
 
     assertThat(confirmed).contains(new TopicPartition("truncated", 0));
     assertThat(response().getResults(1).getAnswers(0).getOutcome())
@@ -175,7 +175,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
 
     assertThat(logs.confirmations).as("the other calls have not contacted a leader").isEqualTo(17);
     roundTrip.complete(null);
-    loop.runTurns();
+    loop.runLoop();
     assertThat(clients).filteredOn(client -> client.completed).hasSize(17);
     loop.runAll();
 
@@ -192,7 +192,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
     try (Context.CancellableContext client = Context.current().withCancellation()) {
       client.run(() -> send(answers, atOrBefore("wide")));
       client.cancel(null);
-      loop.runTurns();
+      loop.runLoop();
     }
 
     assertThat(answers.status()).isEqualTo("DEADLINE_EXCEEDED");
@@ -231,7 +231,7 @@ class ProvisionalResultsTest extends TimestampLookupFixture {
             .setPosition(Position.newBuilder().setEarliest(EarliestPosition.getDefaultInstance()))
             .build();
     GrpcCalls.sliced(many, answers, scope -> call(request(atOrBefore("wide"), earliest), scope));
-    loop.runTurns();
+    loop.runLoop();
     assertThat(loop.work).isEmpty();
 
     roundTrip.complete(null);

@@ -8,7 +8,7 @@ import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.CallScope;
 import io.whence.service.call.Dispatcher;
-import io.whence.service.call.HandLoop;
+import io.whence.service.call.ManualEventLoop;
 import io.whence.service.call.OpenSources;
 import io.whence.source.SourceCatalog;
 import io.whence.testkit.ProbedSource;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class TimestampLookupFixture {
   public static final int LIMIT = 20_000;
 
-  public final HandLoop loop = new HandLoop();
+  public final ManualEventLoop loop = new ManualEventLoop();
 
   public final CountingResolver resolver = new CountingResolver();
 
@@ -57,7 +57,7 @@ public abstract class TimestampLookupFixture {
           () -> new OpenSources(new SourceCatalog(List.of(logs)), Map.of()),
           new CallListener() {
             @Override
-            public void onAnswers(String rpc, String position, String outcome, long count) {
+            public void onResults(String rpc, String position, String outcome, long count) {
               events.add(position + " " + outcome + " " + count);
             }
 

@@ -10,7 +10,7 @@ import io.whence.resolve.LogResolver;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.Dispatcher;
-import io.whence.service.call.HandLoop;
+import io.whence.service.call.ManualEventLoop;
 import io.whence.service.call.OpenSources;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.source.SourceCatalog;
@@ -45,7 +45,7 @@ class TimestampLookupGarbageTest {
   private final LogResolver resolver = new LogResolver();
   private final SharedLogs logs = new SharedLogs();
   private final Workspaces workspaces = new Workspaces();
-  private final HandLoop loop = new HandLoop();
+  private final ManualEventLoop loop = new ManualEventLoop();
   private final Dispatcher runner =
       new Dispatcher(
           loop.threads(),
@@ -91,7 +91,7 @@ class TimestampLookupGarbageTest {
     DiscardingCall client = new DiscardingCall();
     GrpcCalls.sliced(
         runner, client, scope -> new TimestampLookup(resolver, request, scope, workspaces));
-    loop.runTurns();
+    loop.runLoop();
     assertThat(client.sentBytes).isGreaterThan(PARTITIONS);
   }
 

@@ -137,7 +137,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
             }
           });
       client.run(() -> send(query("memory")));
-      loop.runTurns();
+      loop.runLoop();
     }
     assertThat(answers.status()).isEqualTo("DEADLINE_EXCEEDED");
     assertThat(resolver.fromMemory).isLessThan(600);
@@ -159,7 +159,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
   @Test
   void reusedWorkspace_producesTheSameResponse() {
     send(query("memory"), query("gone", 1), query("mixed", 1, 2));
-    loop.runTurns();
+    loop.runLoop();
     byte[] first = answers.messages.get(0);
     RecordedResponses second = new RecordedResponses();
 
@@ -167,7 +167,7 @@ class TimestampLookupSlicesTest extends TimestampLookupFixture {
         runner,
         second,
         scope -> call(request(query("memory"), query("gone", 1), query("mixed", 1, 2)), scope));
-    loop.runTurns();
+    loop.runLoop();
 
     assertThat(second.messages.get(0)).isEqualTo(first);
   }

@@ -114,7 +114,7 @@ class TimestampLookupTest extends TimestampLookupFixture {
       large.add(answer);
       GrpcCalls.sliced(many, answer, scope -> call(request(query("files")), scope));
     }
-    loop.runTurns();
+    loop.runLoop();
     assertThat(loop.work).hasSize(LoopQueue.MAX_AT_WORKERS);
 
     loop.runAll();

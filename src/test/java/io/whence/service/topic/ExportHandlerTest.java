@@ -8,7 +8,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 import io.whence.resolve.LogResolver;
 import io.whence.service.Operations;
-import io.whence.service.call.HandLoop;
+import io.whence.service.call.ManualEventLoop;
 import io.whence.testkit.ProbedSource;
 import io.whence.v1.ExportRange;
 import io.whence.v1.ExportRecordsRequest;
@@ -27,7 +27,7 @@ class ExportHandlerTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final int RECORDS = 40_000;
 
-  private final HandLoop loop = new HandLoop();
+  private final ManualEventLoop loop = new ManualEventLoop();
   private final Operations operations = GrpcCalls.operations(new LogResolver());
   private final ExportRecordsRequest.Builder request =
       ExportRecordsRequest.newBuilder()

@@ -136,7 +136,7 @@ class WatchIsolationTest {
     return ArchivedLog.load(
             partition,
             new ArchiveRules(
-                true, null, null, null, 0, false, null, LogMemory.usual(), LogEvents.NOOP))
+                true, null, null, null, 0, false, null, LogMemory.defaults(), LogEvents.NOOP))
         .log();
   }
 

@@ -169,7 +169,7 @@ class ArchiveTransactionsTest {
       blocks.readRecords(
           (batch, record) ->
               record.offset() < fromOffset
-                  || outcomes.add(record.offset() + " " + log.fate(batch)));
+                  || outcomes.add(record.offset() + " " + log.transactionOutcome(batch)));
       more = blocks.moveToNext();
     }
     return outcomes;

@@ -58,7 +58,7 @@ final class AppendingServer {
                 Duration.ofMillis(30),
                 Duration.ofMillis(20),
                 LogEvents.NOOP,
-                LogMemory.usual()));
+                LogMemory.defaults()));
     if (source.topics().isEmpty()) {
       source.createTopic("large", 1, Map.of("segment.bytes", "100000", "retention.ms", "-1"));
     }

@@ -45,7 +45,7 @@ final class DataDir implements AutoCloseable {
             Duration.ofDays(1),
             Duration.ofDays(1),
             events,
-            LogMemory.usual()));
+            LogMemory.defaults()));
   }
 
   static OffsetRange append(EmbeddedSource source, String topic, int partition, long... times) {

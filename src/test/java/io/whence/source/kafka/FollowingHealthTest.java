@@ -140,7 +140,7 @@ class FollowingHealthTest {
     assertThat(look().state()).isEqualTo(State.STALE);
     assertThat(look().reason()).isEqualTo("orders-1: broker 1 can't be reached");
     assertThat(look().partitions().failing()).isEqualTo(1);
-    assertThat(look().partitions().answering()).isEqualTo(2);
+    assertThat(look().partitions().serving()).isEqualTo(2);
   }
 
   @Test
@@ -153,7 +153,7 @@ class FollowingHealthTest {
     confirm(0, 0);
     assertThat(look().state()).isEqualTo(State.STALE);
     assertThat(look().reason()).startsWith("orders-1: was last in sync with the leader 35");
-    assertThat(look().partitions().answering()).isEqualTo(1);
+    assertThat(look().partitions().serving()).isEqualTo(1);
 
     confirm(0, 0);
     confirm(1, 0);
@@ -174,7 +174,7 @@ class FollowingHealthTest {
   void firstTopicOfAnEmptyCluster_isStaleUntilCaughtUp_andNotServingIfItFails() {
     assertThat(health.evaluate(true, true, null, List.of()).state()).isEqualTo(State.READY);
     assertThat(look().state()).isEqualTo(State.STALE);
-    assertThat(look().partitions().answering()).isZero();
+    assertThat(look().partitions().serving()).isZero();
 
     partitions.get(0).failed(UNREACHABLE);
     assertThat(look().state()).isEqualTo(State.STALE);
@@ -248,14 +248,14 @@ class FollowingHealthTest {
 
   @Test
   void compactionCheckAge_isThatOfTheOldestCheck() throws IOException {
-    assertThat(look().partitions().removalsUnseenMs()).isNegative();
+    assertThat(look().partitions().compactionCheckAgeMs()).isNegative();
 
     partitions.get(0).compaction().policyCompacts();
     partitions.get(0).compaction().checked(System.nanoTime() - TimeUnit.SECONDS.toNanos(50), 0);
-    assertThat(look().partitions().removalsUnseenMs()).isBetween(50_000L, 60_000L);
+    assertThat(look().partitions().compactionCheckAgeMs()).isBetween(50_000L, 60_000L);
 
     partitions.get(1).compaction().policyCompacts();
     partitions.get(1).compaction().checked(System.nanoTime() - TimeUnit.SECONDS.toNanos(90), 0);
-    assertThat(look().partitions().removalsUnseenMs()).isBetween(90_000L, 100_000L);
+    assertThat(look().partitions().compactionCheckAgeMs()).isBetween(90_000L, 100_000L);
   }
 }

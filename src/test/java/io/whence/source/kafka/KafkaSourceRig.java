@@ -114,7 +114,7 @@ public final class KafkaSourceRig implements AutoCloseable {
             Thread::new,
             events,
             LogEvents.NOOP,
-            LogMemory.usual()),
+            LogMemory.defaults()),
         limits,
         false);
   }

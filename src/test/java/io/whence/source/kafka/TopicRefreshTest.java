@@ -120,7 +120,7 @@ class TopicRefreshTest {
               }
             },
             LogEvents.NOOP,
-            LogMemory.usual()));
+            LogMemory.defaults()));
   }
 
   private Map<String, KafkaMetadataClient.Topic> listTopics() throws TimeoutException {

@@ -51,7 +51,7 @@ final class CommitCaller implements Caller {
   }
 
   /** Switches to dry runs. */
-  void onlyAsk() {
+  void useDryRun() {
     dryRun = true;
     offset = DRY_RUN_OFFSET;
   }

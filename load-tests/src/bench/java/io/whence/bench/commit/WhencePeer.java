@@ -51,7 +51,7 @@ record WhencePeer(CommitServer server, Kind kind) implements Peer {
             .mapToObj(i -> new CommitCaller(channels.of(i), group(cell, i), partitions(cell, i)))
             .toList();
     if (kind == Kind.DRY_RUN) {
-      callers.forEach(CommitCaller::onlyAsk);
+      callers.forEach(CommitCaller::useDryRun);
     } else {
       callers.forEach(caller -> caller.stayWithin(CommitServer.RECORDS, true));
     }

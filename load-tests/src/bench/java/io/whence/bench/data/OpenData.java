@@ -37,7 +37,7 @@ public record OpenData(
               Duration.ofDays(1),
               Duration.ofDays(1),
               LogEvents.NOOP,
-              LogMemory.usual());
+              LogMemory.defaults());
       return new OpenData(EmbeddedSource.open("load", options), opener, scheduler);
     } catch (IOException | RuntimeException e) {
       opener.shutdownNow();

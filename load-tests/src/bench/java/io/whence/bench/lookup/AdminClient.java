@@ -11,15 +11,15 @@ import org.apache.kafka.common.TopicPartition;
 /** Sends lookups with {@code Admin.listOffsets}. Thread safety: single-writer. */
 final class AdminClient implements LookupClient {
   private final Admin admin;
-  private final List<Question> questions;
+  private final List<LookupRequest> questions;
   private final List<Map<TopicPartition, OffsetSpec>> requests;
-  private Question current;
+  private LookupRequest current;
   private Map<TopicPartition, ListOffsetsResultInfo> response = Map.of();
 
-  AdminClient(Admin admin, List<Question> questions) {
+  AdminClient(Admin admin, List<LookupRequest> questions) {
     this.admin = admin;
     this.questions = List.copyOf(questions);
-    this.requests = questions.stream().map(Question::kafkaRequest).toList();
+    this.requests = questions.stream().map(LookupRequest::kafkaRequest).toList();
     this.current = questions.get(0);
   }
 

@@ -29,7 +29,7 @@ final class BytesClient implements LookupClient {
 
   private BytesClient(
       Channel channel,
-      List<Question> questions,
+      List<LookupRequest> questions,
       IntFunction<MethodDescriptor<byte[], byte[]>> methods) {
     this.channel = channel;
     this.requests = questions.stream().map(question -> question.request().toByteArray()).toList();
@@ -37,14 +37,14 @@ final class BytesClient implements LookupClient {
   }
 
   /** Creates a client of ResolveTimestamp. */
-  static BytesClient ofWhence(Channel channel, List<Question> questions) {
+  static BytesClient ofWhence(Channel channel, List<LookupRequest> questions) {
     MethodDescriptor<byte[], byte[]> method =
         BytesMarshaller.method(ResolverServiceGrpc.SERVICE_NAME, "ResolveTimestamp");
     return new BytesClient(channel, questions, question -> method);
   }
 
   /** Creates a client of the no-op methods. */
-  static BytesClient ofNoOp(Channel channel, List<Question> questions) {
+  static BytesClient ofNoOp(Channel channel, List<LookupRequest> questions) {
     List<MethodDescriptor<byte[], byte[]>> methods =
         IntStream.range(0, questions.size())
             .mapToObj(i -> BytesMarshaller.method(NO_OP_SERVICE, ANSWER + i))
@@ -64,7 +64,7 @@ final class BytesClient implements LookupClient {
   }
 
   /** Stores ResolveTimestamp's current responses as those of the no-op methods. */
-  static void teachNoOp(Channel channel, List<Question> questions) throws Exception {
+  static void primeNoOp(Channel channel, List<LookupRequest> questions) throws Exception {
     BytesClient whence = ofWhence(channel, questions);
     for (int i = 0; i < questions.size(); i++) {
       whence.ask(i);

@@ -57,7 +57,7 @@ record ColdMeasurement() implements Measurement {
     Map<PeerKind, long[]> nanos = new EnumMap<>(PeerKind.class);
     int repeats = REPEATS_PER_ROUND * lab.settings().rounds();
     try {
-      List<Question> questions = lab.questions(plan, partitions);
+      List<LookupRequest> questions = lab.questions(plan, partitions);
       for (PeerKind kind : PEERS) {
         sessions.put(kind, lab.session(kind, questions, 1));
         nanos.put(kind, new long[repeats]);

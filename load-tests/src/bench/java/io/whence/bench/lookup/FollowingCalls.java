@@ -49,7 +49,7 @@ import org.apache.kafka.clients.admin.Admin;
  * The calls that are measured against a {@link FollowingLab}. Each caller checks its first response
  * to each request.
  */
-record FollowingCalls(FollowingLab lab, List<Question> questions) {
+record FollowingCalls(FollowingLab lab, List<LookupRequest> questions) {
   private static final long WINDOW_MS = 4_000;
   private static final int BUCKETS = 100;
 
@@ -60,7 +60,7 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
       ResolverServiceGrpc.getResolveTimestampMethod();
 
   FollowingCalls(FollowingLab lab, int partitions) {
-    this(lab, Question.of(lab.plan, partitions, 16));
+    this(lab, LookupRequest.of(lab.plan, partitions, 16));
   }
 
   /** Callers and the resources that they hold. */
@@ -96,9 +96,9 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
   }
 
   private Session withIdle(
-      Function<Question, ResolveTimestampRequest.Builder> request,
+      Function<LookupRequest, ResolveTimestampRequest.Builder> request,
       Optional<Staleness> limit,
-      ToLongBiFunction<Question, Integer> expectedOffset,
+      ToLongBiFunction<LookupRequest, Integer> expectedOffset,
       Outcome idleOutcome) {
     return bytes(
         RESOLVE,
@@ -203,7 +203,8 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
         });
   }
 
-  private static ResolveWindowRequest windowRequest(Question q, boolean withIdle, boolean local) {
+  private static ResolveWindowRequest windowRequest(
+      LookupRequest q, boolean withIdle, boolean local) {
     WindowQuery.Builder query =
         WindowQuery.newBuilder()
             .setTopic(q.plan().topic())
@@ -249,7 +250,7 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
                 "offsets"));
   }
 
-  private static long offsetOf(Question question, int partition) {
+  private static long offsetOf(LookupRequest question, int partition) {
     return question.plan().expectedOffset(partition, question.timestampMs()).orElseThrow();
   }
 
@@ -400,7 +401,7 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
     KafkaSocket socket =
         new KafkaSocket(
             lab.brokerPort(),
-            List.of(new Question(lab.plan, 0, questions.get(0).partitions(), -1)));
+            List.of(new LookupRequest(lab.plan, 0, questions.get(0).partitions(), -1)));
     IntFunction<KafkaSocket> call =
         n -> {
           try {
@@ -423,21 +424,23 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
   }
 
   private Session timestamps(
-      Function<Question, ResolveTimestampRequest.Builder> request,
-      BiConsumer<Question, ResolveTimestampResponse> check) {
+      Function<LookupRequest, ResolveTimestampRequest.Builder> request,
+      BiConsumer<LookupRequest, ResolveTimestampResponse> check) {
     return bytes(RESOLVE, q -> request.apply(q).build(), check);
   }
 
   private <Q extends MessageLite, R> Session bytes(
-      MethodDescriptor<Q, R> method, Function<Question, Q> request, BiConsumer<Question, R> check) {
+      MethodDescriptor<Q, R> method,
+      Function<LookupRequest, Q> request,
+      BiConsumer<LookupRequest, R> check) {
     return bytes(method, request, false, check);
   }
 
   private <Q extends MessageLite, R> Session bytes(
       MethodDescriptor<Q, R> method,
-      Function<Question, Q> request,
+      Function<LookupRequest, Q> request,
       boolean sampled,
-      BiConsumer<Question, R> check) {
+      BiConsumer<LookupRequest, R> check) {
     var raw = BytesMarshaller.method(method.getServiceName(), method.getBareMethodName());
     List<byte[]> requests = questions.stream().map(q -> request.apply(q).toByteArray()).toList();
     return new Callers(
@@ -451,7 +454,8 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
         () -> {});
   }
 
-  private static ResolveTimestampRequest.Builder at(Question question, Position.Builder position) {
+  private static ResolveTimestampRequest.Builder at(
+      LookupRequest question, Position.Builder position) {
     return ResolveTimestampRequest.newBuilder()
         .addQueries(question.request().getQueries(0).toBuilder().setPosition(position));
   }
@@ -476,22 +480,23 @@ record FollowingCalls(FollowingLab lab, List<Question> questions) {
   }
 
   private static final class Checked<R> implements Caller {
-    private final List<Question> questions;
+    private final List<LookupRequest> questions;
     private final boolean sampled;
     private final IntFunction<R> send;
-    private final BiConsumer<Question, R> check;
+    private final BiConsumer<LookupRequest, R> check;
     private int calls = -1;
     private R response;
 
-    Checked(List<Question> questions, IntFunction<R> send, BiConsumer<Question, R> check) {
+    Checked(
+        List<LookupRequest> questions, IntFunction<R> send, BiConsumer<LookupRequest, R> check) {
       this(questions, false, send, check);
     }
 
     Checked(
-        List<Question> questions,
+        List<LookupRequest> questions,
         boolean sampled,
         IntFunction<R> send,
-        BiConsumer<Question, R> check) {
+        BiConsumer<LookupRequest, R> check) {
       this.questions = questions;
       this.sampled = sampled;
       this.send = send;

@@ -78,7 +78,7 @@ final class FollowingLab implements AutoCloseable {
 
   private static void commitHalfway(Admin admin, LogPlan topic) throws Exception {
     Map<TopicPartition, OffsetSpec> all =
-        new Question(topic, 0, topic.partitions(), 0).kafkaRequest();
+        new LookupRequest(topic, 0, topic.partitions(), 0).kafkaRequest();
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     all.keySet().forEach(each -> offsets.put(each, new OffsetAndMetadata(topic.records() / 2)));
     admin.listOffsets(all, new ListOffsetsOptions().timeoutMs(LEADER_TIMEOUT_MS)).all().get();

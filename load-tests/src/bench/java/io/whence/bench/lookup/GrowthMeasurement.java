@@ -147,7 +147,7 @@ record GrowthMeasurement() implements Measurement {
       Lab lab, WhenceServer server, LogPlan plan, int partitions, int connections)
       throws Exception {
     Settings settings = lab.settings();
-    List<Question> questions = lab.questions(plan, partitions);
+    List<LookupRequest> questions = lab.questions(plan, partitions);
     try (LookupSession session =
         Lab.session(PeerKind.WHENCE_BYTES, server, questions, connections, 1)) {
       return new Rounds(settings.rounds(), settings.nanos())

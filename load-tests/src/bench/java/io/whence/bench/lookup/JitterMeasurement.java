@@ -3,7 +3,7 @@ package io.whence.bench.lookup;
 import io.whence.bench.Caller;
 import io.whence.bench.Machine;
 import io.whence.bench.PageCache;
-import io.whence.bench.ProcessFigures;
+import io.whence.bench.ProcessStats;
 import io.whence.bench.Sample;
 import io.whence.bench.ServerMemory;
 import io.whence.bench.Session;
@@ -77,7 +77,8 @@ record JitterMeasurement() implements Measurement {
     Map<String, Session> sessions = new LinkedHashMap<>();
     for (Row row : ROWS) {
       for (LogPlan plan : plans) {
-        FollowingCalls calls = new FollowingCalls(lab, Question.of(plan, plan.partitions(), 16));
+        FollowingCalls calls =
+            new FollowingCalls(lab, LookupRequest.of(plan, plan.partitions(), 16));
         sessions.put(row.title + plan.topic(), row.session.apply(calls));
       }
     }
@@ -86,7 +87,7 @@ record JitterMeasurement() implements Measurement {
     for (Row row : ROWS) {
       double ordered = samples.get(row.title + ORDERED).p50Ms();
       double jittered = samples.get(row.title + JITTERED).p50Ms();
-      ProcessFigures cold = afterEviction(lab, sessions.get(row.title + JITTERED));
+      ProcessStats cold = afterEviction(lab, sessions.get(row.title + JITTERED));
       double reads = (double) cold.readCalls() / COUNTED_CALLS;
       rows.add(
           List.of(row.title, ordered, jittered, jittered / ordered, reads, cold.majorFaults()));
@@ -108,16 +109,16 @@ record JitterMeasurement() implements Measurement {
   /**
    * Counts the server's I/O for calls that follow the eviction of its files from the page cache.
    */
-  private static ProcessFigures afterEviction(FollowingLab lab, Session session) throws Exception {
+  private static ProcessStats afterEviction(FollowingLab lab, Session session) throws Exception {
     Caller caller = session.callers().get(0);
     PageCache.FILES.dropAll(List.of(lab.directory.resolve("whence")));
-    ProcessFigures before = ProcessFigures.of(lab.server.pid());
+    ProcessStats before = ProcessStats.of(lab.server.pid());
     for (int i = 0; i < COUNTED_CALLS; i++) {
       caller.prepare();
       caller.call();
       caller.check();
     }
-    return ProcessFigures.of(lab.server.pid()).since(before);
+    return ProcessStats.of(lab.server.pid()).since(before);
   }
 
   private static Table memory(FollowingLab lab, List<LogPlan> plans) {

@@ -62,8 +62,8 @@ record KafkaScaleMeasurement() implements Measurement {
   private static FollowingCalls firstPartitions(FollowingLab lab, int count) {
     return new FollowingCalls(
         lab,
-        Question.of(lab.plan, count, 16).stream()
-            .map(q -> new Question(q.plan(), 0, count, q.timestampMs()))
+        LookupRequest.of(lab.plan, count, 16).stream()
+            .map(q -> new LookupRequest(q.plan(), 0, count, q.timestampMs()))
             .toList());
   }
 

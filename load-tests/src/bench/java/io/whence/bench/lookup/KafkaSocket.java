@@ -31,12 +31,12 @@ final class KafkaSocket implements LookupClient, AutoCloseable {
 
   private final Socket socket;
   private final DataInputStream in;
-  private final List<Question> questions;
+  private final List<LookupRequest> questions;
   private final List<byte[]> requests;
-  private Question current;
+  private LookupRequest current;
   private byte[] response = {};
 
-  KafkaSocket(int port, List<Question> questions) {
+  KafkaSocket(int port, List<LookupRequest> questions) {
     this.questions = List.copyOf(questions);
     this.requests = questions.stream().map(KafkaSocket::request).toList();
     this.current = questions.get(0);
@@ -50,7 +50,7 @@ final class KafkaSocket implements LookupClient, AutoCloseable {
     }
   }
 
-  private static byte[] request(Question question) {
+  private static byte[] request(LookupRequest question) {
     Map<TopicPartition, ListOffsetsPartition> partitions = new HashMap<>();
     for (int i = 0; i < question.partitions(); i++) {
       TopicPartition partition = question.partition(i);

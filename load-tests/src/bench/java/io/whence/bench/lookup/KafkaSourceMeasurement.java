@@ -4,7 +4,7 @@ import io.whence.bench.Caller;
 import io.whence.bench.Load;
 import io.whence.bench.Machine;
 import io.whence.bench.PageCache;
-import io.whence.bench.ProcessFigures;
+import io.whence.bench.ProcessStats;
 import io.whence.bench.Rounds;
 import io.whence.bench.Sample;
 import io.whence.bench.Session;
@@ -214,9 +214,9 @@ final class KafkaSourceMeasurement implements Measurement {
     long faults = 0;
     for (int i = 0; i < 5 * lab.settings().rounds(); i++) {
       PageCache.FILES.dropAll(List.of(following.directory.resolve("whence")));
-      ProcessFigures before = ProcessFigures.of(following.server.pid());
+      ProcessStats before = ProcessStats.of(following.server.pid());
       cold.add(Load.run(session.callers(), 0));
-      faults += ProcessFigures.of(following.server.pid()).since(before).majorFaults();
+      faults += ProcessStats.of(following.server.pid()).since(before).majorFaults();
       PageCache.FILES.dropAll(List.of(empty));
       warm.add(Load.run(session.callers(), 0));
     }
@@ -235,9 +235,9 @@ final class KafkaSourceMeasurement implements Measurement {
     long faults = 0;
     for (int i = 0; i < restarts; i++) {
       calls.lab().restart();
-      ProcessFigures before = ProcessFigures.of(calls.lab().server.pid());
+      ProcessStats before = ProcessStats.of(calls.lab().server.pid());
       samples.add(firstCalls(caller));
-      faults += ProcessFigures.of(calls.lab().server.pid()).since(before).majorFaults();
+      faults += ProcessStats.of(calls.lab().server.pid()).since(before).majorFaults();
     }
     return coldRow(
         "First 100 lookups after ready", Sample.median(samples).p50Ms(), steadyMs, 3, faults);

@@ -103,8 +103,8 @@ final class Lab implements AutoCloseable {
   }
 
   /** Returns the questions of a cell. */
-  List<Question> questions(LogPlan plan, int partitions) {
-    return Question.of(plan, partitions, QUESTIONS);
+  List<LookupRequest> questions(LogPlan plan, int partitions) {
+    return LookupRequest.of(plan, partitions, QUESTIONS);
   }
 
   /** Returns the server with the topics that are compared, running. */
@@ -202,7 +202,8 @@ final class Lab implements AutoCloseable {
   }
 
   /** Returns callers of a peer. */
-  LookupSession session(PeerKind kind, List<Question> questions, int callers) throws Exception {
+  LookupSession session(PeerKind kind, List<LookupRequest> questions, int callers)
+      throws Exception {
     return switch (kind) {
       case KAFKA -> adminSession(questions, callers);
       case KAFKA_BYTES -> socketSession(questions, callers);
@@ -213,11 +214,15 @@ final class Lab implements AutoCloseable {
 
   /** Returns callers of a server of ours. */
   static LookupSession session(
-      PeerKind kind, WhenceServer server, List<Question> questions, int callers, int callersEach)
+      PeerKind kind,
+      WhenceServer server,
+      List<LookupRequest> questions,
+      int callers,
+      int callersEach)
       throws Exception {
     Channels channels = Channels.open(server.port(), callers, callersEach);
     if (kind == PeerKind.NO_OP || kind == PeerKind.NO_OP_BYTES) {
-      BytesClient.teachNoOp(channels.of(0), questions);
+      BytesClient.primeNoOp(channels.of(0), questions);
     }
     return session(
         kind,
@@ -235,7 +240,7 @@ final class Lab implements AutoCloseable {
         channels::close);
   }
 
-  private LookupSession adminSession(List<Question> questions, int callers) throws Exception {
+  private LookupSession adminSession(List<LookupRequest> questions, int callers) throws Exception {
     KafkaBroker broker = kafka();
     List<Admin> admins = IntStream.range(0, callers).mapToObj(i -> broker.admin()).toList();
     return session(
@@ -245,7 +250,7 @@ final class Lab implements AutoCloseable {
         () -> admins.forEach(Admin::close));
   }
 
-  private LookupSession socketSession(List<Question> questions, int callers) throws Exception {
+  private LookupSession socketSession(List<LookupRequest> questions, int callers) throws Exception {
     String address = kafka().bootstrapServers();
     int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
     List<KafkaSocket> sockets =
@@ -256,7 +261,7 @@ final class Lab implements AutoCloseable {
 
   private static LookupSession session(
       PeerKind kind,
-      List<Question> questions,
+      List<LookupRequest> questions,
       List<? extends LookupClient> clients,
       Runnable release) {
     return new LookupSession(

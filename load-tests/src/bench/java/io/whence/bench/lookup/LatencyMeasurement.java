@@ -64,7 +64,7 @@ record LatencyMeasurement() implements Measurement {
       throws Exception {
     Map<PeerKind, LookupSession> sessions = new EnumMap<>(PeerKind.class);
     try {
-      List<Question> questions = lab.questions(plan, partitions);
+      List<LookupRequest> questions = lab.questions(plan, partitions);
       for (PeerKind kind : PeerKind.values()) {
         sessions.put(kind, lab.session(kind, questions, 1));
       }

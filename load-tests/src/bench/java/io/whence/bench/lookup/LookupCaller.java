@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class LookupCaller implements Caller {
   private final LookupClient client;
-  private final List<Question> questions;
+  private final List<LookupRequest> questions;
   private final String who;
   private final BitSet checked = new BitSet();
   private int next;
@@ -21,7 +21,7 @@ final class LookupCaller implements Caller {
    * @param who the name of what answers
    * @param start the question to begin with, so that callers don't ask the same at the same time
    */
-  LookupCaller(LookupClient client, List<Question> questions, String who, int start) {
+  LookupCaller(LookupClient client, List<LookupRequest> questions, String who, int start) {
     this.client = client;
     this.questions = List.copyOf(questions);
     this.who = who;

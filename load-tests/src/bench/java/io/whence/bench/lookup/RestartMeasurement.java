@@ -3,7 +3,7 @@ package io.whence.bench.lookup;
 import io.whence.bench.Channels;
 import io.whence.bench.FileReads;
 import io.whence.bench.Machine;
-import io.whence.bench.ProcessFigures;
+import io.whence.bench.ProcessStats;
 import io.whence.bench.Sample;
 import io.whence.bench.WhenceServer;
 import io.whence.bench.data.LogPlan;
@@ -44,11 +44,11 @@ record RestartMeasurement() implements Measurement {
    * @param nanos the latency of each call
    * @param counted the totals of the kernel's counters
    */
-  private record Calls(long[] nanos, ProcessFigures counted) {
+  private record Calls(long[] nanos, ProcessStats counted) {
     static Calls sum(List<Calls> all) {
       return new Calls(
           all.stream().flatMapToLong(calls -> Arrays.stream(calls.nanos())).toArray(),
-          new ProcessFigures(
+          new ProcessStats(
               all.stream().mapToLong(calls -> calls.counted().majorFaults()).sum(),
               all.stream().mapToLong(calls -> calls.counted().readCalls()).sum(),
               all.stream().mapToLong(calls -> calls.counted().storageBytes()).sum(),
@@ -173,14 +173,14 @@ record RestartMeasurement() implements Measurement {
   }
 
   private static Calls counted(WhenceServer server, LogPlan plan, int count) throws Exception {
-    List<Question> questions = Question.of(plan, 1, FIRST);
+    List<LookupRequest> questions = LookupRequest.of(plan, 1, FIRST);
     try (Channels channels = Channels.open(server.port(), 1)) {
       BytesClient client = BytesClient.ofWhence(channels.of(0), questions);
       // Open the connection without running a lookup.
       BytesClient.ofNoOp(channels.of(0), questions).ask(0);
-      ProcessFigures before = ProcessFigures.of(server.pid());
+      ProcessStats before = ProcessStats.of(server.pid());
       long[] nanos = timeCalls(client::ask, count);
-      ProcessFigures counted = ProcessFigures.of(server.pid()).since(before);
+      ProcessStats counted = ProcessStats.of(server.pid()).since(before);
       for (int i = 0; i < questions.size(); i++) {
         client.ask(i);
         questions.get(i).check(client.offsets(), "Whence");
@@ -201,7 +201,7 @@ record RestartMeasurement() implements Measurement {
 
   private static Optional<List<String>> countReads(Lab lab, LogPlan plan) throws Exception {
     WhenceServer server = lab.whence();
-    List<Question> questions = Question.of(plan, 1, FIRST);
+    List<LookupRequest> questions = LookupRequest.of(plan, 1, FIRST);
     try (Channels channels = Channels.open(server.port(), 1)) {
       BytesClient client = BytesClient.ofWhence(channels.of(0), questions);
       timeCalls(client::ask, LATER);
@@ -218,7 +218,7 @@ record RestartMeasurement() implements Measurement {
     }
     broker.restart();
     lab.awaitLeaders(broker);
-    List<Question> questions = Question.of(plan, 1, FIRST);
+    List<LookupRequest> questions = LookupRequest.of(plan, 1, FIRST);
     try (Admin admin = broker.admin()) {
       admin.listTopics().names().get(60, TimeUnit.SECONDS);
       AdminClient client = new AdminClient(admin, questions);

@@ -28,15 +28,15 @@ final class WhenceClient implements LookupClient {
 
   private WhenceClient(
       Channel channel,
-      List<Question> questions,
+      List<LookupRequest> questions,
       List<MethodDescriptor<ResolveTimestampRequest, ResolveTimestampResponse>> methods) {
     this.channel = channel;
-    this.requests = questions.stream().map(Question::request).toList();
+    this.requests = questions.stream().map(LookupRequest::request).toList();
     this.methods = methods;
   }
 
   /** Creates a client of ResolveTimestamp. */
-  static WhenceClient ofWhence(Channel channel, List<Question> questions) {
+  static WhenceClient ofWhence(Channel channel, List<LookupRequest> questions) {
     return new WhenceClient(
         channel,
         questions,
@@ -44,7 +44,7 @@ final class WhenceClient implements LookupClient {
   }
 
   /** Creates a client of the no-op methods. */
-  static WhenceClient ofNoOp(Channel channel, List<Question> questions) {
+  static WhenceClient ofNoOp(Channel channel, List<LookupRequest> questions) {
     return new WhenceClient(
         channel,
         questions,

@@ -4,7 +4,7 @@ import io.whence.bench.Caller;
 import io.whence.bench.Channels;
 import io.whence.bench.Load;
 import io.whence.bench.Machine;
-import io.whence.bench.ProcessFigures;
+import io.whence.bench.ProcessStats;
 import io.whence.bench.Sample;
 import io.whence.bench.ServerMemory;
 import io.whence.bench.WhenceServer;
@@ -119,7 +119,7 @@ record SteadyRun(
                 Sample.of(
                     all.stream().flatMapToLong(one -> Arrays.stream(one.take())).toArray(),
                     windowNanos)));
-    ProcessFigures figures = ProcessFigures.of(server.pid());
+    ProcessStats figures = ProcessStats.of(server.pid());
     ServerMemory memory = ServerMemory.afterCollection(server);
     // Discard the calls that the forced GC delayed.
     callers.values().forEach(all -> all.forEach(PacedCaller::take));

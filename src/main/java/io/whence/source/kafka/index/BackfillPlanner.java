@@ -231,7 +231,7 @@ public final class BackfillPlanner {
 
   private OptionalLong finished(FollowedPartition partition, Goal goal, Result result) {
     checks.put(partition, new Check(goal, result));
-    partition.log().tellWatchers();
+    partition.log().notifyWatchers();
     return OptionalLong.empty();
   }
 

@@ -167,7 +167,7 @@ public final class CatchUp {
       oldestNanos = replaced - oldestNanos < 0 ? replaced : oldestNanos;
     }
     if (pending.states[0].wasTooStale(oldestNanos, System.nanoTime())) {
-      reached.stream().forEach(entry -> pending.replica(entry).log().tellWatchers());
+      reached.stream().forEach(entry -> pending.replica(entry).log().notifyWatchers());
     }
   }
 
@@ -215,7 +215,7 @@ public final class CatchUp {
     KafkaFault fault = state.fault;
     if (state.hasReached(end.offset(), end.leaderEpoch())) {
       if (state.wasTooStale(state.confirm(startNanos), System.nanoTime())) {
-        partition.log().tellWatchers();
+        partition.log().notifyWatchers();
       }
     } else if (fault != null) {
       fail(partition, fault.reason(), FETCH_FAILING + fault.message());

@@ -269,7 +269,7 @@ public final class FollowedPartition implements PartitionFeed {
   public void unchanged(FetchedBounds known) {
     if (isRecentlyApplied(known)) {
       if (state.reached(known.asOfNanos())) {
-        log.tellWatchers();
+        log.notifyWatchers();
       }
       return;
     }
@@ -321,7 +321,7 @@ public final class FollowedPartition implements PartitionFeed {
     throttled = false;
     state.fault = null;
     if (endOffset() >= seen.highWatermark() && state.reached(seen.asOfNanos())) {
-      log.tellWatchers(); // Their earlier lookups were rejected as stale.
+      log.notifyWatchers(); // Their earlier lookups were rejected as stale.
     }
     awaitedEnds.forEach(this::completeIfReached);
   }
@@ -330,7 +330,7 @@ public final class FollowedPartition implements PartitionFeed {
   public void notifyOfPermanentFault() {
     KafkaFault now = state.fault;
     if (now != null && !now.reason().isRetriable()) {
-      log.tellWatchers();
+      log.notifyWatchers();
     }
   }
 

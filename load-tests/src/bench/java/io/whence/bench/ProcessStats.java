@@ -14,18 +14,18 @@ import java.util.List;
  * @param residentBytes the current resident set size
  * @param threads the current thread count
  */
-public record ProcessFigures(
+public record ProcessStats(
     long majorFaults, long readCalls, long storageBytes, long residentBytes, long threads) {
   private static final int MAJOR_FAULTS_AFTER_NAME = 9;
 
-  public static ProcessFigures of(long pid) throws IOException {
+  public static ProcessStats of(long pid) throws IOException {
     Path directory = Path.of("/proc", String.valueOf(pid));
     String stat = Files.readString(directory.resolve("stat"));
     // The command name, in parentheses, may contain spaces.
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     List<String> io = Files.readAllLines(directory.resolve("io"));
     List<String> status = Files.readAllLines(directory.resolve("status"));
-    return new ProcessFigures(
+    return new ProcessStats(
         Long.parseLong(fields[MAJOR_FAULTS_AFTER_NAME]),
         number(io, "syscr:"),
         number(io, "read_bytes:"),
@@ -43,8 +43,8 @@ public record ProcessFigures(
   }
 
   /** Returns the change since an earlier reading of the same process. */
-  public ProcessFigures since(ProcessFigures before) {
-    return new ProcessFigures(
+  public ProcessStats since(ProcessStats before) {
+    return new ProcessStats(
         majorFaults - before.majorFaults,
         readCalls - before.readCalls,
         storageBytes - before.storageBytes,

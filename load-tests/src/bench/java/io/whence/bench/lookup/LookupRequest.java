@@ -22,16 +22,17 @@ import org.apache.kafka.common.TopicPartition;
  * @param partitions how many partitions, in a row
  * @param timestampMs the time, which all partitions have records at or after
  */
-record Question(LogPlan plan, int firstPartition, int partitions, long timestampMs) {
+record LookupRequest(LogPlan plan, int firstPartition, int partitions, long timestampMs) {
   private static final long SEED = 9;
 
   /** Makes several, of the same size, at random but always the same. */
-  static List<Question> of(LogPlan plan, int partitions, int count) {
+  static List<LookupRequest> of(LogPlan plan, int partitions, int count) {
     Random random = new Random(SEED);
-    List<Question> questions = new ArrayList<>();
+    List<LookupRequest> questions = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       int first = random.nextInt(plan.partitions() - partitions + 1);
-      questions.add(new Question(plan, first, partitions, plan.timestampMs(random.nextDouble())));
+      questions.add(
+          new LookupRequest(plan, first, partitions, plan.timestampMs(random.nextDouble())));
     }
     return questions;
   }

@@ -11,9 +11,9 @@ import java.util.List;
  * @param failedGroups the groups, or group coordinators, that could not be read
  * @param problem a description of the first failure; empty if there was none
  */
-public record LagFindings(
+public record LagPollResult(
     List<TopicLag> lags, int unknownPartitions, int failedGroups, String problem) {
-  public LagFindings {
+  public LagPollResult {
     lags = List.copyOf(lags);
   }
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
  * Trims the first segment's timeline to the log start. Deleted records may have kept later ones out
  * of the staircases, so those are read again. Thread safety: stateless.
  */
-public final class HeadCut {
-  private HeadCut() {}
+public final class LogStartTrim {
+  private LogStartTrim() {}
 
   /** Trims the timeline of the segment that contains the log start. */
   public static void apply(List<SegmentView> segments, long logStartOffset) {

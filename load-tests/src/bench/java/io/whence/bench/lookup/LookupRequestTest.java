@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class QuestionTest {
+class LookupRequestTest {
   private static final LogPlan PLAN =
       new LogPlan(
           "orders",
@@ -20,7 +20,7 @@ class QuestionTest {
           Shape.DISORDERED,
           new LogPlan.Batches(CompressionCodec.NONE, 100, 50, 10));
 
-  private static long[] right(Question question) {
+  private static long[] right(LookupRequest question) {
     return IntStream.range(0, question.partitions())
         .mapToLong(
             i ->
@@ -31,16 +31,16 @@ class QuestionTest {
 
   @Test
   void questions_haveAnAnswerInEachPartition() {
-    List<Question> questions = Question.of(PLAN, 3, 100);
+    List<LookupRequest> questions = LookupRequest.of(PLAN, 3, 100);
     assertThat(questions).hasSize(100);
-    for (Question question : questions) {
+    for (LookupRequest question : questions) {
       assertThatCode(() -> question.check(right(question), "it")).doesNotThrowAnyException();
     }
   }
 
   @Test
   void requests_askForTheSamePartitionsAndTime() {
-    Question question = Question.of(PLAN, 3, 1).get(0);
+    LookupRequest question = LookupRequest.of(PLAN, 3, 1).get(0);
     assertThat(question.request().getQueries(0).getPartitionsList())
         .containsExactly(
             question.firstPartition(),
@@ -54,7 +54,7 @@ class QuestionTest {
 
   @Test
   void answer_thatIsOffByOne_isWrong() {
-    Question question = Question.of(PLAN, 3, 1).get(0);
+    LookupRequest question = LookupRequest.of(PLAN, 3, 1).get(0);
     long[] offsets = right(question);
     offsets[2]++;
     assertThatThrownBy(() -> question.check(offsets, "it"))
@@ -64,7 +64,7 @@ class QuestionTest {
 
   @Test
   void answer_thatIsMissing_isWrong() {
-    Question question = Question.of(PLAN, 3, 1).get(0);
+    LookupRequest question = LookupRequest.of(PLAN, 3, 1).get(0);
     assertThatThrownBy(() -> question.check(new long[2], "it"))
         .isInstanceOf(WrongResultException.class);
   }

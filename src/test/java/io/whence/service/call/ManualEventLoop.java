@@ -11,7 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
  * An event loop and workers that run tasks only when the test calls them. Thread safety:
  * single-writer.
  */
-public final class HandLoop implements EventLoop, CallWorkers {
+public final class ManualEventLoop implements EventLoop, CallWorkers {
   public final Deque<Runnable> turns = new ArrayDeque<>();
   public final Deque<Runnable> work = new ArrayDeque<>();
   public final List<Timer> timers = new ArrayList<>();
@@ -54,7 +54,7 @@ public final class HandLoop implements EventLoop, CallWorkers {
   }
 
   /** Runs the event loop's queued tasks, including those that they queue. */
-  public void runTurns() {
+  public void runLoop() {
     run(turns);
   }
 
@@ -66,7 +66,7 @@ public final class HandLoop implements EventLoop, CallWorkers {
   /** Runs event loop and worker tasks until both queues are empty. */
   public void runAll() {
     while (!turns.isEmpty() || !work.isEmpty()) {
-      runTurns();
+      runLoop();
       runWork();
     }
   }
