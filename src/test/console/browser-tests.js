@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { chromium } from 'playwright-core';
 import { at, grpcClients, START } from './clients.js';
-import { eventually, ROOT } from './stack.js';
+import { eventually, FIXTURES, ROOT } from './stack.js';
 
 const ORDERS = { view: 'topic', source: 'prod', topic: 'orders' };
 const MARKUP = `-<img src=x onerror="alert(1)"> it's $(echo no) #&=`;
@@ -37,6 +37,15 @@ export async function browserTests(t, server, browser) {
     eventually(async () =>
       assert.deepEqual(await page.locator(`td:nth-child(${column})`).allInnerTexts(), values.map(String)),
     );
+  /** @param {number} column @param {unknown[]} values */
+  const hasRecords = (column, values) =>
+    eventually(async () => {
+      const cells = await page.locator(`.record summary > :nth-child(${column})`).allInnerTexts();
+      assert.deepEqual(
+        cells.map((cell) => cell.trim()),
+        values.map(String),
+      );
+    });
   const selection = () => ['from', 'to'].map((name) => Number(new URLSearchParams(page.url()).get(name)));
   /** @param {string} label @param {string} text */
   async function enter(label, text) {
@@ -290,7 +299,75 @@ export async function browserTests(t, server, browser) {
     const records = [{ value: Buffer.from(MARKUP) }, { value: Buffer.from([255]) }, {}];
     await grpc.log.append({ ...topic, entries: [{ ...topic, records }] });
     await open({ view: 'topic', ...topic, from: START, to: Date.now() + 1, tab: 'records' });
-    await hasColumn(4, [MARKUP, 'base64 /w==', 'null']);
+    await hasRecords(5, [MARKUP, 'base64 /w==', 'null']);
+    await page.locator('.record summary').first().click();
+    assert.equal(await page.locator('.record pre').nth(1).innerText(), MARKUP);
+  });
+
+  await t.test('the preview merges partitions by time and pages through them', async () => {
+    await open({ ...ORDERS, from: START, to: START + 60_000, tab: 'records' });
+    for (let first = 0; first < 240; first += 25) {
+      if (first) await click('Next');
+      const numbers = Array.from({ length: Math.min(25, 240 - first) }, (_, i) => first + i);
+      await hasRecords(
+        3,
+        numbers.map((number) => number >> 2),
+      );
+      await hasRecords(
+        2,
+        numbers.map((number) => number % 4),
+      );
+    }
+    assert.ok(await page.getByRole('button', { name: 'Next' }).isDisabled());
+    await click('Previous');
+    await sees('Records 201–225');
+  });
+
+  await t.test('records are decoded, expanded, filtered and downloaded as the CLI does it', async () => {
+    const topic = { source: 'embedded', topic: 'decoded' };
+    await grpc.log.createTopic(topic);
+    const data = Object.fromEntries(FIXTURES.records.map((row) => [row.name, Buffer.from(row.data, 'base64')]));
+    const records = [
+      { key: data['avro-key'], value: data.avro, headers: [{ key: 'trace', value: Buffer.from('a=1') }] },
+      { key: Buffer.from('fffffffffffffffe', 'hex'), value: data.protobuf },
+      { value: Buffer.from([0, 0, 0, 3, 0, 9]) },
+      ...Array(300).fill({ value: Buffer.from([1, 2]) }),
+      { value: data['avro-containers'] },
+    ];
+    await grpc.log.append({ ...topic, entries: [{ ...topic, records }] });
+    await open({ view: 'topic', ...topic, from: START, to: Date.now() + 1, tab: 'records' });
+    await sees('undecodable');
+    await page.locator('.record summary').first().click();
+    assert.match(await page.locator('.record pre').nth(1).innerText(), /^{\n {2}"id": 9007199254740993,\n/);
+    await sees('Header trace');
+    const command = (await copied('CLI command')).replace('window', 'export');
+    assert.equal(await downloaded('Download'), shell(`${command} --decode`));
+
+    await enter('Value contains', '"PAID"');
+    await hasRecords(3, [1, 303]);
+    await sees('1 record could not be decoded');
+    await page.getByLabel('Key type').selectOption('long');
+    await enter('Key', '-2');
+    await hasRecords(4, ['long -2']);
+    await enter('Key', 'x');
+    await sees('not a valid long');
+    await open({ view: 'topic', ...topic, from: START, to: Date.now() + 1, tab: 'records', header: 'trace=a=1' });
+    await page.getByLabel('Decode').uncheck();
+    await hasRecords(4, [`base64 ${data['avro-key'].toString('base64')}`]);
+  });
+
+  await t.test('results from compacted partitions show the age of their check', async () => {
+    await page.route(
+      '**/ResolveWindow',
+      async (route) => {
+        const json = await (await route.fetch()).json();
+        json.results[0].answers[1].compactionCheckAgeMs = '90000';
+        await route.fulfill({ json });
+      },
+      { times: 1 },
+    );
+    await open({ ...ORDERS, from: START, to: START + 2000 });
+    await sees('1 compacted partition, checked 1m 30s ago');
   });
 
   await t.test('status shows nodes and index coverage', async () => {

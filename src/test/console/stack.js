@@ -2,7 +2,8 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -10,6 +11,8 @@ import { setTimeout } from 'node:timers/promises';
 /** @typedef {{http: string, https: string, grpc: string, directory: string}} Server */
 
 export const ROOT = join(import.meta.dirname, '../../..');
+/** What Confluent's serializers wrote. @type {{records: {name: string, data: string}[], schemas: Record<string, object>}} */
+export const FIXTURES = JSON.parse(readFileSync(`${ROOT}/src/test/resources/registry/fixtures.json`, 'utf8'));
 const JVM = ['-Xmx768m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 const ALL = { sources: ['*'], topics: ['*'], groups: ['*'] };
 const POLICY = {
@@ -35,6 +38,11 @@ export class Stack {
   #directory = mkdtempSync(join(tmpdir(), 'whence-console-'));
   /** @type {import('node:child_process').ChildProcess[]} */
   #children = [];
+  /** A stand-in for the Schema Registry of the embedded source. */
+  #registry = createServer((request, response) => {
+    const schema = FIXTURES.schemas[request.url?.split('?')[0] ?? ''];
+    response.writeHead(schema ? 200 : 404).end(JSON.stringify(schema ?? { error_code: 40403 }));
+  });
 
   /** Returns the output up to a match. @param {string[]} args @param {RegExp} ready @returns {Promise<string>} */
   #java(args, ready) {
@@ -95,7 +103,10 @@ export class Stack {
       address,
     );
     execFileSync('python3', [`${ROOT}/clients/conformance/archive.py`, join(this.#directory, 'old')]);
+    await once(this.#registry.listen(0, '127.0.0.1'), 'listening');
+    const { port } = /** @type {import('node:net').AddressInfo} */ (this.#registry.address());
     return this.#server('plain', [
+      `embedded.schema-registry.url=http://127.0.0.1:${port}`,
       `kafka.prod.bootstrap=${address.exec(output)}`,
       'archive.old.dirs=old',
       'http.allowed-hosts=whence.test',
@@ -120,6 +131,7 @@ export class Stack {
       else child.stdin?.end();
       await once(child, 'exit');
     }
+    this.#registry.close();
     rmSync(this.#directory, { recursive: true, force: true });
   }
 }

@@ -8,6 +8,7 @@ import { linked, numeric, table } from './table.js';
 import { catalog } from './topics.js';
 import {
   badge,
+  compactionWarning,
   empty,
   failure,
   filterBox,
@@ -26,7 +27,7 @@ import {
 
 /** @import { GroupLag, GroupSummary } from 'whence' */
 /** @typedef {import('whence').Request<'GroupOffsetsService/GetGroupLag'>} LagRequest */
-/** @typedef {GroupSummary & Pick<GroupLag, 'sum' | 'error'> & {source: string}} Row */
+/** @typedef {GroupSummary & Pick<GroupLag, 'sum' | 'error'> & {source: string, partitions?: GroupLag['partitions']}} Row */
 
 /** Time lag and offset lag need no download from the brokers. */
 const NO_SCAN = { allowBounded: true, maxBytes: '0' };
@@ -61,7 +62,7 @@ async function withLag(source, groups, signal) {
     try {
       const queries = groups.map(({ group }) => ({ group }));
       const { results } = await call('GroupOffsetsService/GetGroupLag', lagRequest(source, queries), signal);
-      return results.map(({ sum, error }, i) => ({ ...groups[i], source, sum, error }));
+      return results.map(({ sum, error, partitions }, i) => ({ ...groups[i], source, sum, error, partitions }));
     } catch (error) {
       if (!(error instanceof ApiError) || error.reason !== 'LIMIT_EXCEEDED') throw error;
       if (groups.length === 1) return [{ ...groups[0], source }];
@@ -94,7 +95,8 @@ function ranking(sources) {
   const hint = param('q') ? 'No group matches the filter.' : 'A group appears here after its first commit.';
   return html`
     <header>${filterBox('Filter groups')}<p>${pending ? '' : plural(rows.length, 'group')}</p></header>
-    ${warnings(...problems)}${rows.length ? groupTable(rows) : ''}
+    ${warnings(...problems)}${compactionWarning(rows.flatMap((row) => row.partitions ?? []))}
+    ${rows.length ? groupTable(rows) : ''}
     ${loaded(pending ? {} : { value: rows }, () => (rows.length ? '' : empty('No groups', hint)))}`;
 }
 
@@ -183,6 +185,7 @@ function groupDetail(source, { group, exists, error, sum, partitions }) {
       Partitions: count(partitions.length),
     }),
     warnings(exclusions(sum)),
+    compactionWarning(partitions),
     table(partitions, columns, '-Time lag'),
   ];
 }

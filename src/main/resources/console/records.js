@@ -1,60 +1,50 @@
-// Previews and downloads the records of a window.
+// Previews, filters and downloads the records of a window.
 import { stream } from './api.js';
-import { plural, time } from './format.js';
+import { count, plural, time } from './format.js';
 import { html } from './lit-html/lit-html.js';
+import { RecordMerge } from './record-merge.js';
+import { encodeKey, encodeText, indent, isJson, jsonLine, KEY_FORMATS, represent } from './record-text.js';
 import { navigate, param } from './route.js';
-import { query } from './store.js';
-import { numeric, table } from './table.js';
-import { empty, loaded, resultFailure, save, select } from './widgets.js';
+import { query, redraw, rpc, state } from './store.js';
+import { empty, errorNotice, loaded, onSubmit, resultFailure, save, select, warnings } from './widgets.js';
 
-/** @typedef {import('whence').Request<'ExportService/ExportRecords'>} Export */
-/** @typedef {import('whence').ReadRecord & {topic?: string, partition?: number}} Row */
+/** @typedef {import('./record-merge.js').Export} Export */
+/** @import { Decoded, Row } from './record-text.js' */
 
-const PREVIEW_RECORDS = 50;
-const PREVIEW_CHARACTERS = 10_000;
+const PAGE_RECORDS = 25;
+const LINE_CHARACTERS = 300;
+const EXPANDED_CHARACTERS = 20_000;
 const MAX_DOWNLOAD_MIB = 256;
-const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** @param {Export} request @param {AbortSignal} signal @returns {AsyncGenerator<Row[]>} */
-async function* batches(request, signal) {
-  for await (const { chunks } of stream('ExportService/ExportRecords', request, signal)) {
-    yield chunks.flatMap(({ rangeIndex, records }) =>
-      records.map((record) => ({ ...request.ranges?.[rangeIndex], ...record })),
-    );
-  }
+const isShown = () => param('tab') === 'records';
+const keyFormat = () => (isShown() && param('keyFormat')) || 'text';
+const sources = () => rpc('LogService/ListTopics', { source: param('source') });
+
+/** Adds the filters of the Records tab, or throws if one is invalid. @param {Export} window @returns {Export} */
+function filtered(window) {
+  if (!isShown()) return window;
+  const decode = Boolean(sources().value?.sources[0]?.hasSchemaRegistry) && !param('raw');
+  const [name, ...value] = param('header').split('=');
+  return {
+    ...window,
+    decode,
+    keepRawKeys: decode && keyFormat() !== 'text',
+    key: param('key') ? encodeKey(param('key'), keyFormat()) : undefined,
+    contains: param('contains') ? encodeText(param('contains')) : undefined,
+    headers: param('header') ? [{ key: name, value: value.length ? encodeText(value.join('=')) : undefined }] : [],
+  };
 }
 
-/** @param {string | undefined} base64 */
-function decode(base64) {
-  if (base64 === undefined) return null;
-  const binary = atob(base64);
-  try {
-    return utf8.decode(new Uint8Array(binary.length).map((_, i) => binary.charCodeAt(i)));
-  } catch {
-    return { base64 };
-  }
-}
-
-/** The format of `whence export`. The offset is written as text to keep all 64 bits. @param {Row} row */
-function jsonLine({ topic, partition, info, key, value, headers }) {
-  const position = `"topic":${JSON.stringify(topic)},"partition":${partition},"offset":${info?.offset}`;
-  const timestamp = Number(info?.timestampMs);
-  const content = JSON.stringify({
-    timestamp,
-    time: new Date(timestamp),
-    key: decode(key),
-    value: decode(value),
-    headers: headers.map((header) => ({ key: header.key, value: decode(header.value) })),
-  });
-  return `{${position},${content.slice(1)}\n`;
-}
-
-/** Saves the whole window or nothing. @param {Export} request @param {AbortSignal} signal */
-export async function download(request, signal) {
+/** Saves all records that the current tab selects, or nothing. @param {Export} window @param {AbortSignal} signal */
+export async function download(window, signal) {
+  const [request, format] = [filtered(window), keyFormat()];
   const parts = [];
   let bytes = 0;
-  for await (const rows of batches(request, signal)) {
-    const part = new Blob([rows.map(jsonLine).join('')]);
+  for await (const { chunks } of stream('ExportService/ExportRecords', request, signal)) {
+    const lines = chunks.flatMap(({ rangeIndex, records }) =>
+      records.map((row) => jsonLine({ ...request.ranges?.[rangeIndex], ...row }, Boolean(request.decode), format)),
+    );
+    const part = new Blob([lines.join('')]);
     parts.push(part);
     bytes += part.size;
     if (bytes > MAX_DOWNLOAD_MIB * 2 ** 20) {
@@ -64,53 +54,119 @@ export async function download(request, signal) {
   save(`${request.ranges?.[0].topic}-${request.fromMs}-${request.toMs}.jsonl`, parts);
 }
 
-/** @param {string | undefined} base64 */
-function content(base64) {
-  const value = decode(base64);
-  if (value === null) return html`<span class="badge">null</span>`;
-  const text = typeof value === 'string' ? value : value.base64;
-  const encoding = typeof value === 'string' ? '' : html`<span class="badge">base64</span> `;
-  if (text.length <= 120) return html`${encoding}<code>${text}</code>`;
+/**
+ * Returns the text of a key, value or header, and its encoding unless it is plain text or decoded.
+ * @param {string | undefined} base64 @param {Decoded} [decoded] @param {string} [format]
+ */
+function content(base64, decoded, format) {
+  const value = decoded?.json || represent(base64, false, format);
+  if (value === null) return { encoding: 'null', text: '' };
+  const [encoding, text] = typeof value === 'string' ? ['', value] : Object.entries(value)[0];
+  return { encoding, text };
+}
+
+/** @param {string} text */
+const tag = (text) => text && html`<span class="badge">${text}</span> `;
+
+/** @param {ReturnType<typeof content>} data */
+const oneLine = ({ encoding, text }) => html`${tag(encoding)}<code>${text.slice(0, LINE_CHARACTERS)}</code>`;
+
+/** @param {string} title @param {ReturnType<typeof content>} data @param {Decoded} [decoded] */
+function expanded(title, { encoding, text }, decoded) {
+  const schema = decoded?.schemaId || decoded?.schemaGuid;
+  const start = text.slice(0, EXPANDED_CHARACTERS);
   return html`
-    <details>
-      <summary>${encoding}<code>${text.slice(0, 50)}…</code></summary>
-      <code>${text.slice(0, PREVIEW_CHARACTERS)}</code>
-      <small ?hidden=${text.length <= PREVIEW_CHARACTERS}>Truncated. The download has the full value.</small>
+    <dt>${title} ${tag(schema ? `schema ${schema}` : '')}${tag(encoding)}</dt>
+    <dd>
+      ${warnings(decoded?.error)}<pre>${isJson(text) ? indent(start) : start}</pre>
+      ${start.length < text.length ? html`<small>Truncated. The download has all of it.</small>` : ''}
+    </dd>`;
+}
+
+/** @param {Row} row @param {Set<Row>} open */
+function record(row, open) {
+  const [key, value] = [content(row.key, row.decodedKey, keyFormat()), content(row.value, row.decodedValue)];
+  /** @param {Event} event */
+  function toggle(event) {
+    event.preventDefault();
+    if (!open.delete(row)) open.add(row);
+    redraw();
+  }
+  const details = () => html`
+    <dl>
+      ${expanded('Key', key, row.decodedKey)}${expanded('Value', value, row.decodedValue)}
+      ${row.headers.map((header) => expanded(`Header ${header.key}`, content(header.value)))}
+    </dl>`;
+  const failed = row.decodedKey?.error || row.decodedValue?.error;
+  return html`
+    <details class="record" ?open=${open.has(row)}>
+      <summary @click=${toggle}>
+        <span>${time(row.info?.timestampMs)}</span><span>${row.partition}</span><span>${row.info?.offset}</span>
+        <span>${oneLine(key)}</span>
+        <span>${failed ? html`<span class="badge warn">undecodable</span> ` : ''}${oneLine(value)}</span>
+      </summary>
+      ${open.has(row) ? details() : ''}
     </details>`;
 }
 
-/** @param {Row[]} rows */
-const recordTable = (rows) =>
-  table(rows, [
-    numeric('Offset', (row) => row.info?.offset),
-    numeric('Timestamp', (row) => row.info?.timestampMs, time),
-    { title: 'Key', style: 'data', cell: (row) => content(row.key) },
-    { title: 'Value', style: 'data', cell: (row) => content(row.value) },
-    {
-      title: 'Headers',
-      style: 'data',
-      cell: (row) => row.headers.map(({ key, value }) => html`<div>${key}: ${content(value)}</div>`),
-    },
-  ]);
+/** @param {boolean} hasRegistry */
+function filterForm(hasRegistry) {
+  const decodeBox = html`
+    <label class="check">
+      <input type="checkbox" .checked=${!param('raw')} @change=${() => navigate({ raw: param('raw') ? '' : 1 })}>Decode
+    </label>`;
+  return html`
+    <form class="fields filters" @submit=${onSubmit(({ key, text, header }) => navigate({ key, contains: text, header }))}>
+      <label>Key<input name="key" .value=${param('key')}></label>
+      ${select('Key type', keyFormat(), KEY_FORMATS, (format) => navigate({ keyFormat: format }))}
+      <label>Value contains<input name="text" .value=${param('contains')}></label>
+      <label>Header<input name="header" placeholder="name=value" .value=${param('header')}></label>
+      <button>Filter</button>${hasRegistry ? decodeBox : ''}
+    </form>`;
+}
+
+/** @param {Export} request */
+function pages(request) {
+  const view = state(['records', request], () => ({
+    merge: new RecordMerge(request),
+    first: 0,
+    open: /** @type {Set<Row>} */ (new Set()),
+  }));
+  const end = view.first + PAGE_RECORDS;
+  // One more record shows whether there is a next page.
+  const page = query(['records', request, end], (signal) => view.merge.fill(end + 1, signal));
+  /** @param {number} first */
+  const show = (first) => () => {
+    view.first = first;
+    redraw();
+  };
+  /** @param {Row[]} rows */
+  const list = (rows) => html`
+    <div class="record titles"><span>Timestamp</span><span>Partition</span><span>Offset</span><span>Key</span><span>Value</span></div>
+    ${rows.slice(view.first, end).map((row) => record(row, view.open))}
+    <footer>
+      <p>Records ${count(view.first + 1)}–${count(Math.min(end, rows.length))}</p>
+      <button ?disabled=${!view.first} @click=${show(view.first - PAGE_RECORDS)}>Previous</button>
+      <button ?disabled=${rows.length <= end} @click=${show(end)}>Next</button>
+    </footer>`;
+  const { undecodable } = view.merge;
+  return [
+    warnings(undecodable > 0 && `Matches may be missing: ${plural(undecodable, 'record')} could not be decoded.`),
+    loaded(page, (rows) =>
+      rows.length ? list(rows) : empty('No records match', 'Check the key type, or change the filters.'),
+    ),
+  ];
+}
 
 /** @param {Export} window @param {import('whence').PartitionError} [error] of the first failed partition */
-export function preview({ ranges = [], ...filters }, error) {
-  if (!ranges.length) return error ? resultFailure(error) : empty('No records found', 'Select a wider window.');
-  const partitions = ranges.map((range) => String(range.partition));
-  const index = Math.max(0, partitions.indexOf(param('partition')));
-  const request = { ...filters, ranges: [ranges[index]], limit: String(PREVIEW_RECORDS) };
-  const records = query(['preview', request], async (signal) => {
-    const rows = [];
-    for await (const batch of batches(request, signal)) rows.push(...batch);
-    return rows;
+export function preview(window, error) {
+  if (!window.ranges?.length) return error ? resultFailure(error) : empty('No records found', 'Select a wider window.');
+  return loaded(sources(), (listing) => {
+    const form = filterForm(Boolean(listing.sources[0]?.hasSchemaRegistry));
+    try {
+      return [form, pages(filtered(window))];
+    } catch (invalid) {
+      return [form, errorNotice(invalid)];
+    }
   });
-  const picker = select(
-    'Partition',
-    partitions[index],
-    partitions.map((id) => [id, `Partition ${id}`]),
-    (partition) => navigate({ partition, page: '' }),
-  );
-  return html`
-    <header>${picker}<p>${records.value && `First ${plural(records.value.length, 'record')} in the window`}</p></header>
-    ${loaded(records, recordTable)}`;
 }

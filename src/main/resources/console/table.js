@@ -9,7 +9,7 @@ import { param, replace } from './route.js';
  * @property {string} title
  * @property {(row: T) => unknown} cell
  * @property {(row: T) => string | bigint} [key] the sort key
- * @property {'number' | 'name' | 'data'} [style]
+ * @property {'number' | 'name'} [style]
  */
 
 const PAGE_SIZE = 25;

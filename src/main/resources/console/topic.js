@@ -7,7 +7,18 @@ import { groupList, lagRequest } from './groups.js';
 import { html } from './lit-html/lit-html.js';
 import { isolationLevel, link, navigate, param, replace, timeParam } from './route.js';
 import { action, query, redraw, rpc, state } from './store.js';
-import { empty, errorNotice, heading, icon, isolationSelect, loaded, message, select, warnings } from './widgets.js';
+import {
+  compactionWarning,
+  empty,
+  errorNotice,
+  heading,
+  icon,
+  isolationSelect,
+  loaded,
+  message,
+  select,
+  warnings,
+} from './widgets.js';
 import { selectedWindow, windowSection } from './window.js';
 
 /** @import { Description, Histogram } from 'whence' */
@@ -96,6 +107,7 @@ function trafficSection(description) {
     const onSelect = (span) => navigate({ ...span, start: wanted.from, end: wanted.to, page: '' });
     return [
       coverageWarnings(value),
+      compactionWarning(value.partitions),
       value.incompleteBuckets ? indexOffer(request, histogram, description, wanted) : '',
       loaded(library, (echarts) => chart({ echarts, data, selection, onSelect })),
     ];

@@ -1,6 +1,6 @@
 // Templates shared by the views. lit-html inserts every value as text.
 import { ApiError } from './api.js';
-import { label } from './format.js';
+import { duration, label, plural } from './format.js';
 import { html } from './lit-html/lit-html.js';
 import { here, navigate, param, replace } from './route.js';
 import { redraw, refresh, state } from './store.js';
@@ -56,6 +56,17 @@ export const meter = (share, text) => html`
 /** Shows the texts that are set. @param {(string | false | undefined)[]} texts */
 export const warnings = (...texts) =>
   texts.filter(Boolean).map((text) => html`<p class="notice warn">${icon('alert')}${text}</p>`);
+
+/** Warns that results include records removed since the last check. @param {{compactionCheckAgeMs?: string}[]} rows */
+export function compactionWarning(rows) {
+  const ages = rows.flatMap(({ compactionCheckAgeMs: age }) => (age === undefined ? [] : Number(age)));
+  const oldest = ages.reduce((a, b) => Math.max(a, b), 0);
+  const checked = oldest > Number.MAX_SAFE_INTEGER ? 'not checked since startup' : `checked ${duration(oldest)} ago`;
+  return warnings(
+    ages.length > 0 &&
+      `${plural(ages.length, 'compacted partition')}, ${checked}. Results can include records that Kafka has removed.`,
+  );
+}
 
 /** @param {unknown} error */
 export const message = (error) => (error instanceof Error ? error.message : String(error));

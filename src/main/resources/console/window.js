@@ -7,6 +7,7 @@ import { isolationLevel, navigate, param, timeParam, zone } from './route.js';
 import { action, rpc } from './store.js';
 import { numeric, table } from './table.js';
 import {
+  compactionWarning,
   copyButton,
   empty,
   errorNotice,
@@ -88,7 +89,7 @@ function windowResult(result, topicId) {
     param('committed') && 'Read committed results stop at the first open transaction of each partition.',
   );
   return html`
-    ${summary}${notes}${errorNotice(saving.error)}
+    ${summary}${notes}${compactionWarning(answers)}${errorNotice(saving.error)}
     <header>
       ${tabs({ '': 'Offsets', records: 'Records' })}
       ${copyButton('CLI command', () => windowCommand(result))}
