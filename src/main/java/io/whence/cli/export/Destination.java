@@ -153,13 +153,18 @@ final class Destination implements AutoCloseable {
     if (copy.partition() == Copy.NO_PARTITION) {
       throw rejected(copy, "has no partition; add one, or use --partition-by key");
     }
-    if (copy.partition() >= count) {
-      throw rejected(
-          copy,
-          "is from partition %s, which %s does not have; use --partition-by key"
-              .formatted(copy.partition(), topic.getTopic()));
-    }
+    requirePartition(copy.partition(), copy.location());
     return copy.partition();
+  }
+
+  /** Throws if a partition number must be kept but does not exist here. */
+  void requirePartition(int partition, String location) {
+    if (options.partitioning != Partitioning.key && partition >= topic.getPartitionCount()) {
+      throw new BadInputException(
+          "--partition-by",
+          "%s: %s has no partition %s; use --partition-by key"
+              .formatted(location, topic.getTopic(), partition));
+    }
   }
 
   /** Returns the record to append, or throws if the topic would reject it. */

@@ -11,6 +11,7 @@ import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Failure;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.ShellText;
 import io.whence.cli.output.TopicWords;
@@ -139,14 +140,14 @@ public final class ReplayCommand implements Callable<Integer> {
         : IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED;
   }
 
-  /** Covers the options that determine the copies. Topic IDs identify the clusters. */
+  /** Covers the options that select and place the records. Topic IDs identify the clusters. */
   private String hash(ReplayInput input) throws IOException {
     String options =
         parsed().matchedArgs().stream()
             .filter(
                 argument ->
                     (selectsRecords(argument) && !name(argument).equals("--schema-registry"))
-                        || List.of("--partition-by", "--timestamps").contains(name(argument)))
+                        || name(argument).equals("--partition-by"))
             .map(argument -> name(argument) + argument.originalStringValues())
             .sorted()
             .collect(Collectors.joining("\n"));
@@ -178,7 +179,7 @@ public final class ReplayCommand implements Callable<Integer> {
       input.read(state, writer);
       writer.finish();
     } catch (IOException | RuntimeException e) {
-      reportInterruption(state);
+      reportInterruption(state, e);
       throw e;
     }
     if (resume != null) {
@@ -189,11 +190,16 @@ public final class ReplayCommand implements Callable<Integer> {
     return state.copied();
   }
 
-  private void reportInterruption(ReplayState state) {
+  private void reportInterruption(ReplayState state, Exception failure) {
     String stopped =
         "the replay stopped with " + TopicWords.count(state.copied(), "record") + " acknowledged";
     if (state.copied() == 0 && resume == null) {
       output().warn(stopped);
+      return;
+    }
+    if (failure instanceof CallFailedException read
+        && List.of("STALE_TOPIC", "OFFSET_OUT_OF_RANGE").contains(Failure.of(read).reason())) {
+      output().warn(stopped + "; the rest was deleted, so only a new replay can continue");
       return;
     }
     try {

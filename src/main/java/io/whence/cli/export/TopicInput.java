@@ -45,6 +45,9 @@ record TopicInput(
             client.log(log -> log.describeTopic(describe)).getTopic());
       }
     }
+    for (ExportRange span : spans) {
+      destination.requirePartition(span.getPartition(), span.getTopic());
+    }
     return new ReplayState(identity, plan.fromMs, plan.toMs, spans);
   }
 

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,7 +67,7 @@ class DecodeIT {
 
   private static void fill() {
     List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
-    for (String topic : List.of("mixed", "accounts", "broken", "large")) {
+    for (String topic : List.of("mixed", "accounts", "broken", "large", "growing")) {
       cluster.create(topic, 1, Map.of());
     }
     for (Sample sample : SAMPLES) {
@@ -187,6 +188,23 @@ class DecodeIT {
         .containsExactly(0L, 1L, 2L, 3L);
     run("read large:0").assertFailed(0, "continue with --offset 1");
     run("read large:0 --offset 9").assertFailed(2, "of large-0");
+  }
+
+  @Test
+  void partitionsAddedSinceTheLastRefresh_areExported() throws Exception {
+    cluster.send(List.of(record("growing", null, null)));
+    assertThat(run("export growing").lines()).hasSize(1);
+    cluster.admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(2))).all().get();
+    cluster.send(List.of(new ProducerRecord<>("growing", 1, TIME, new byte[0], new byte[0])));
+
+    assertThat(run("export growing --from earliest --to now").lines()).hasSize(2);
+  }
+
+  @Test
+  void relativeWindow_isStated() {
+    run("export accounts --from 2024-03-09T02:00Z --to +1h")
+        .assertFailed(0, "window: ", "--for 1h");
+    run("export accounts --from 2024-03-09T01:00Z --for 1h").assertFailed(4, "window: ");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.whence.cli.export;
 
+import static org.awaitility.Awaitility.await;
+
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
 import io.whence.testkit.KafkaTopics;
@@ -30,6 +32,13 @@ final class RecordsCluster implements AutoCloseable {
 
   void create(String topic, int partitions, Map<String, String> config) {
     KafkaTopics.create(admin, new NewTopic(topic, partitions, (short) 1).configs(config));
+  }
+
+  /** Replaces a topic with an empty one of one partition. */
+  void recreate(String topic) throws Exception {
+    admin.deleteTopics(List.of(topic)).all().get();
+    await().until(() -> !admin.listTopics().names().get().contains(topic));
+    create(topic, 1, Map.of());
   }
 
   KafkaProducer<byte[], byte[]> producer(Map<String, Object> extra) {

@@ -120,6 +120,40 @@ class ReplayIT {
   }
 
   @Test
+  void missingPartitionNumber_isRejectedBeforeAnyWrite() {
+    cluster.create("fewer", 2, Map.of());
+    run("replay orders --to-topic fewer --partition-by number --apply")
+        .assertFailed(2, "fewer has no partition 2");
+    assertThat(cluster.read("fewer")).isEmpty();
+  }
+
+  @Test
+  void recreatedTopic_cannotBeResumed() throws Exception {
+    for (String topic : List.of("origin", "target")) {
+      cluster.create(topic, 1, Map.of());
+    }
+    cluster.send(List.of(new ProducerRecord<>("origin", new byte[1])));
+    Path state = directory.resolve("recreated.json");
+    String replay = "replay origin --to-topic target --apply --resume " + state;
+    run(replay).lines();
+    Files.writeString(state, Files.readString(state).replace("[]", unread("origin")));
+
+    cluster.recreate("origin");
+    cluster.send(List.of(new ProducerRecord<>("origin", new byte[1])));
+    run(replay).assertFailed(2, "only a new replay can continue", "STALE_TOPIC");
+    cluster.recreate("target");
+    run(replay).assertFailed(2, "before target was recreated");
+  }
+
+  /** Returns a resume file's list of ranges, for offset 0 of a topic. */
+  private static String unread(String topic) throws Exception {
+    var id =
+        cluster.admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).topicId();
+    return "[{\"topic\":\"%s\",\"topicId\":\"%s\",\"partition\":0,\"next\":0,\"end\":1}]"
+        .formatted(topic, id);
+  }
+
+  @Test
   void replayIntoTheSameTopic_ends() {
     cluster.create("loop", PARTITIONS, Map.of());
     run("replay orders --to-topic loop --apply").lines();
