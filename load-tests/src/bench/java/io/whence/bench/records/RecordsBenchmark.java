@@ -1,0 +1,205 @@
+package io.whence.bench.records;
+
+import io.whence.cli.Whence;
+import io.whence.decode.FakeRegistry;
+import io.whence.testkit.KafkaBroker;
+import io.whence.testkit.KafkaTopics;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Kills a replay between two brokers three times, and then compares decoded export and replay with
+ * a plain client. Each run is a new JVM with a 256 MB heap. Arguments: {@code RECORDS ROUNDS}.
+ */
+public final class RecordsBenchmark {
+  private static final int KILLS = 3;
+
+  /** The launcher's options, for both sides. */
+  private static final List<String> JVM =
+      List.of(
+          "-Xmx256m",
+          "-XX:+UseSerialGC",
+          "-XX:+ExitOnOutOfMemoryError",
+          "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
+          "-Dslf4j.internal.verbosity=ERROR",
+          "-Dorg.jboss.logging.provider=jdk");
+
+  private final int records;
+  private final String source;
+  private final String destination;
+  private final Admin admin;
+  private long bytes;
+
+  private interface Run {
+    double seconds(int round) throws Exception;
+  }
+
+  private RecordsBenchmark(int records, KafkaBroker source, KafkaBroker destination) {
+    this.records = records;
+    this.source = source.bootstrapServers();
+    this.destination = destination.bootstrapServers();
+    this.admin = destination.admin();
+  }
+
+  public static void main(String[] args) throws Exception {
+    Map<String, String> settings =
+        Map.of("log.retention.ms", "-1", "log.segment.delete.delay.ms", "0");
+    boolean passed;
+    try (KafkaBroker source = KafkaBroker.start(settings, List.of("-Xmx512m"));
+        KafkaBroker destination = KafkaBroker.start(settings, List.of("-Xmx512m"));
+        FakeRegistry registry = new FakeRegistry()) {
+      registry.registerAvro(Orders.SCHEMA_ID, Orders.SCHEMA);
+      KafkaTopics.create(source.admin(), Orders.TOPIC, Orders.PARTITIONS);
+      passed =
+          new RecordsBenchmark(Integer.parseInt(args[0]), source, destination)
+              .run(Integer.parseInt(args[1]), registry.url());
+    }
+    System.exit(passed ? 0 : 3);
+  }
+
+  private boolean run(int rounds, String registry) throws Exception {
+    bytes = Orders.write(source, records);
+    System.out.printf(Locale.ROOT, "%,d Avro records, %,d MB%n", records, bytes / 1_000_000);
+    replayWithKills();
+    String export = "export %s --bootstrap-server %s --decode --schema-registry %s";
+    String plain = source + " " + Orders.TOPIC + " " + records;
+    boolean decodes =
+        compare(
+            "decoded export",
+            rounds,
+            round -> time(Whence.class, export.formatted(Orders.TOPIC, source, registry), records),
+            round -> time(PlainClient.class, plain, records));
+    boolean replays =
+        compare(
+            "replay",
+            rounds,
+            round -> timeCopy(Whence.class, replay("whence-" + round), "whence-" + round, 1),
+            round ->
+                timeCopy(
+                    PlainClient.class,
+                    plain + " " + destination + " plain-" + round,
+                    "plain-" + round,
+                    0));
+    return decodes && replays;
+  }
+
+  private String replay(String topic) {
+    return "replay %s --bootstrap-server %s --to-bootstrap-server %s --to-topic %s --apply"
+        .formatted(Orders.TOPIC, source, destination, topic);
+  }
+
+  private void replayWithKills() throws Exception {
+    String topic = "killed";
+    KafkaTopics.create(admin, topic, Orders.PARTITIONS);
+    String command = replay(topic) + " --resume replay.json";
+    for (int kill = 1; kill <= KILLS; kill++) {
+      long target = size(topic) + records / 5;
+      // The limit lets a small replay last long enough to save progress and be killed.
+      Process process = start(Whence.class, command + " --rate " + Math.max(1, records / 10));
+      try {
+        while (size(topic) < target) {
+          if (process.waitFor(20, TimeUnit.MILLISECONDS)) {
+            throw new AssertionError("the replay ended before kill " + kill);
+          }
+        }
+      } finally {
+        process.destroyForcibly().waitFor();
+      }
+    }
+    time(Whence.class, command, 1);
+    System.out.printf(
+        Locale.ROOT,
+        "replay killed %d times: the destination equals the source, with %,d marked duplicates%n",
+        KILLS,
+        Orders.compare(source, destination, topic));
+    admin.deleteTopics(List.of(topic)).all().get();
+  }
+
+  private long size(String topic) throws Exception {
+    Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+    IntStream.range(0, Orders.PARTITIONS)
+        .forEach(partition -> ends.put(new TopicPartition(topic, partition), OffsetSpec.latest()));
+    return admin.listOffsets(ends).all().get().values().stream()
+        .mapToLong(end -> end.offset())
+        .sum();
+  }
+
+  /** Alternates the two sides, and returns whether Whence's median is at least as fast. */
+  private boolean compare(String name, int rounds, Run whence, Run plain) throws Exception {
+    double[][] seconds = new double[2][rounds];
+    for (int round = 0; round < rounds; round++) {
+      for (int side : round % 2 == 0 ? new int[] {0, 1} : new int[] {1, 0}) {
+        seconds[side][round] = (side == 0 ? whence : plain).seconds(round);
+      }
+    }
+    Arrays.stream(seconds).forEach(Arrays::sort);
+    double ours = seconds[0][rounds / 2];
+    double theirs = seconds[1][rounds / 2];
+    System.out.printf(
+        Locale.ROOT,
+        "%s: Whence %.1f s (%.0f MB/s), plain client %.1f s (%.0f MB/s), %.2f times as fast%n",
+        name,
+        ours,
+        (double) bytes / 1e6 / ours,
+        theirs,
+        (double) bytes / 1e6 / theirs,
+        theirs / ours);
+    return ours <= theirs;
+  }
+
+  private double timeCopy(Class<?> main, String arguments, String topic, int lines)
+      throws Exception {
+    KafkaTopics.create(admin, topic, Orders.PARTITIONS);
+    double seconds = time(main, arguments, lines);
+    if (size(topic) != records) {
+      throw new AssertionError(topic + " has " + size(topic) + " records");
+    }
+    admin.deleteTopics(List.of(topic)).all().get();
+    return seconds;
+  }
+
+  /** Returns the seconds from start to exit of a process that must print this many lines. */
+  private static double time(Class<?> main, String arguments, long expectedLines) throws Exception {
+    long start = System.nanoTime();
+    Process process = start(main, arguments);
+    long lines = 0;
+    try (InputStream output = process.getInputStream()) {
+      byte[] buffer = new byte[64 << 10];
+      for (int length = output.read(buffer); length >= 0; length = output.read(buffer)) {
+        for (int i = 0; i < length; i++) {
+          lines += buffer[i] == '\n' ? 1 : 0;
+        }
+      }
+    }
+    if (process.waitFor() != 0 || lines != expectedLines) {
+      throw new AssertionError(
+          arguments + ": exit code " + process.exitValue() + ", " + lines + " lines");
+    }
+    return (double) (System.nanoTime() - start) / 1e9;
+  }
+
+  private static Process start(Class<?> main, String arguments) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(JVM);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.addAll(List.of(arguments.split(" ", -1)));
+    return new ProcessBuilder(command)
+        .directory(new File(System.getProperty("java.io.tmpdir")))
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
+  }
+}
