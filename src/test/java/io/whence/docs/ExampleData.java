@@ -1,5 +1,7 @@
 package io.whence.docs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaCoordinators;
 import io.whence.testkit.KafkaTopics;
@@ -11,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -45,6 +49,37 @@ final class ExampleData {
         broker,
         1,
         times.stream().map(t -> new ProducerRecord<>("events", 0, epochMs(t), t, t)).toList());
+  }
+
+  /** Writes three records to {@code payments-dlq}, and creates {@code payments}. */
+  static void createDeadLetters(KafkaBroker broker) throws Exception {
+    List<ProducerRecord<String, String>> records = new ArrayList<>();
+    for (String payment : List.of("10 USD", "20 EURO", "30 USD")) {
+      String key = "account-" + records.size();
+      var record = new ProducerRecord<>("payments-dlq", 0, epochMs("01:00"), key, payment);
+      record
+          .headers()
+          .add("error", (payment.endsWith("USD") ? "timeout" : "currency").getBytes(UTF_8));
+      records.add(record);
+    }
+    create(broker, 1, records);
+    try (Admin admin = broker.admin()) {
+      KafkaTopics.create(admin, "payments", 2);
+    }
+  }
+
+  /** Writes an invoice for each of the selected minutes from 01:00 to 01:29. */
+  static void createInvoices(KafkaBroker broker, IntPredicate minutes) throws Exception {
+    create(
+        broker,
+        1,
+        IntStream.range(0, 30)
+            .filter(minutes)
+            .mapToObj(
+                m ->
+                    new ProducerRecord<>(
+                        "invoices", 0, epochMs("01:00") + m * 60_000L, "i" + m, "invoice"))
+            .toList());
   }
 
   static void commit(KafkaBroker broker, String group, List<Long> offsets) throws Exception {

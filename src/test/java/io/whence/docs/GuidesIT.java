@@ -65,6 +65,7 @@ class GuidesIT {
             "monitor-time-lag.md",
             "move-a-group.md",
             "replay-a-window.md",
+            "replay-dead-letters.md",
             "rewind-a-group.md");
   }
 
@@ -72,6 +73,14 @@ class GuidesIT {
   void replay_positionsANewGroup() throws Exception {
     run(directory, steps("replay-a-window.md"));
     assertThat(ExampleData.committed(prod, "replay")).containsExactly(60L, 60L, 40L);
+  }
+
+  @Test
+  void deadLetters_areReplayedAndACopyIsRepaired() throws Exception {
+    ExampleData.createDeadLetters(prod);
+    ExampleData.createInvoices(prod, minute -> true);
+    ExampleData.createInvoices(west, minute -> minute / 10 != 1);
+    run(directory, steps("replay-dead-letters.md"));
   }
 
   @Test
