@@ -51,10 +51,10 @@
     <!-- 12.3.1 is the last Checkstyle that runs on JDK 17. -->
     <checkstyle.version>12.3.1</checkstyle.version>
 
-    <!-- Protobuf's code is not ours to mend. -->
+    <!-- Generated code is not checked. -->
     <errorprone.options>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/(bench/)?generated-(test-)?sources/.* -XepOpt:NullAway:OnlyNullMarked=true</errorprone.options>
     <!-- Rules that fail the build, and why:
-      NullAway: no null crosses a method edge unless its type says so
+      NullAway: parameters and results are non-null unless annotated
       ByteBufferBackingArray: array() ignores the buffer's offset, and mapped buffers have none
       CatchAndPrintStackTrace: a server's failures go to its log or its caller
       ClassCanBeStatic: an inner class must not keep its owner alive
@@ -62,29 +62,29 @@
       DefaultLocale: file names and messages too
       EmptyCatch: nothing is swallowed
       EqualsGetClass: values are records
-      FallThrough: a case that ends nowhere is a slip
+      FallThrough: fall-through is usually a missing break
       Finally: leaving a finally block loses the first failure
-      FutureReturnValueIgnored: a failed future must reach somebody
+      FutureReturnValueIgnored: a failed future must be observed
       GuardedBy: a lock is held where the annotation says
       ImmutableEnumChecker: enum constants are shared by all threads
       InputStreamSlowMultibyteRead: one byte at a time is far too slow for logs
-      InterruptedExceptionSwallowed: whoever is interrupted stops
+      InterruptedExceptionSwallowed: an interrupted thread must stop
       IntLongMath: offsets and byte counts overflow an int before they are widened
       JavaTimeDefaultTimeZone: the server's own time zone never matters
       LongDoubleConversion: offsets and times don't fit a double
-      MissingCasesInEnumSwitch: a new constant must be looked at everywhere
-      MissingOverride: a renamed method must not go on as another one
+      MissingCasesInEnumSwitch: every switch must handle a new constant
+      MissingOverride: a renamed method must not silently stop overriding
       NarrowingCompoundAssignment: adding a long to an int in place hides what is lost
       NonAtomicVolatileUpdate: counting up a volatile field loses counts
       OperatorPrecedence: readers shouldn't need the table
       ReferenceEquality: values are compared by equals
       StreamResourceLeak: directory listings keep a file open
-      StringSplitter: split drops trailing empty parts unless told
+      StringSplitter: split drops trailing empty parts by default
       SynchronizeOnNonFinalField: a lock that changes guards nothing
       ThreadPriorityCheck: priorities and yielding are no way to synchronise
       UnusedMethod: dead code is deleted
       UnusedVariable: so are dead values
-      WaitNotInLoop: wakes may be spurious -->
+      WaitNotInLoop: wakeups may be spurious -->
     <errorprone.rules>-Xep:NullAway:ERROR
       -Xep:ByteBufferBackingArray:ERROR
       -Xep:CatchAndPrintStackTrace:ERROR
@@ -820,7 +820,7 @@
               <outputPaths>
                 <tar>${whence.image.tar}</tar>
               </outputPaths>
-              <!-- A layer for each; libraries change less often than what is ours. -->
+              <!-- One layer each, because libraries change less often than the application. -->
               <extraDirectories>
                 <paths>
                   <path>
@@ -845,7 +845,7 @@
                   </path>
                 </paths>
                 <permissions>
-                  <!-- For whoever runs it without a volume; a volume hides it. -->
+                  <!-- Lets the container run without a volume. -->
                   <permission>
                     <file>/var/lib/whence</file>
                     <mode>777</mode>
@@ -863,10 +863,10 @@
                 <workingDirectory>/app</workingDirectory>
                 <entrypoint>
                   <arg>java</arg>
-                  <!-- Better an end that is seen than a server that answers nobody. -->
+                  <!-- Exit, so that a supervisor restarts the server. -->
                   <arg>-XX:+ExitOnOutOfMemoryError</arg>
                   <arg>-XX:+UseG1GC</arg>
-                  <!-- Passed over where it isn't there, or of another Java. -->
+                  <!-- Ignored if it is missing or from another Java version. -->
                   <arg>-XX:AOTCache=/app/whence.aot</arg>
                   <arg>--sun-misc-unsafe-memory-access=allow</arg>
                   <arg>--enable-native-access=ALL-UNNAMED</arg>
@@ -874,8 +874,7 @@
                   <arg>/app/quarkus-run.jar</arg>
                 </entrypoint>
                 <environment>
-                  <!-- For 2 GiB, as a pod has; buffers of the network would else take as much as the heap. Whoever
-                       knows the machine sets it anew. -->
+                  <!-- Sized for a 2 GiB pod; direct buffers could otherwise equal the heap. Override it for other sizes. -->
                   <JDK_JAVA_OPTIONS>-XX:MaxRAMPercentage=50 -XX:MaxDirectMemorySize=384m</JDK_JAVA_OPTIONS>
                   <WHENCE_DATA>/var/lib/whence/data</WHENCE_DATA>
                 </environment>
@@ -887,7 +886,7 @@
                   <volume>/var/lib/whence</volume>
                 </volumes>
               </container>
-              <!-- The packaged server has all of it; Jib's own layers of classes and dependencies would double it. -->
+              <!-- Jib's own layers of classes and dependencies would duplicate the packaged server. -->
               <pluginExtensions>
                 <pluginExtension>
                   <implementation>com.google.cloud.tools.jib.maven.extension.layerfilter.JibLayerFilterExtension</implementation>

@@ -7,12 +7,8 @@ import io.whence.service.peer.Peers;
 import java.time.InstantSource;
 
 /**
- * What all sources that follow clusters share. Thread safety: immutable.
+ * The resources that all Kafka sources share. Thread safety: immutable.
  *
- * @param clock the time
- * @param events is told what happens to logs
- * @param memory what all logs share
- * @param metrics shows how they are
  * @param peers the other nodes of the cluster
  */
 record Following(

@@ -40,12 +40,12 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Opens and closes a source that follows a cluster, with the threads that it needs. */
+/** Opens and closes a Kafka source and its threads. */
 final class KafkaLifecycle implements SourceLifecycle {
   private static final Logger LOG = Logger.getLogger("io.whence.kafka");
   private static final Pattern ALL = Pattern.compile(".*");
 
-  /** How many groups are committed for at once: each waits for the cluster. */
+  /** The maximum number of concurrent group commits, each of which blocks on the brokers. */
   private static final int COMMIT_THREADS = 16;
 
   private static final Pattern NONE = Pattern.compile("(?!)");
@@ -69,10 +69,9 @@ final class KafkaLifecycle implements SourceLifecycle {
   private Runnable unwatchCluster = () -> {};
 
   /**
-   * Makes a lifecycle; opens nothing yet.
+   * Performs no I/O.
    *
-   * @param directory where the logs go
-   * @param shared what all such sources share
+   * @param directory stores the replicas
    */
   KafkaLifecycle(
       String name,
@@ -205,10 +204,10 @@ final class KafkaLifecycle implements SourceLifecycle {
     return Optional.ofNullable(groups);
   }
 
-  /** What is said here counts more than what is in the file. */
+  /** The {@code client.*} settings override the client properties file. */
   private Map<String, Object> client() throws IOException {
     Map<String, Object> client = new HashMap<>();
-    // A name that nobody can resolve yet is as good a reason to wait as a cluster that is away.
+    // Retry an unresolvable bootstrap host, like an unreachable cluster.
     client.put(CommonClientConfigs.BOOTSTRAP_RESOLVE_TIMEOUT_MS_CONFIG, Integer.MAX_VALUE);
     if (config.clientProperties().isPresent()) {
       client.putAll(ClientProperties.read(config.clientProperties().get()));

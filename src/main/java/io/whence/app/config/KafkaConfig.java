@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A Kafka cluster that is followed. */
+/** The settings of a Kafka source. */
 public interface KafkaConfig {
   /** Required. Bootstrap brokers as {@code host:port}. */
   List<String> bootstrap();

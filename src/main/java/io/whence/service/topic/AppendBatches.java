@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the entries of an Append call and turns them into batches. */
+/** Validates the entries of an Append call and converts them to batches. */
 final class AppendBatches {
   /** The log assigns the timestamp. */
   private static final long NO_TIMESTAMP = -1;

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Each entry has a result of its own, which metrics are told of: the call is OK all the same. */
+/** Metrics count each entry's result, because a failed entry does not fail the call. */
 class AppendHandlerTest {
   private static final WhenceException FULL =
       WhenceException.of(ErrorReason.STORAGE_FULL, "the disk is full", "path", "/d");
@@ -37,7 +37,7 @@ class AppendHandlerTest {
   private final Map<String, Integer> counted = new HashMap<>();
 
   @Test
-  void entriesThatAreRefused_areCountedByReason_besideThoseThatAreNot() {
+  void rejectedAndAppendedEntries_areCountedByReason() {
     CompletableFuture<OffsetRange> disk = new CompletableFuture<>();
     CompletableFuture<AppendResponse> answer =
         append(
@@ -61,7 +61,7 @@ class AppendHandlerTest {
   }
 
   @Test
-  void faultOfTheServer_isCountedAsInternal() {
+  void serverFault_isCountedAsInternal() {
     append(
             partition -> {
               throw new IllegalStateException("a secret");
