@@ -30,7 +30,7 @@ import java.util.Optional;
  */
 final class Destination implements AutoCloseable {
   private static final ByteString ORIGIN_HEADER = ByteString.copyFromUtf8("whence.origin");
-  private static final int MAX_BATCH_BYTES = 512 << 10;
+  private static final int MAX_BATCH_BYTES = 900 << 10; // Below Kafka's default limit.
   private static final int BATCH_HEADER_BYTES = 61;
 
   final TopicSummary topic;

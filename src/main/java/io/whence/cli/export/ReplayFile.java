@@ -217,7 +217,7 @@ final class ReplayFile {
 
   private long time() throws IOException {
     try {
-      long timeMs = Instant.parse(text("time")).toEpochMilli();
+      long timeMs = Instant.parse(text("time").replace(' ', 'T')).toEpochMilli();
       if (timeMs >= 0) {
         return timeMs;
       }

@@ -39,6 +39,7 @@ class ReplayFileTest {
         List.of(
             ("\uFEFF" + LINE + "\r\n\r\n" + LINE + "\r\n").getBytes(UTF_8),
             ("\uFEFF" + LINE + "\r\n" + LINE).getBytes(UTF_16LE),
+            (LINE + LINE).replace("01T00", "01 00").getBytes(UTF_8),
             ("[" + LINE + ",\n" + LINE + "]").getBytes(UTF_8),
             (LINE + LINE).replace(",", ",\n  ").getBytes(UTF_8))) {
       assertThat(parse(saved))

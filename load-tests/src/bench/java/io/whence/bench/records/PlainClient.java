@@ -57,7 +57,7 @@ public final class PlainClient {
     return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
-  /** Uses the batch size of a replay, because Kafka's default would be much slower. */
+  /** Uses large batches, like a replay, because Kafka's default would be much slower. */
   static KafkaProducer<byte[], byte[]> producer(String broker) {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", broker, "batch.size", 512 << 10, "send.buffer.bytes", -1);

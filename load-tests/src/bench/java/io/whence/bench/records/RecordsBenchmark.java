@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
@@ -191,11 +193,18 @@ public final class RecordsBenchmark {
     return (double) (System.nanoTime() - start) / 1e9;
   }
 
+  /** Leaves out the server's log manager, as the launcher does. */
+  private static String classPath() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+        .filter(entry -> !entry.contains("logmanager"))
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+
   private static Process start(Class<?> main, String arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.addAll(List.of("-cp", classPath(), main.getName()));
     command.addAll(List.of(arguments.split(" ", -1)));
     return new ProcessBuilder(command)
         .directory(new File(System.getProperty("java.io.tmpdir")))
