@@ -77,7 +77,9 @@ final class Orders {
   }
 
   private static String text(int length, Random random) {
-    return Long.toString(random.nextLong() | Long.MIN_VALUE, 36).repeat(20).substring(0, length);
+    return Long.toString(random.nextLong(1L << 60, Long.MAX_VALUE), 36)
+        .repeat(20)
+        .substring(0, length);
   }
 
   /**
