@@ -7,9 +7,12 @@ import io.whence.kafka.ClientProperties;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import org.jboss.logging.Logger;
 
 /** Creates a source's decoder from its settings, without contacting the registry. */
 final class Registries {
+  private static final Logger LOG = Logger.getLogger(Registries.class);
+
   private Registries() {}
 
   /**
@@ -32,6 +35,11 @@ final class Registries {
       }
       return settings.map(RecordDecoder::new);
     } catch (IOException | IllegalArgumentException e) {
+      if (config.url().isEmpty() && config.clientProperties().isEmpty()) {
+        // A client file that is shared with applications must not keep the server from starting.
+        LOG.warnf("decoding is off for %s: %s", prefix, e.getMessage());
+        return Optional.empty();
+      }
       throw SourceNotOpenedException.of(prefix + ".schema-registry", e);
     }
   }

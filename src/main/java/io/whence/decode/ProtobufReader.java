@@ -72,13 +72,13 @@ final class ProtobufReader implements PayloadReader {
       case "google.protobuf.Any" -> any(message, json);
       case "google.protobuf.Value" -> {
         FieldDescriptor kind = message.getOneofFieldDescriptor(type.getOneofs().get(0));
-        field(message, kind == null ? type.findFieldByNumber(1) : kind, json);
+        unwrap(message, kind == null ? type.findFieldByNumber(1) : kind, json);
       }
       case "google.protobuf.Struct", "google.protobuf.ListValue" ->
-          field(message, type.findFieldByNumber(1), json);
+          unwrap(message, type.findFieldByNumber(1), json);
       default -> {
         if (type.getFile().getName().equals("google/protobuf/wrappers.proto")) {
-          field(message, type.findFieldByNumber(1), json);
+          unwrap(message, type.findFieldByNumber(1), json);
         } else {
           json.writeStartObject();
           fields(message, json);
@@ -86,6 +86,17 @@ final class ProtobufReader implements PayloadReader {
         }
       }
     }
+  }
+
+  /** An unset message field would unwrap forever, without reaching the JSON depth limit. */
+  private void unwrap(Message message, FieldDescriptor field, JsonGenerator json)
+      throws IOException {
+    if (!field.isRepeated()
+        && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+        && !message.hasField(field)) {
+      throw new IOException("the schema redefines " + field.getContainingType().getFullName());
+    }
+    field(message, field, json);
   }
 
   private void fields(Message message, JsonGenerator json) throws IOException {

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.net.UrlEscapers;
+import com.google.common.util.concurrent.ExecutionError;
 import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -68,6 +69,14 @@ final class SchemaCache {
     }
     try (KafkaWait unused = KafkaWait.begin()) {
       return schemas.get(id, () -> new Loader().load(id)).reader();
+    } catch (ExecutionError e) {
+      if (!(e.getCause() instanceof StackOverflowError)) {
+        throw e;
+      }
+      // The schema parsers recurse through named types without a limit.
+      String message = "the schema's types are nested too deeply";
+      failures.put(id, message);
+      throw new IOException(message, e);
     } catch (ExecutionException | UncheckedExecutionException e) {
       Throwable cause = Objects.requireNonNull(e.getCause());
       Throwables.throwIfInstanceOf(cause, WhenceException.class);

@@ -98,6 +98,12 @@ class LauncherTest {
   }
 
   @Test
+  void kafkaVariables_applyToAReplayFromADirectory() throws IOException {
+    launch("KAFKA_OPTS=-Da=b", "replay t --dir d --to-bootstrap-server b");
+    assertThat(calls().get(0)).contains("-Da=b");
+  }
+
+  @Test
   void serve_reportsKafkaOpts() throws IOException {
     assertThat(launch("KAFKA_OPTS=-Da=b", "serve")).contains("KAFKA_OPTS", "WHENCE_JAVA_OPTS");
     assertThat(calls().get(0)).doesNotContain("-Da=b");

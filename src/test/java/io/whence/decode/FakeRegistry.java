@@ -3,11 +3,13 @@ package io.whence.decode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,6 +55,11 @@ public final class FakeRegistry implements AutoCloseable {
     JsonObject body = new JsonObject();
     body.addProperty("schema", schema);
     schemas.put("/schemas/ids/" + id, body);
+  }
+
+  void registerProtobuf(int id, FileDescriptorProto file) {
+    registerAvro(id, Base64.getEncoder().encodeToString(file.toByteArray()));
+    schemas.get("/schemas/ids/" + id).addProperty("schemaType", "PROTOBUF");
   }
 
   private void handle(HttpExchange exchange) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.primitives.Bytes;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import io.whence.decode.RegistryFixtures.Sample;
 import io.whence.record.SourceRecord;
 import io.whence.testkit.Seeds;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.StringJoiner;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +123,34 @@ class RecordDecoderTest {
     int id = ByteBuffer.wrap(RegistryFixtures.named("protobuf").bytes()).getInt(1);
     assertThat(error(frame(id, "0212"))).contains("message index 9");
     assertThat(error(frame(id, "feffffff0f"))).contains("number of message indexes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Struct", "ListValue", "Value", "BoolValue"})
+  void recursiveRedefinitionOfAWellKnownType_isAnErrorOfTheRecord(String name) {
+    var file =
+        FileDescriptorProto.newBuilder()
+            .setName("google/protobuf/wrappers.proto")
+            .setPackage("google.protobuf");
+    var message = file.addMessageTypeBuilder().setName(name);
+    message.addOneofDeclBuilder().setName("kind");
+    message.addFieldBuilder().setName("f").setNumber(1).setTypeName(name).setOneofIndex(0);
+    registry.registerProtobuf(999, file.build());
+
+    assertThat(error(frame(999, "00"))).contains("redefines google.protobuf." + name);
+  }
+
+  @Test
+  void longChainOfAvroTypes_isAnErrorOfTheRecord() {
+    StringJoiner types = new StringJoiner(",", "[", "]");
+    for (int i = 0; i < 20_000; i++) {
+      types.add(
+          "{\"type\":\"record\",\"name\":\"T%s\",\"fields\":[{\"name\":\"f\",\"type\":\"T%s\"}]}"
+              .formatted(i, (i + 1) % 20_000));
+    }
+    registry.registerAvro(999, types.toString());
+
+    assertThat(error(frame(999, "00"))).containsPattern("deep|invalid");
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.whence.cli.export;
 
+import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import io.whence.cli.export.DestinationOptions.Partitioning;
 import io.whence.cli.export.DestinationOptions.Timestamps;
 import io.whence.cli.options.Client;
@@ -21,6 +23,7 @@ import io.whence.v1.RecordHeader;
 import io.whence.v1.TopicSummary;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -177,25 +180,42 @@ final class Destination implements AutoCloseable {
               + topic.getTopic()
               + " requires; leave the record out, or use another topic");
     }
-    long size = (long) original.getKey().size() + original.getValue().size() + BATCH_HEADER_BYTES;
-    if (size > maxMessageBytes && compression == Compression.COMPRESSION_NONE) {
-      throw rejected(
-          copy,
-          "exceeds max.message.bytes=%s of %s; raise that setting, or add --compression zstd"
-              .formatted(maxMessageBytes, topic.getTopic()));
-    }
     RecordData.Builder record = original.toBuilder();
     if (options.timestamps == Timestamps.now) {
       record.clearTimestampMs();
     } else if (!logAppendTime) {
       checkTimestamp(copy);
     }
-    return record
-        .addHeaders(
-            RecordHeader.newBuilder()
-                .setKeyBytes(ORIGIN_HEADER)
-                .setValue(ByteString.copyFromUtf8(copy.origin())))
-        .build();
+    RecordData marked =
+        record
+            .addHeaders(
+                RecordHeader.newBuilder()
+                    .setKeyBytes(ORIGIN_HEADER)
+                    .setValue(ByteString.copyFromUtf8(copy.origin())))
+            .build();
+    if (compression == Compression.COMPRESSION_NONE && batchBytes(marked) > maxMessageBytes) {
+      throw rejected(
+          copy,
+          "exceeds max.message.bytes=%s of %s; raise that setting, or add --compression zstd"
+              .formatted(maxMessageBytes, topic.getTopic()));
+    }
+    return marked;
+  }
+
+  /** Returns the size of an uncompressed Kafka batch that holds only this record. */
+  private static int batchBytes(RecordData record) {
+    // The attributes, timestamp delta and offset delta take one byte each.
+    int size = 3 + withLength(record.getKey().size()) + withLength(record.getValue().size());
+    size += CodedOutputStream.computeSInt32SizeNoTag(record.getHeadersCount());
+    for (RecordHeader header : record.getHeadersList()) {
+      size +=
+          withLength(Utf8.encodedLength(header.getKey())) + withLength(header.getValue().size());
+    }
+    return BATCH_HEADER_BYTES + withLength(size);
+  }
+
+  private static int withLength(int bytes) {
+    return CodedOutputStream.computeSInt32SizeNoTag(bytes) + bytes;
   }
 
   private void checkTimestamp(Copy copy) {
@@ -241,9 +261,21 @@ final class Destination implements AutoCloseable {
   void append(Collection<AppendEntry.Builder> entries) throws IOException {
     AppendRequest.Builder request = AppendRequest.newBuilder().setSource(topic.getSource());
     entries.forEach(request::addEntries);
-    for (AppendResult result : client.log(log -> log.append(request.build())).getResultsList()) {
+    List<AppendResult> results = client.log(log -> log.append(request.build())).getResultsList();
+    for (AppendResult result : results) {
       if (!result.hasRange()) {
-        throw new IOException(result.getError().getMessage());
+        long written =
+            results.stream()
+                .mapToLong(
+                    other -> other.getRange().getEndOffset() - other.getRange().getStartOffset())
+                .sum();
+        throw new IOException(
+            result.getError().getMessage()
+                + (written == 0
+                    ? ""
+                    : "; the same request also wrote "
+                        + TopicWords.count(written, "record")
+                        + " to other partitions, which the next run repeats"));
       }
     }
   }

@@ -82,7 +82,8 @@ public final class ReplayCommand implements Callable<Integer> {
             file == null
                 ? new TopicInput(client, server.source(), selection, window, isolation(), output())
                 : new FileInput(file, client, server.source(), output())) {
-      ReplayState.Identity identity = ReplayState.Identity.of(hash(input), destination.topic);
+      ReplayState.Identity identity =
+          ReplayState.Identity.of(hash(input), destination.topic, clusters(client, destination));
       ReplayState state =
           resume != null && Files.exists(resume)
               ? ReplayState.load(resume, identity)
@@ -124,23 +125,25 @@ public final class ReplayCommand implements Callable<Integer> {
     }
   }
 
-  /** Copying an aborted record would turn it into a committed one, so that must be requested. */
+  /** Copying an aborted record would turn it into a committed one, so that takes a flag. */
   private IsolationLevel isolation() {
-    boolean chosen =
-        parsed().hasMatchedOption("--isolation-level")
-            || parsed().hasMatchedOption("--read-committed")
-            || (parsed().hasMatchedOption("--command-config")
-                && parsed()
-                    .matchedOption("--command-config")
-                    .<ClientFile>getValue()
-                    .settings()
-                    .containsKey("isolation.level"));
-    return chosen
-        ? selection.query.isolationLevel()
-        : IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED;
+    if (parsed().hasMatchedOption("--isolation-level")
+        || parsed().hasMatchedOption("--read-committed")) {
+      return selection.query.isolationLevel();
+    }
+    OptionSpec clientFile = parsed().matchedOption("--command-config");
+    if (clientFile != null
+        && clientFile.<ClientFile>getValue().settings().containsKey("isolation.level")
+        && !clientFile.<ClientFile>getValue().readsCommitted()) {
+      output()
+          .warn(
+              "ignoring isolation.level in --command-config; to copy aborted records too, add"
+                  + " --isolation-level read_uncommitted");
+    }
+    return IsolationLevel.ISOLATION_LEVEL_READ_COMMITTED;
   }
 
-  /** Covers the options that select and place the records. Topic IDs identify the clusters. */
+  /** Covers the options that select and place the records. */
   private String hash(ReplayInput input) throws IOException {
     String options =
         parsed().matchedArgs().stream()
@@ -152,6 +155,12 @@ public final class ReplayCommand implements Callable<Integer> {
             .sorted()
             .collect(Collectors.joining("\n"));
     return Hashing.sha256().hashString(options + input.fingerprint(), UTF_8).toString();
+  }
+
+  private String clusters(Client client, Destination destination) {
+    Object address = parsed().matchedOptionValue("--bootstrap-server", client.server());
+    Object origin = parsed().matchedOptionValue("--dir", address);
+    return "from " + (origin + " " + server.source()).strip() + " to " + destination.cluster;
   }
 
   private long preview(ReplayInput input, ReplayState state, Destination destination)

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,20 +29,33 @@ final class ReplayState {
   private static final int VERSION = 1;
   private static final long MAX_FILE_BYTES = 64 << 20;
   private static final long SAVE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Starts the ID that Whence derives from the name if a cluster has no topic IDs. */
+  private static final String PLACEHOLDER_ID = "bm9Ub3Bj";
+
   private static final Gson JSON = new GsonBuilder().setPrettyPrinting().create();
 
   /**
    * What a resumed replay must have in common with the first run.
    *
    * @param options a hash of the options, which can contain personal data, and of any input file
+   * @param clusters the addresses, which matter only if a topic ID cannot identify its cluster
    */
-  record Identity(String options, String topic, String topicId, int partitionCount) {
-    static Identity of(String options, TopicSummary destination) {
+  record Identity(
+      String options, String topic, String topicId, int partitionCount, String clusters) {
+    static Identity of(String options, TopicSummary destination, String clusters) {
       return new Identity(
           options,
           destination.getTopic(),
           destination.getTopicId(),
-          destination.getPartitionCount());
+          destination.getPartitionCount(),
+          clusters);
+    }
+
+    boolean hasSameDestination(Identity other) {
+      return topic.equals(other.topic)
+          && topicId.equals(other.topicId)
+          && partitionCount == other.partitionCount;
     }
   }
 
@@ -85,7 +99,7 @@ final class ReplayState {
           file,
           "belongs to a replay with other options or another input file; repeat the original command, or name a new file");
     }
-    if (!identity.equals(first)) {
+    if (!identity.hasSameDestination(first)) {
       throw invalid(
           file,
           "was written before %s was recreated or repartitioned, or for another cluster; name a new file to replay from the start"
@@ -97,8 +111,24 @@ final class ReplayState {
             saved.fromMs(),
             saved.toMs(),
             saved.remaining().stream().map(range -> parse(file, range)).toList());
+    if (state.lacksTopicIds() && !identity.clusters().equals(first.clusters())) {
+      throw invalid(
+          file,
+          "belongs to a replay "
+              + first.clusters()
+              + "; repeat the original command, or name a new file");
+    }
     state.copied = saved.copied();
     return state;
+  }
+
+  private synchronized boolean lacksTopicIds() {
+    return Stream.concat(
+            Stream.of(identity.topicId()),
+            remaining.keySet().stream()
+                .filter(range -> !range.getTopic().isEmpty())
+                .map(ExportRange::getTopicId))
+        .anyMatch(id -> id.isEmpty() || id.startsWith(PLACEHOLDER_ID));
   }
 
   private static @Nullable Document read(Path file) {

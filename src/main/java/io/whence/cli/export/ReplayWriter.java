@@ -77,7 +77,9 @@ final class ReplayWriter implements ReplayInput.Sink, AutoCloseable {
     int size = record.getSerializedSize() + RECORD_OVERHEAD_BYTES;
     if (filling.records == MAX_REQUEST_RECORDS
         || filling.bytes + size > MAX_REQUEST_BYTES
-        || filling.entryBytes.getOrDefault(partition, 0) + size > destination.maxBatchBytes()) {
+        || (filling.entryBytes.containsKey(partition)
+            && filling.entryBytes.getOrDefault(partition, 0) + size
+                > destination.maxBatchBytes())) {
       send();
     }
     if (rate != null) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -97,10 +98,15 @@ class ReplayIT {
   }
 
   @Test
-  void abortedRecords_areCopiedOnlyOnRequest() {
+  void abortedRecords_areCopiedOnlyOnRequest() throws IOException {
     assertThat(run("replay orders --to-topic orders").out()).contains("4500 records");
     assertThat(run("replay orders --to-topic orders --isolation-level read_uncommitted").out())
         .contains("6000 records");
+    Path client =
+        Files.writeString(directory.resolve("client"), "isolation.level=read_uncommitted");
+    CliRun withFile = run("replay orders --to-topic orders --command-config " + client);
+    withFile.assertFailed(0, "ignoring isolation.level");
+    assertThat(withFile.out()).contains("4500 records");
   }
 
   @Test
@@ -151,6 +157,27 @@ class ReplayIT {
         cluster.admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).topicId();
     return "[{\"topic\":\"%s\",\"topicId\":\"%s\",\"partition\":0,\"next\":0,\"end\":1}]"
         .formatted(topic, id);
+  }
+
+  @Test
+  void sizeLimit_isCheckedExactlyAndPartialWritesAreReported() throws IOException {
+    cluster.create("limited", 2, Map.of("max.message.bytes", "1000"));
+    Path file = directory.resolve("sizes.jsonl");
+    String replay = "replay --apply --to-topic limited --from-file " + file;
+    String line = "{\"partition\":%s,\"value\":\"%s\"}\n";
+    // The batch header, the record's framing and the origin header take 91 bytes.
+    Files.writeString(file, line.formatted(0, "x") + line.formatted(1, "x".repeat(910)));
+    run(replay).assertFailed(2, "line 2", "max.message.bytes=1000");
+    assertThat(cluster.read("limited")).isEmpty();
+    Files.writeString(file, line.formatted(1, "x".repeat(909)));
+    run(replay).lines();
+
+    // Only the broker can tell that a compressed record is too large.
+    byte[] noise = new byte[5000];
+    new Random(1).nextBytes(noise);
+    String large = line.formatted(1, Base64.getEncoder().encodeToString(noise));
+    Files.writeString(file, line.formatted(0, "x") + large);
+    run(replay + " --compression gzip").assertFailed(1, "also wrote 1 record");
   }
 
   @Test
