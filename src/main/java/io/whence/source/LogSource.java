@@ -82,7 +82,8 @@ public interface LogSource {
   /**
    * Reads a snapshot's visible records with keys and values, from disk or from a broker.
    *
-   * @throws WhenceException {@code STALE_TOPIC} if the topic was recreated
+   * @throws WhenceException {@code STALE_TOPIC} if the topic was recreated and this source still
+   *     has the old one; the caller must check that the topic ID is unchanged afterwards
    */
   default List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
     return log.read(

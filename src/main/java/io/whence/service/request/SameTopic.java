@@ -5,6 +5,7 @@ import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
 import io.whence.source.LogSource;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Detects a topic that was recreated under the same name. Thread safety: thread-safe. */
 public final class SameTopic {
@@ -29,6 +30,17 @@ public final class SameTopic {
           topic,
           "topic_id",
           now.map(TopicId::toString).orElse(""));
+    }
+  }
+
+  /** Runs a read by topic name. If the topic was recreated, that replaces its result or failure. */
+  @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
+  public static <T> T read(
+      LogSource source, String topic, Optional<TopicId> before, Supplier<T> read) {
+    try {
+      return read.get();
+    } finally {
+      require(source, topic, before);
     }
   }
 }

@@ -56,8 +56,12 @@ public final class ReadHandler {
     LogBounds bounds = log.bounds(isolation);
     long offset = offset(request, partition, bounds);
     ReadRange range = new ReadRange(partition, offset, maxRecords, maxBytes, isolation);
-    List<StoredRecord> records = source.read(log, range, scope.cancellation());
-    SameTopic.require(source, request.getTopic(), topicId);
+    List<StoredRecord> records =
+        SameTopic.read(
+            source,
+            request.getTopic(),
+            topicId,
+            () -> source.read(log, range, scope.cancellation()));
     scope
         .access()
         .audit("read", Resource.topic(source.name(), partition.topic()))

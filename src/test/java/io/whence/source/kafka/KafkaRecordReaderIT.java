@@ -10,8 +10,10 @@ import io.whence.log.StoredRecord;
 import io.whence.model.Cancellation;
 import io.whence.model.ErrorReason;
 import io.whence.model.IsolationLevel;
+import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
+import io.whence.service.request.SameTopic;
 import io.whence.source.ReadRange;
 import io.whence.testkit.KafkaBroker;
 import io.whence.testkit.KafkaProducers;
@@ -21,6 +23,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -123,13 +127,14 @@ class KafkaRecordReaderIT {
       await().atMost(LIMIT).ignoreExceptions().until(() -> end(cluster, partition) == 10);
       LogSnapshot log = cluster.source().snapshot(partition);
       assertThat(cluster.source().read(log, from("anew", 2), Cancellation.NONE)).hasSize(8);
+      Optional<TopicId> id = cluster.source().topic("anew").topicId();
+      Supplier<?> read = () -> cluster.source().read(log, from("anew", 2), Cancellation.NONE);
       admin.deleteTopics(List.of("anew")).all().get();
       await().atMost(LIMIT).until(KafkaRecordReaderIT::tryRecreate);
       produce("anew", 12);
 
       assertReason(
-          ErrorReason.STALE_TOPIC,
-          () -> cluster.source().read(log, from("anew", 2), Cancellation.NONE));
+          ErrorReason.STALE_TOPIC, () -> SameTopic.read(cluster.source(), "anew", id, read));
       admin
           .deleteRecords(
               Map.of(
@@ -138,8 +143,7 @@ class KafkaRecordReaderIT {
           .all()
           .get();
       assertReason(
-          ErrorReason.STALE_TOPIC,
-          () -> cluster.source().read(log, from("anew", 2), Cancellation.NONE));
+          ErrorReason.STALE_TOPIC, () -> SameTopic.read(cluster.source(), "anew", id, read));
     }
   }
 
