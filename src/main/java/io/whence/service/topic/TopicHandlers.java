@@ -83,10 +83,15 @@ public final class TopicHandlers {
     return refreshed.replaceWith(() -> list(sources, response, scope));
   }
 
+  /** A Kafka source is not ready while a new partition catches up, but it keeps serving. */
+  private static boolean hasTopics(LogSource source) {
+    return source.isReady() || source.health().isServing();
+  }
+
   /** A failure leaves the cached listing, which may still serve during an outage. */
   private static Uni<Void> refresh(
       LogSource source, ListTopicsResponse.Builder response, CallScope scope) {
-    if (!source.isReady()) {
+    if (!hasTopics(source)) {
       return Uni.createFrom().voidItem();
     }
     return source
@@ -107,7 +112,7 @@ public final class TopicHandlers {
   private static ListTopicsResponse list(
       List<LogSource> sources, ListTopicsResponse.Builder response, CallScope scope) {
     for (LogSource source : sources) {
-      boolean ready = source.isReady();
+      boolean ready = hasTopics(source);
       response.addSources(info(source, source.health().isServing(), scope));
       if (ready) {
         source.topics().forEach(topic -> response.addTopics(summary(source, topic)));
