@@ -306,8 +306,7 @@ class ServerlessIT {
     Path work = Files.createDirectory(directory.resolve("work"));
     String script =
         "CLASSPATH=%s TMPDIR=%s WHENCE_SKIP_BUILD=1 %s %s | head -c 9; echo $PIPESTATUS"
-            .formatted(
-                jar, work, Path.of("whence").toAbsolutePath(), everything("orders") + options);
+            .formatted(jar, work, Path.of("whence").toAbsolutePath(), "export orders" + options);
 
     assertThat(Command.run(List.of("bash", "-c", script), work, Duration.ofMinutes(2)))
         .isEqualTo("{\"topic\":141\n");
