@@ -855,8 +855,10 @@ func (x *ScanOptions) GetResumeTokens() [][]byte {
 // Marks a result whose scan stopped early. Sent only if the request sets ScanOptions.allow_bounded.
 type BoundedResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The offsets that were not searched for late records. The result is exact if none of them matches
-	// the query, as when timestamps are in order. Unset if only the counts are unknown.
+	// The offsets that were not searched for late records. The result is exact if none of them is
+	// late, as when timestamps are in order. A record is late if it precedes the end of the window or
+	// the time of all_after, or matches at_or_before. One that precedes the whole window can only turn
+	// BEFORE_START into NONE_IN_WINDOW and clear start_cut. Unset if only the counts are unknown.
 	Unsearched *OffsetRange `protobuf:"bytes,1,opt,name=unsearched,proto3" json:"unsearched,omitempty"`
 	// Whether a window's record_count and outside_count are unknown. They are then 0.
 	CountsUnknown bool `protobuf:"varint,2,opt,name=counts_unknown,json=countsUnknown,proto3" json:"counts_unknown,omitempty"`

@@ -126,6 +126,8 @@ const (
 	// The access policy denies the request, or the server is read-only. Metadata, where it applies:
 	// permission, source, and topic or group.
 	ErrorReason_ERROR_REASON_ACCESS_DENIED ErrorReason = 40
+	// The source's Schema Registry is unreachable or rejects the request, so records cannot be decoded.
+	ErrorReason_ERROR_REASON_REGISTRY_UNAVAILABLE ErrorReason = 41
 )
 
 // Enum value maps for ErrorReason.
@@ -172,6 +174,7 @@ var (
 		38: "ERROR_REASON_NOT_FOLLOWED",
 		39: "ERROR_REASON_UNAUTHENTICATED",
 		40: "ERROR_REASON_ACCESS_DENIED",
+		41: "ERROR_REASON_REGISTRY_UNAVAILABLE",
 	}
 	ErrorReason_value = map[string]int32{
 		"ERROR_REASON_UNSPECIFIED":             0,
@@ -215,6 +218,7 @@ var (
 		"ERROR_REASON_NOT_FOLLOWED":            38,
 		"ERROR_REASON_UNAUTHENTICATED":         39,
 		"ERROR_REASON_ACCESS_DENIED":           40,
+		"ERROR_REASON_REGISTRY_UNAVAILABLE":    41,
 	}
 )
 
@@ -249,7 +253,7 @@ var File_whence_v1_errors_proto protoreflect.FileDescriptor
 
 const file_whence_v1_errors_proto_rawDesc = "" +
 	"\n" +
-	"\x16whence/v1/errors.proto\x12\twhence.v1*\xc7\n" +
+	"\x16whence/v1/errors.proto\x12\twhence.v1*\xee\n" +
 	"\n" +
 	"\vErrorReason\x12\x1c\n" +
 	"\x18ERROR_REASON_UNSPECIFIED\x10\x00\x12!\n" +
@@ -293,7 +297,8 @@ const file_whence_v1_errors_proto_rawDesc = "" +
 	"\x19ERROR_REASON_GROUP_ACTIVE\x10%\x12\x1d\n" +
 	"\x19ERROR_REASON_NOT_FOLLOWED\x10&\x12 \n" +
 	"\x1cERROR_REASON_UNAUTHENTICATED\x10'\x12\x1e\n" +
-	"\x1aERROR_REASON_ACCESS_DENIED\x10(B\x10\n" +
+	"\x1aERROR_REASON_ACCESS_DENIED\x10(\x12%\n" +
+	"!ERROR_REASON_REGISTRY_UNAVAILABLE\x10)B\x10\n" +
 	"\fio.whence.v1P\x01b\x06proto3"
 
 var (

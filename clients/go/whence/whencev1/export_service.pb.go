@@ -36,12 +36,23 @@ type ExportRecordsRequest struct {
 	FromMs *int64 `protobuf:"varint,4,opt,name=from_ms,json=fromMs,proto3,oneof" json:"from_ms,omitempty"`
 	// Selects records with a timestamp before this time, in epoch milliseconds.
 	ToMs *int64 `protobuf:"varint,5,opt,name=to_ms,json=toMs,proto3,oneof" json:"to_ms,omitempty"`
-	// Selects records with exactly this key.
+	// Selects records with exactly this key. With decode, a key also matches if this is its decoded
+	// string or number, or a JSON document with the same fields and values.
 	Key []byte `protobuf:"bytes,6,opt,name=key,proto3,oneof" json:"key,omitempty"`
-	// Selects records whose value contains these bytes, at most 1,024.
+	// Selects records whose value contains these bytes, at most 1,024. With decode, searches the
+	// JSON of the values that have one.
 	Contains []byte `protobuf:"bytes,7,opt,name=contains,proto3,oneof" json:"contains,omitempty"`
 	// The maximum number of records to return, at least 1. Unset: no limit.
-	Limit         *int64 `protobuf:"varint,8,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	Limit *int64 `protobuf:"varint,8,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	// Adds decoded_key and decoded_value to the records, using the source's Schema Registry. Fails
+	// with UNSUPPORTED if the source has no registry, and with REGISTRY_UNAVAILABLE if a schema cannot
+	// be fetched.
+	Decode bool `protobuf:"varint,9,opt,name=decode,proto3" json:"decode,omitempty"`
+	// With decode, leaves the keys undecoded, for binary keys that could resemble a schema ID.
+	KeepRawKeys bool `protobuf:"varint,10,opt,name=keep_raw_keys,json=keepRawKeys,proto3" json:"keep_raw_keys,omitempty"`
+	// Selects records that have all of these headers, at most 16. An entry without a value matches any
+	// value.
+	Headers       []*RecordHeader `protobuf:"bytes,11,rep,name=headers,proto3" json:"headers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -132,6 +143,27 @@ func (x *ExportRecordsRequest) GetLimit() int64 {
 	return 0
 }
 
+func (x *ExportRecordsRequest) GetDecode() bool {
+	if x != nil {
+		return x.Decode
+	}
+	return false
+}
+
+func (x *ExportRecordsRequest) GetKeepRawKeys() bool {
+	if x != nil {
+		return x.KeepRawKeys
+	}
+	return false
+}
+
+func (x *ExportRecordsRequest) GetHeaders() []*RecordHeader {
+	if x != nil {
+		return x.Headers
+	}
+	return nil
+}
+
 // The offsets to read in one partition.
 type ExportRange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -218,9 +250,16 @@ func (x *ExportRange) GetEndOffset() int64 {
 type ExportRecordsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The records and progress since the previous response: about 256 KiB, plus at most one record.
-	Chunks        []*ExportChunk `protobuf:"bytes,1,rep,name=chunks,proto3" json:"chunks,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Chunks []*ExportChunk `protobuf:"bytes,1,rep,name=chunks,proto3" json:"chunks,omitempty"`
+	// Confirms that `decode` was applied. Older servers ignore that field.
+	Decoded bool `protobuf:"varint,2,opt,name=decoded,proto3" json:"decoded,omitempty"`
+	// Confirms that the `headers` filter was applied. Older servers ignore that field.
+	HeadersFiltered bool `protobuf:"varint,3,opt,name=headers_filtered,json=headersFiltered,proto3" json:"headers_filtered,omitempty"`
+	// The number of records since the previous response that were omitted because their key or value
+	// could not be decoded and its bytes did not match the filter.
+	UndecodableOmittedCount int64 `protobuf:"varint,4,opt,name=undecodable_omitted_count,json=undecodableOmittedCount,proto3" json:"undecodable_omitted_count,omitempty"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *ExportRecordsResponse) Reset() {
@@ -258,6 +297,27 @@ func (x *ExportRecordsResponse) GetChunks() []*ExportChunk {
 		return x.Chunks
 	}
 	return nil
+}
+
+func (x *ExportRecordsResponse) GetDecoded() bool {
+	if x != nil {
+		return x.Decoded
+	}
+	return false
+}
+
+func (x *ExportRecordsResponse) GetHeadersFiltered() bool {
+	if x != nil {
+		return x.HeadersFiltered
+	}
+	return false
+}
+
+func (x *ExportRecordsResponse) GetUndecodableOmittedCount() int64 {
+	if x != nil {
+		return x.UndecodableOmittedCount
+	}
+	return 0
 }
 
 // Consecutive matching records of one range.
@@ -329,7 +389,7 @@ var File_whence_v1_export_service_proto protoreflect.FileDescriptor
 
 const file_whence_v1_export_service_proto_rawDesc = "" +
 	"\n" +
-	"\x1ewhence/v1/export_service.proto\x12\twhence.v1\x1a\x16whence/v1/common.proto\x1a\x1bwhence/v1/log_service.proto\"\xe2\x02\n" +
+	"\x1ewhence/v1/export_service.proto\x12\twhence.v1\x1a\x16whence/v1/common.proto\x1a\x1bwhence/v1/log_service.proto\"\xd1\x03\n" +
 	"\x14ExportRecordsRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12B\n" +
 	"\x0fisolation_level\x18\x02 \x01(\x0e2\x19.whence.v1.IsolationLevelR\x0eisolationLevel\x12.\n" +
@@ -338,7 +398,11 @@ const file_whence_v1_export_service_proto_rawDesc = "" +
 	"\x05to_ms\x18\x05 \x01(\x03H\x01R\x04toMs\x88\x01\x01\x12\x15\n" +
 	"\x03key\x18\x06 \x01(\fH\x02R\x03key\x88\x01\x01\x12\x1f\n" +
 	"\bcontains\x18\a \x01(\fH\x03R\bcontains\x88\x01\x01\x12\x19\n" +
-	"\x05limit\x18\b \x01(\x03H\x04R\x05limit\x88\x01\x01B\n" +
+	"\x05limit\x18\b \x01(\x03H\x04R\x05limit\x88\x01\x01\x12\x16\n" +
+	"\x06decode\x18\t \x01(\bR\x06decode\x12\"\n" +
+	"\rkeep_raw_keys\x18\n" +
+	" \x01(\bR\vkeepRawKeys\x121\n" +
+	"\aheaders\x18\v \x03(\v2\x17.whence.v1.RecordHeaderR\aheadersB\n" +
 	"\n" +
 	"\b_from_msB\b\n" +
 	"\x06_to_msB\x06\n" +
@@ -351,9 +415,12 @@ const file_whence_v1_export_service_proto_rawDesc = "" +
 	"\tpartition\x18\x03 \x01(\x05R\tpartition\x12!\n" +
 	"\fstart_offset\x18\x04 \x01(\x03R\vstartOffset\x12\x1d\n" +
 	"\n" +
-	"end_offset\x18\x05 \x01(\x03R\tendOffset\"G\n" +
+	"end_offset\x18\x05 \x01(\x03R\tendOffset\"\xc8\x01\n" +
 	"\x15ExportRecordsResponse\x12.\n" +
-	"\x06chunks\x18\x01 \x03(\v2\x16.whence.v1.ExportChunkR\x06chunks\"\x80\x01\n" +
+	"\x06chunks\x18\x01 \x03(\v2\x16.whence.v1.ExportChunkR\x06chunks\x12\x18\n" +
+	"\adecoded\x18\x02 \x01(\bR\adecoded\x12)\n" +
+	"\x10headers_filtered\x18\x03 \x01(\bR\x0fheadersFiltered\x12:\n" +
+	"\x19undecodable_omitted_count\x18\x04 \x01(\x03R\x17undecodableOmittedCount\"\x80\x01\n" +
 	"\vExportChunk\x12\x1f\n" +
 	"\vrange_index\x18\x01 \x01(\x05R\n" +
 	"rangeIndex\x12/\n" +
@@ -383,20 +450,22 @@ var file_whence_v1_export_service_proto_goTypes = []any{
 	(*ExportRecordsResponse)(nil), // 2: whence.v1.ExportRecordsResponse
 	(*ExportChunk)(nil),           // 3: whence.v1.ExportChunk
 	(IsolationLevel)(0),           // 4: whence.v1.IsolationLevel
-	(*ReadRecord)(nil),            // 5: whence.v1.ReadRecord
+	(*RecordHeader)(nil),          // 5: whence.v1.RecordHeader
+	(*ReadRecord)(nil),            // 6: whence.v1.ReadRecord
 }
 var file_whence_v1_export_service_proto_depIdxs = []int32{
 	4, // 0: whence.v1.ExportRecordsRequest.isolation_level:type_name -> whence.v1.IsolationLevel
 	1, // 1: whence.v1.ExportRecordsRequest.ranges:type_name -> whence.v1.ExportRange
-	3, // 2: whence.v1.ExportRecordsResponse.chunks:type_name -> whence.v1.ExportChunk
-	5, // 3: whence.v1.ExportChunk.records:type_name -> whence.v1.ReadRecord
-	0, // 4: whence.v1.ExportService.ExportRecords:input_type -> whence.v1.ExportRecordsRequest
-	2, // 5: whence.v1.ExportService.ExportRecords:output_type -> whence.v1.ExportRecordsResponse
-	5, // [5:6] is the sub-list for method output_type
-	4, // [4:5] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	5, // 2: whence.v1.ExportRecordsRequest.headers:type_name -> whence.v1.RecordHeader
+	3, // 3: whence.v1.ExportRecordsResponse.chunks:type_name -> whence.v1.ExportChunk
+	6, // 4: whence.v1.ExportChunk.records:type_name -> whence.v1.ReadRecord
+	0, // 5: whence.v1.ExportService.ExportRecords:input_type -> whence.v1.ExportRecordsRequest
+	2, // 6: whence.v1.ExportService.ExportRecords:output_type -> whence.v1.ExportRecordsResponse
+	6, // [6:7] is the sub-list for method output_type
+	5, // [5:6] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_whence_v1_export_service_proto_init() }

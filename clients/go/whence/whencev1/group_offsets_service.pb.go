@@ -2634,9 +2634,13 @@ type PartitionLag struct {
 	// The committed offset minus the end offset. Set only for AHEAD_OF_END.
 	AheadBy *int64 `protobuf:"varint,13,opt,name=ahead_by,json=aheadBy,proto3,oneof" json:"ahead_by,omitempty"`
 	// The error. Set only for FAILED.
-	Error         *PartitionError `protobuf:"bytes,14,opt,name=error,proto3" json:"error,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Error *PartitionError `protobuf:"bytes,14,opt,name=error,proto3" json:"error,omitempty"`
+	// Set if the result comes from the index of a compacted partition: the milliseconds since the index
+	// was last compared with the leader. Records that Kafka has removed since then are still included.
+	// The largest int64 means that there has been no check since the server started.
+	CompactionCheckAgeMs *int64 `protobuf:"varint,15,opt,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3,oneof" json:"compaction_check_age_ms,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *PartitionLag) Reset() {
@@ -2765,6 +2769,13 @@ func (x *PartitionLag) GetError() *PartitionError {
 		return x.Error
 	}
 	return nil
+}
+
+func (x *PartitionLag) GetCompactionCheckAgeMs() int64 {
+	if x != nil && x.CompactionCheckAgeMs != nil {
+		return *x.CompactionCheckAgeMs
+	}
+	return 0
 }
 
 // The target of an offset reset.
@@ -3336,7 +3347,9 @@ type PlanResetRequest struct {
 	// Required. The group. Applying the plan creates it if it has no committed offsets.
 	Group string `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
 	// The topics and partitions. Empty: all partitions for which the group has committed offsets and,
-	// for the targets group and source_group, those of the target group.
+	// for the targets group and source_group, those of the target group. The internal topics of a
+	// Kafka Streams application are then skipped. If a topic is named without partitions and gains
+	// some after planning, ApplyReset fails with PARTITION_COUNT_CHANGED.
 	Topics []*TopicPartitions `protobuf:"bytes,3,rep,name=topics,proto3" json:"topics,omitempty"`
 	// Required. The reset target.
 	Target *ResetTarget `protobuf:"bytes,4,opt,name=target,proto3" json:"target,omitempty"`
@@ -3458,7 +3471,8 @@ type PlanResetResponse struct {
 	// its last member leaves, and a reset does not restart it.
 	MayExpireEarly bool `protobuf:"varint,11,opt,name=may_expire_early,json=mayExpireEarly,proto3" json:"may_expire_early,omitempty"`
 	// Human-readable warnings about the whole group. They cover the three fields above, a failure to
-	// read the members, and commit guarantees that the source is known to lack.
+	// read the members, partitions that the plan omits, and commit guarantees that the source is
+	// known to lack.
 	Warnings      []string `protobuf:"bytes,12,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4150,7 +4164,7 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	" \x01(\x05R\x10partitionsFailed\x121\n" +
 	"\x14partitions_uncounted\x18\v \x01(\x05R\x13partitionsUncountedB\x13\n" +
 	"\x11_max_staleness_msB\x0e\n" +
-	"\f_max_span_ms\"\xa6\x05\n" +
+	"\f_max_span_ms\"\xfe\x05\n" +
 	"\fPartitionLag\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1c\n" +
 	"\tpartition\x18\x02 \x01(\x05R\tpartition\x12,\n" +
@@ -4169,7 +4183,8 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	"\x10future_timestamp\x18\v \x01(\bR\x0ffutureTimestamp\x12&\n" +
 	"\flost_offsets\x18\f \x01(\x03H\x05R\vlostOffsets\x88\x01\x01\x12\x1e\n" +
 	"\bahead_by\x18\r \x01(\x03H\x06R\aaheadBy\x88\x01\x01\x12/\n" +
-	"\x05error\x18\x0e \x01(\v2\x19.whence.v1.PartitionErrorR\x05errorB\x13\n" +
+	"\x05error\x18\x0e \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x12:\n" +
+	"\x17compaction_check_age_ms\x18\x0f \x01(\x03H\aR\x14compactionCheckAgeMs\x88\x01\x01B\x13\n" +
 	"\x11_committed_offsetB\r\n" +
 	"\v_offset_lagB\r\n" +
 	"\v_record_lagB\x0f\n" +
@@ -4177,7 +4192,8 @@ const file_whence_v1_group_offsets_service_proto_rawDesc = "" +
 	"\n" +
 	"\b_span_msB\x0f\n" +
 	"\r_lost_offsetsB\v\n" +
-	"\t_ahead_by\"\x83\x04\n" +
+	"\t_ahead_byB\x1a\n" +
+	"\x18_compaction_check_age_ms\"\x83\x04\n" +
 	"\vResetTarget\x126\n" +
 	"\vat_or_after\x18\x01 \x01(\v2\x14.whence.v1.TimePointH\x00R\tatOrAfter\x128\n" +
 	"\bearliest\x18\x02 \x01(\v2\x1a.whence.v1.ResetToEarliestH\x00R\bearliest\x122\n" +

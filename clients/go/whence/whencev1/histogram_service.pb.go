@@ -208,9 +208,12 @@ type GetHistogramResponse struct {
 	IncompleteBuckets int32 `protobuf:"varint,9,opt,name=incomplete_buckets,json=incompleteBuckets,proto3" json:"incomplete_buckets,omitempty"`
 	// One result per requested partition, in request order. If none were named, all partitions in
 	// ascending order.
-	Partitions    []*PartitionHistogram `protobuf:"bytes,10,rep,name=partitions,proto3" json:"partitions,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Partitions []*PartitionHistogram `protobuf:"bytes,10,rep,name=partitions,proto3" json:"partitions,omitempty"`
+	// For a Kafka source, the milliseconds since Kafka reported partition_count. Partitions added since
+	// then are missing from a query for all partitions.
+	PartitionListAgeMs *int64 `protobuf:"varint,11,opt,name=partition_list_age_ms,json=partitionListAgeMs,proto3,oneof" json:"partition_list_age_ms,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *GetHistogramResponse) Reset() {
@@ -313,6 +316,13 @@ func (x *GetHistogramResponse) GetPartitions() []*PartitionHistogram {
 	return nil
 }
 
+func (x *GetHistogramResponse) GetPartitionListAgeMs() int64 {
+	if x != nil && x.PartitionListAgeMs != nil {
+		return *x.PartitionListAgeMs
+	}
+	return 0
+}
+
 // The counts of one partition, taken from one snapshot of its log.
 type PartitionHistogram struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -333,9 +343,13 @@ type PartitionHistogram struct {
 	// Milliseconds since the local log was last known to be complete. Unset if the partition failed.
 	StalenessMs *int64 `protobuf:"varint,7,opt,name=staleness_ms,json=stalenessMs,proto3,oneof" json:"staleness_ms,omitempty"`
 	// Set if the partition failed.
-	Error         *PartitionError `protobuf:"bytes,8,opt,name=error,proto3" json:"error,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Error *PartitionError `protobuf:"bytes,8,opt,name=error,proto3" json:"error,omitempty"`
+	// Set if the result comes from the index of a compacted partition: the milliseconds since the index
+	// was last compared with the leader. Records that Kafka has removed since then are still included.
+	// The largest int64 means that there has been no check since the server started.
+	CompactionCheckAgeMs *int64 `protobuf:"varint,9,opt,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3,oneof" json:"compaction_check_age_ms,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *PartitionHistogram) Reset() {
@@ -424,6 +438,13 @@ func (x *PartitionHistogram) GetError() *PartitionError {
 	return nil
 }
 
+func (x *PartitionHistogram) GetCompactionCheckAgeMs() int64 {
+	if x != nil && x.CompactionCheckAgeMs != nil {
+		return *x.CompactionCheckAgeMs
+	}
+	return 0
+}
+
 var File_whence_v1_histogram_service_proto protoreflect.FileDescriptor
 
 const file_whence_v1_histogram_service_proto_rawDesc = "" +
@@ -446,7 +467,7 @@ const file_whence_v1_histogram_service_proto_rawDesc = "" +
 	"local_only\x18\n" +
 	" \x01(\bR\tlocalOnlyB\f\n" +
 	"\n" +
-	"resolution\"\xe4\x02\n" +
+	"resolution\"\xb6\x03\n" +
 	"\x14GetHistogramResponse\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12$\n" +
 	"\x0eserver_time_ms\x18\x02 \x01(\x03R\fserverTimeMs\x12\x14\n" +
@@ -460,7 +481,9 @@ const file_whence_v1_histogram_service_proto_rawDesc = "" +
 	"\n" +
 	"partitions\x18\n" +
 	" \x03(\v2\x1d.whence.v1.PartitionHistogramR\n" +
-	"partitions\"\xf0\x02\n" +
+	"partitions\x126\n" +
+	"\x15partition_list_age_ms\x18\v \x01(\x03H\x00R\x12partitionListAgeMs\x88\x01\x01B\x18\n" +
+	"\x16_partition_list_age_ms\"\xc8\x03\n" +
 	"\x12PartitionHistogram\x12\x1c\n" +
 	"\tpartition\x18\x01 \x01(\x05R\tpartition\x12\x16\n" +
 	"\x06counts\x18\x02 \x03(\x03R\x06counts\x12+\n" +
@@ -469,8 +492,10 @@ const file_whence_v1_histogram_service_proto_rawDesc = "" +
 	"\x06bounds\x18\x05 \x01(\v2\x14.whence.v1.LogBoundsR\x06bounds\x12)\n" +
 	"\x06origin\x18\x06 \x01(\x0e2\x11.whence.v1.OriginR\x06origin\x12&\n" +
 	"\fstaleness_ms\x18\a \x01(\x03H\x00R\vstalenessMs\x88\x01\x01\x12/\n" +
-	"\x05error\x18\b \x01(\v2\x19.whence.v1.PartitionErrorR\x05errorB\x0f\n" +
-	"\r_staleness_ms2c\n" +
+	"\x05error\x18\b \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x12:\n" +
+	"\x17compaction_check_age_ms\x18\t \x01(\x03H\x01R\x14compactionCheckAgeMs\x88\x01\x01B\x0f\n" +
+	"\r_staleness_msB\x1a\n" +
+	"\x18_compaction_check_age_ms2c\n" +
 	"\x10HistogramService\x12O\n" +
 	"\fGetHistogram\x12\x1e.whence.v1.GetHistogramRequest\x1a\x1f.whence.v1.GetHistogramResponseB\x10\n" +
 	"\fio.whence.v1P\x01b\x06proto3"
@@ -527,6 +552,7 @@ func file_whence_v1_histogram_service_proto_init() {
 		(*GetHistogramRequest_BucketMs)(nil),
 		(*GetHistogramRequest_MaxBuckets)(nil),
 	}
+	file_whence_v1_histogram_service_proto_msgTypes[1].OneofWrappers = []any{}
 	file_whence_v1_histogram_service_proto_msgTypes[2].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

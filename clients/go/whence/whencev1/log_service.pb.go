@@ -503,7 +503,9 @@ func (x *DeleteTopicResponse) GetTopic() *TopicSummary {
 type ListTopicsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The source. Empty: all sources.
-	Source        string `protobuf:"bytes,1,opt,name=source,proto3" json:"source,omitempty"`
+	Source string `protobuf:"bytes,1,opt,name=source,proto3" json:"source,omitempty"`
+	// Lists a Kafka source's topics and partition counts as of now, instead of from its cache.
+	Refresh       bool `protobuf:"varint,2,opt,name=refresh,proto3" json:"refresh,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -545,15 +547,24 @@ func (x *ListTopicsRequest) GetSource() string {
 	return ""
 }
 
+func (x *ListTopicsRequest) GetRefresh() bool {
+	if x != nil {
+		return x.Refresh
+	}
+	return false
+}
+
 // The response for ListTopics.
 type ListTopicsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The requested sources, sorted by name.
 	Sources []*SourceInfo `protobuf:"bytes,1,rep,name=sources,proto3" json:"sources,omitempty"`
 	// The topics, sorted by source and name.
-	Topics        []*TopicSummary `protobuf:"bytes,2,rep,name=topics,proto3" json:"topics,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Topics []*TopicSummary `protobuf:"bytes,2,rep,name=topics,proto3" json:"topics,omitempty"`
+	// Set if refresh failed. Topics and partitions that were created recently may then be missing.
+	RefreshProblem string `protobuf:"bytes,3,opt,name=refresh_problem,json=refreshProblem,proto3" json:"refresh_problem,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ListTopicsResponse) Reset() {
@@ -600,6 +611,13 @@ func (x *ListTopicsResponse) GetTopics() []*TopicSummary {
 	return nil
 }
 
+func (x *ListTopicsResponse) GetRefreshProblem() string {
+	if x != nil {
+		return x.RefreshProblem
+	}
+	return ""
+}
+
 // One source.
 type SourceInfo struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -610,9 +628,11 @@ type SourceInfo struct {
 	// Whether the source has loaded its logs and serves requests.
 	Ready bool `protobuf:"varint,3,opt,name=ready,proto3" json:"ready,omitempty"`
 	// Warnings for the operator, such as unreadable directories.
-	Warnings      []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Warnings []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// Whether the source has a Schema Registry, so that reads can set `decode`.
+	HasSchemaRegistry bool `protobuf:"varint,5,opt,name=has_schema_registry,json=hasSchemaRegistry,proto3" json:"has_schema_registry,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *SourceInfo) Reset() {
@@ -671,6 +691,13 @@ func (x *SourceInfo) GetWarnings() []string {
 		return x.Warnings
 	}
 	return nil
+}
+
+func (x *SourceInfo) GetHasSchemaRegistry() bool {
+	if x != nil {
+		return x.HasSchemaRegistry
+	}
+	return false
 }
 
 // A summary of one topic.
@@ -760,8 +787,12 @@ type DescribeTopicRequest struct {
 	// Includes a report of records with unusual timestamps. This reads the parts of the logs that
 	// contain them and is slow if there are many, so set a deadline.
 	IncludeTimestampReport bool `protobuf:"varint,5,opt,name=include_timestamp_report,json=includeTimestampReport,proto3" json:"include_timestamp_report,omitempty"`
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	// Fails unless the source is writable and the access policy lets the caller append to the topic.
+	// For a Kafka source, also fills `config` with the retention, timestamp and size settings, if the
+	// brokers' ACLs allow DESCRIBE_CONFIGS.
+	CheckWritable bool `protobuf:"varint,6,opt,name=check_writable,json=checkWritable,proto3" json:"check_writable,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DescribeTopicRequest) Reset() {
@@ -825,6 +856,13 @@ func (x *DescribeTopicRequest) GetIncludeSegments() bool {
 func (x *DescribeTopicRequest) GetIncludeTimestampReport() bool {
 	if x != nil {
 		return x.IncludeTimestampReport
+	}
+	return false
+}
+
+func (x *DescribeTopicRequest) GetCheckWritable() bool {
+	if x != nil {
+		return x.CheckWritable
 	}
 	return false
 }
@@ -2159,8 +2197,14 @@ type ReadRequest struct {
 	MaxBytes *int32 `protobuf:"varint,6,opt,name=max_bytes,json=maxBytes,proto3,oneof" json:"max_bytes,omitempty"`
 	// The isolation level. Default: read uncommitted.
 	IsolationLevel IsolationLevel `protobuf:"varint,7,opt,name=isolation_level,json=isolationLevel,proto3,enum=whence.v1.IsolationLevel" json:"isolation_level,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Adds decoded_key and decoded_value to the records, using the source's Schema Registry. The
+	// documents count towards max_bytes. Fails with UNSUPPORTED if the source has no registry, and
+	// with REGISTRY_UNAVAILABLE if a schema cannot be fetched.
+	Decode bool `protobuf:"varint,8,opt,name=decode,proto3" json:"decode,omitempty"`
+	// With decode, leaves the keys undecoded, for binary keys that could resemble a schema ID.
+	KeepRawKeys   bool `protobuf:"varint,9,opt,name=keep_raw_keys,json=keepRawKeys,proto3" json:"keep_raw_keys,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReadRequest) Reset() {
@@ -2242,6 +2286,20 @@ func (x *ReadRequest) GetIsolationLevel() IsolationLevel {
 	return IsolationLevel_ISOLATION_LEVEL_UNSPECIFIED
 }
 
+func (x *ReadRequest) GetDecode() bool {
+	if x != nil {
+		return x.Decode
+	}
+	return false
+}
+
+func (x *ReadRequest) GetKeepRawKeys() bool {
+	if x != nil {
+		return x.KeepRawKeys
+	}
+	return false
+}
+
 // The response for Read.
 type ReadResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2250,7 +2308,9 @@ type ReadResponse struct {
 	// The log bounds at the time of the read.
 	Bounds *LogBounds `protobuf:"bytes,2,opt,name=bounds,proto3" json:"bounds,omitempty"`
 	// The offset at which to continue reading.
-	NextOffset    int64 `protobuf:"varint,3,opt,name=next_offset,json=nextOffset,proto3" json:"next_offset,omitempty"`
+	NextOffset int64 `protobuf:"varint,3,opt,name=next_offset,json=nextOffset,proto3" json:"next_offset,omitempty"`
+	// Confirms that `decode` was applied. Older servers ignore that field.
+	Decoded       bool `protobuf:"varint,4,opt,name=decoded,proto3" json:"decoded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2306,6 +2366,13 @@ func (x *ReadResponse) GetNextOffset() int64 {
 	return 0
 }
 
+func (x *ReadResponse) GetDecoded() bool {
+	if x != nil {
+		return x.Decoded
+	}
+	return false
+}
+
 // A record with its contents.
 type ReadRecord struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2316,7 +2383,11 @@ type ReadRecord struct {
 	// The value. Unset: no value.
 	Value []byte `protobuf:"bytes,3,opt,name=value,proto3,oneof" json:"value,omitempty"`
 	// The headers, in order.
-	Headers       []*RecordHeader `protobuf:"bytes,4,rep,name=headers,proto3" json:"headers,omitempty"`
+	Headers []*RecordHeader `protobuf:"bytes,4,rep,name=headers,proto3" json:"headers,omitempty"`
+	// Set if decoding was requested and the key names a schema, in its prefix or in a header.
+	DecodedKey *DecodedData `protobuf:"bytes,5,opt,name=decoded_key,json=decodedKey,proto3" json:"decoded_key,omitempty"`
+	// Set if decoding was requested and the value names a schema, in its prefix or in a header.
+	DecodedValue  *DecodedData `protobuf:"bytes,6,opt,name=decoded_value,json=decodedValue,proto3" json:"decoded_value,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2379,6 +2450,93 @@ func (x *ReadRecord) GetHeaders() []*RecordHeader {
 	return nil
 }
 
+func (x *ReadRecord) GetDecodedKey() *DecodedData {
+	if x != nil {
+		return x.DecodedKey
+	}
+	return nil
+}
+
+func (x *ReadRecord) GetDecodedValue() *DecodedData {
+	if x != nil {
+		return x.DecodedValue
+	}
+	return nil
+}
+
+// A key or value that was written with a Schema Registry. Either json or error is set.
+type DecodedData struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The data as a compact JSON document. See docs/export.md for the mapping.
+	Json string `protobuf:"bytes,1,opt,name=json,proto3" json:"json,omitempty"`
+	// The schema's numeric ID. 0 if the record has a GUID instead, or a malformed schema header.
+	SchemaId int32 `protobuf:"varint,2,opt,name=schema_id,json=schemaId,proto3" json:"schema_id,omitempty"`
+	// The schema's GUID, if the record has one.
+	SchemaGuid string `protobuf:"bytes,3,opt,name=schema_guid,json=schemaGuid,proto3" json:"schema_guid,omitempty"`
+	// Why the data cannot be decoded, for people.
+	Error         string `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DecodedData) Reset() {
+	*x = DecodedData{}
+	mi := &file_whence_v1_log_service_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DecodedData) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DecodedData) ProtoMessage() {}
+
+func (x *DecodedData) ProtoReflect() protoreflect.Message {
+	mi := &file_whence_v1_log_service_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DecodedData.ProtoReflect.Descriptor instead.
+func (*DecodedData) Descriptor() ([]byte, []int) {
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *DecodedData) GetJson() string {
+	if x != nil {
+		return x.Json
+	}
+	return ""
+}
+
+func (x *DecodedData) GetSchemaId() int32 {
+	if x != nil {
+		return x.SchemaId
+	}
+	return 0
+}
+
+func (x *DecodedData) GetSchemaGuid() string {
+	if x != nil {
+		return x.SchemaGuid
+	}
+	return ""
+}
+
+func (x *DecodedData) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 // The request for TrimLog.
 type TrimLogRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2392,7 +2550,7 @@ type TrimLogRequest struct {
 
 func (x *TrimLogRequest) Reset() {
 	*x = TrimLogRequest{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[28]
+	mi := &file_whence_v1_log_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2404,7 +2562,7 @@ func (x *TrimLogRequest) String() string {
 func (*TrimLogRequest) ProtoMessage() {}
 
 func (x *TrimLogRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[28]
+	mi := &file_whence_v1_log_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2417,7 +2575,7 @@ func (x *TrimLogRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimLogRequest.ProtoReflect.Descriptor instead.
 func (*TrimLogRequest) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{28}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *TrimLogRequest) GetSource() string {
@@ -2450,7 +2608,7 @@ type TrimEntry struct {
 
 func (x *TrimEntry) Reset() {
 	*x = TrimEntry{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[29]
+	mi := &file_whence_v1_log_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2462,7 +2620,7 @@ func (x *TrimEntry) String() string {
 func (*TrimEntry) ProtoMessage() {}
 
 func (x *TrimEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[29]
+	mi := &file_whence_v1_log_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2475,7 +2633,7 @@ func (x *TrimEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimEntry.ProtoReflect.Descriptor instead.
 func (*TrimEntry) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{29}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *TrimEntry) GetTopic() string {
@@ -2510,7 +2668,7 @@ type TrimLogResponse struct {
 
 func (x *TrimLogResponse) Reset() {
 	*x = TrimLogResponse{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[30]
+	mi := &file_whence_v1_log_service_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2522,7 +2680,7 @@ func (x *TrimLogResponse) String() string {
 func (*TrimLogResponse) ProtoMessage() {}
 
 func (x *TrimLogResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[30]
+	mi := &file_whence_v1_log_service_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2535,7 +2693,7 @@ func (x *TrimLogResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimLogResponse.ProtoReflect.Descriptor instead.
 func (*TrimLogResponse) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{30}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *TrimLogResponse) GetResults() []*TrimResult {
@@ -2562,7 +2720,7 @@ type TrimResult struct {
 
 func (x *TrimResult) Reset() {
 	*x = TrimResult{}
-	mi := &file_whence_v1_log_service_proto_msgTypes[31]
+	mi := &file_whence_v1_log_service_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2574,7 +2732,7 @@ func (x *TrimResult) String() string {
 func (*TrimResult) ProtoMessage() {}
 
 func (x *TrimResult) ProtoReflect() protoreflect.Message {
-	mi := &file_whence_v1_log_service_proto_msgTypes[31]
+	mi := &file_whence_v1_log_service_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2587,7 +2745,7 @@ func (x *TrimResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimResult.ProtoReflect.Descriptor instead.
 func (*TrimResult) Descriptor() ([]byte, []int) {
-	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{31}
+	return file_whence_v1_log_service_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *TrimResult) GetTopic() string {
@@ -2639,23 +2797,26 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\x05topic\x18\x02 \x01(\tR\x05topic\x12\x19\n" +
 	"\btopic_id\x18\x03 \x01(\tR\atopicId\"D\n" +
 	"\x13DeleteTopicResponse\x12-\n" +
-	"\x05topic\x18\x01 \x01(\v2\x17.whence.v1.TopicSummaryR\x05topic\"+\n" +
+	"\x05topic\x18\x01 \x01(\v2\x17.whence.v1.TopicSummaryR\x05topic\"E\n" +
 	"\x11ListTopicsRequest\x12\x16\n" +
-	"\x06source\x18\x01 \x01(\tR\x06source\"v\n" +
+	"\x06source\x18\x01 \x01(\tR\x06source\x12\x18\n" +
+	"\arefresh\x18\x02 \x01(\bR\arefresh\"\x9f\x01\n" +
 	"\x12ListTopicsResponse\x12/\n" +
 	"\asources\x18\x01 \x03(\v2\x15.whence.v1.SourceInfoR\asources\x12/\n" +
-	"\x06topics\x18\x02 \x03(\v2\x17.whence.v1.TopicSummaryR\x06topics\"}\n" +
+	"\x06topics\x18\x02 \x03(\v2\x17.whence.v1.TopicSummaryR\x06topics\x12'\n" +
+	"\x0frefresh_problem\x18\x03 \x01(\tR\x0erefreshProblem\"\xad\x01\n" +
 	"\n" +
 	"SourceInfo\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12)\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x15.whence.v1.SourceKindR\x04kind\x12\x14\n" +
 	"\x05ready\x18\x03 \x01(\bR\x05ready\x12\x1a\n" +
-	"\bwarnings\x18\x04 \x03(\tR\bwarnings\"\x80\x01\n" +
+	"\bwarnings\x18\x04 \x03(\tR\bwarnings\x12.\n" +
+	"\x13has_schema_registry\x18\x05 \x01(\bR\x11hasSchemaRegistry\"\x80\x01\n" +
 	"\fTopicSummary\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12\x14\n" +
 	"\x05topic\x18\x02 \x01(\tR\x05topic\x12\x19\n" +
 	"\btopic_id\x18\x03 \x01(\tR\atopicId\x12'\n" +
-	"\x0fpartition_count\x18\x04 \x01(\x05R\x0epartitionCount\"\xc9\x01\n" +
+	"\x0fpartition_count\x18\x04 \x01(\x05R\x0epartitionCount\"\xf0\x01\n" +
 	"\x14DescribeTopicRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12\x14\n" +
 	"\x05topic\x18\x02 \x01(\tR\x05topic\x12\x1e\n" +
@@ -2663,7 +2824,8 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"partitions\x18\x03 \x03(\x05R\n" +
 	"partitions\x12)\n" +
 	"\x10include_segments\x18\x04 \x01(\bR\x0fincludeSegments\x128\n" +
-	"\x18include_timestamp_report\x18\x05 \x01(\bR\x16includeTimestampReport\"\x88\x02\n" +
+	"\x18include_timestamp_report\x18\x05 \x01(\bR\x16includeTimestampReport\x12%\n" +
+	"\x0echeck_writable\x18\x06 \x01(\bR\rcheckWritable\"\x88\x02\n" +
 	"\x15DescribeTopicResponse\x12-\n" +
 	"\x05topic\x18\x01 \x01(\v2\x17.whence.v1.TopicSummaryR\x05topic\x12D\n" +
 	"\x06config\x18\x02 \x03(\v2,.whence.v1.DescribeTopicResponse.ConfigEntryR\x06config\x12?\n" +
@@ -2787,7 +2949,7 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1c\n" +
 	"\tpartition\x18\x02 \x01(\x05R\tpartition\x12,\n" +
 	"\x05range\x18\x03 \x01(\v2\x16.whence.v1.OffsetRangeR\x05range\x12/\n" +
-	"\x05error\x18\x04 \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\"\xab\x02\n" +
+	"\x05error\x18\x04 \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\"\xe7\x02\n" +
 	"\vReadRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12\x14\n" +
 	"\x05topic\x18\x02 \x01(\tR\x05topic\x12\x1c\n" +
@@ -2796,24 +2958,36 @@ const file_whence_v1_log_service_proto_rawDesc = "" +
 	"\vmax_records\x18\x05 \x01(\x05H\x01R\n" +
 	"maxRecords\x88\x01\x01\x12 \n" +
 	"\tmax_bytes\x18\x06 \x01(\x05H\x02R\bmaxBytes\x88\x01\x01\x12B\n" +
-	"\x0fisolation_level\x18\a \x01(\x0e2\x19.whence.v1.IsolationLevelR\x0eisolationLevelB\t\n" +
+	"\x0fisolation_level\x18\a \x01(\x0e2\x19.whence.v1.IsolationLevelR\x0eisolationLevel\x12\x16\n" +
+	"\x06decode\x18\b \x01(\bR\x06decode\x12\"\n" +
+	"\rkeep_raw_keys\x18\t \x01(\bR\vkeepRawKeysB\t\n" +
 	"\a_offsetB\x0e\n" +
 	"\f_max_recordsB\f\n" +
 	"\n" +
-	"_max_bytes\"\x8e\x01\n" +
+	"_max_bytes\"\xa8\x01\n" +
 	"\fReadResponse\x12/\n" +
 	"\arecords\x18\x01 \x03(\v2\x15.whence.v1.ReadRecordR\arecords\x12,\n" +
 	"\x06bounds\x18\x02 \x01(\v2\x14.whence.v1.LogBoundsR\x06bounds\x12\x1f\n" +
 	"\vnext_offset\x18\x03 \x01(\x03R\n" +
-	"nextOffset\"\xae\x01\n" +
+	"nextOffset\x12\x18\n" +
+	"\adecoded\x18\x04 \x01(\bR\adecoded\"\xa4\x02\n" +
 	"\n" +
 	"ReadRecord\x12)\n" +
 	"\x04info\x18\x01 \x01(\v2\x15.whence.v1.RecordInfoR\x04info\x12\x15\n" +
 	"\x03key\x18\x02 \x01(\fH\x00R\x03key\x88\x01\x01\x12\x19\n" +
 	"\x05value\x18\x03 \x01(\fH\x01R\x05value\x88\x01\x01\x121\n" +
-	"\aheaders\x18\x04 \x03(\v2\x17.whence.v1.RecordHeaderR\aheadersB\x06\n" +
+	"\aheaders\x18\x04 \x03(\v2\x17.whence.v1.RecordHeaderR\aheaders\x127\n" +
+	"\vdecoded_key\x18\x05 \x01(\v2\x16.whence.v1.DecodedDataR\n" +
+	"decodedKey\x12;\n" +
+	"\rdecoded_value\x18\x06 \x01(\v2\x16.whence.v1.DecodedDataR\fdecodedValueB\x06\n" +
 	"\x04_keyB\b\n" +
-	"\x06_value\"X\n" +
+	"\x06_value\"u\n" +
+	"\vDecodedData\x12\x12\n" +
+	"\x04json\x18\x01 \x01(\tR\x04json\x12\x1b\n" +
+	"\tschema_id\x18\x02 \x01(\x05R\bschemaId\x12\x1f\n" +
+	"\vschema_guid\x18\x03 \x01(\tR\n" +
+	"schemaGuid\x12\x14\n" +
+	"\x05error\x18\x04 \x01(\tR\x05error\"X\n" +
 	"\x0eTrimLogRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12.\n" +
 	"\aentries\x18\x02 \x03(\v2\x14.whence.v1.TrimEntryR\aentries\"{\n" +
@@ -2882,7 +3056,7 @@ func file_whence_v1_log_service_proto_rawDescGZIP() []byte {
 }
 
 var file_whence_v1_log_service_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_whence_v1_log_service_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
+var file_whence_v1_log_service_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
 var file_whence_v1_log_service_proto_goTypes = []any{
 	(Compression)(0),              // 0: whence.v1.Compression
 	(SourceKind)(0),               // 1: whence.v1.SourceKind
@@ -2916,32 +3090,33 @@ var file_whence_v1_log_service_proto_goTypes = []any{
 	(*ReadRequest)(nil),           // 29: whence.v1.ReadRequest
 	(*ReadResponse)(nil),          // 30: whence.v1.ReadResponse
 	(*ReadRecord)(nil),            // 31: whence.v1.ReadRecord
-	(*TrimLogRequest)(nil),        // 32: whence.v1.TrimLogRequest
-	(*TrimEntry)(nil),             // 33: whence.v1.TrimEntry
-	(*TrimLogResponse)(nil),       // 34: whence.v1.TrimLogResponse
-	(*TrimResult)(nil),            // 35: whence.v1.TrimResult
-	nil,                           // 36: whence.v1.CreateTopicRequest.ConfigEntry
-	nil,                           // 37: whence.v1.DescribeTopicResponse.ConfigEntry
-	(*PartitionError)(nil),        // 38: whence.v1.PartitionError
-	(*RecordInfo)(nil),            // 39: whence.v1.RecordInfo
-	(*OffsetRange)(nil),           // 40: whence.v1.OffsetRange
-	(IsolationLevel)(0),           // 41: whence.v1.IsolationLevel
-	(*LogBounds)(nil),             // 42: whence.v1.LogBounds
+	(*DecodedData)(nil),           // 32: whence.v1.DecodedData
+	(*TrimLogRequest)(nil),        // 33: whence.v1.TrimLogRequest
+	(*TrimEntry)(nil),             // 34: whence.v1.TrimEntry
+	(*TrimLogResponse)(nil),       // 35: whence.v1.TrimLogResponse
+	(*TrimResult)(nil),            // 36: whence.v1.TrimResult
+	nil,                           // 37: whence.v1.CreateTopicRequest.ConfigEntry
+	nil,                           // 38: whence.v1.DescribeTopicResponse.ConfigEntry
+	(*PartitionError)(nil),        // 39: whence.v1.PartitionError
+	(*RecordInfo)(nil),            // 40: whence.v1.RecordInfo
+	(*OffsetRange)(nil),           // 41: whence.v1.OffsetRange
+	(IsolationLevel)(0),           // 42: whence.v1.IsolationLevel
+	(*LogBounds)(nil),             // 43: whence.v1.LogBounds
 }
 var file_whence_v1_log_service_proto_depIdxs = []int32{
-	36, // 0: whence.v1.CreateTopicRequest.config:type_name -> whence.v1.CreateTopicRequest.ConfigEntry
+	37, // 0: whence.v1.CreateTopicRequest.config:type_name -> whence.v1.CreateTopicRequest.ConfigEntry
 	11, // 1: whence.v1.CreateTopicResponse.topic:type_name -> whence.v1.TopicSummary
 	11, // 2: whence.v1.DeleteTopicResponse.topic:type_name -> whence.v1.TopicSummary
 	10, // 3: whence.v1.ListTopicsResponse.sources:type_name -> whence.v1.SourceInfo
 	11, // 4: whence.v1.ListTopicsResponse.topics:type_name -> whence.v1.TopicSummary
 	1,  // 5: whence.v1.SourceInfo.kind:type_name -> whence.v1.SourceKind
 	11, // 6: whence.v1.DescribeTopicResponse.topic:type_name -> whence.v1.TopicSummary
-	37, // 7: whence.v1.DescribeTopicResponse.config:type_name -> whence.v1.DescribeTopicResponse.ConfigEntry
+	38, // 7: whence.v1.DescribeTopicResponse.config:type_name -> whence.v1.DescribeTopicResponse.ConfigEntry
 	14, // 8: whence.v1.DescribeTopicResponse.partitions:type_name -> whence.v1.PartitionDescription
 	18, // 9: whence.v1.PartitionDescription.timestamps:type_name -> whence.v1.TimestampHealth
 	21, // 10: whence.v1.PartitionDescription.damages:type_name -> whence.v1.DamagedRange
 	22, // 11: whence.v1.PartitionDescription.segments:type_name -> whence.v1.SegmentDescription
-	38, // 12: whence.v1.PartitionDescription.error:type_name -> whence.v1.PartitionError
+	39, // 12: whence.v1.PartitionDescription.error:type_name -> whence.v1.PartitionError
 	17, // 13: whence.v1.PartitionDescription.preload:type_name -> whence.v1.PreloadState
 	19, // 14: whence.v1.PartitionDescription.timestamp_report:type_name -> whence.v1.TimestampReport
 	16, // 15: whence.v1.PartitionDescription.index:type_name -> whence.v1.IndexStatus
@@ -2952,44 +3127,46 @@ var file_whence_v1_log_service_proto_depIdxs = []int32{
 	20, // 20: whence.v1.TimestampReport.missing:type_name -> whence.v1.UnusualRecords
 	20, // 21: whence.v1.TimestampReport.disordered:type_name -> whence.v1.UnusualRecords
 	3,  // 22: whence.v1.TimestampReport.effects:type_name -> whence.v1.TimestampEffect
-	38, // 23: whence.v1.TimestampReport.error:type_name -> whence.v1.PartitionError
-	39, // 24: whence.v1.UnusualRecords.first:type_name -> whence.v1.RecordInfo
-	39, // 25: whence.v1.UnusualRecords.last:type_name -> whence.v1.RecordInfo
-	40, // 26: whence.v1.DamagedRange.range:type_name -> whence.v1.OffsetRange
+	39, // 23: whence.v1.TimestampReport.error:type_name -> whence.v1.PartitionError
+	40, // 24: whence.v1.UnusualRecords.first:type_name -> whence.v1.RecordInfo
+	40, // 25: whence.v1.UnusualRecords.last:type_name -> whence.v1.RecordInfo
+	41, // 26: whence.v1.DamagedRange.range:type_name -> whence.v1.OffsetRange
 	24, // 27: whence.v1.AppendRequest.entries:type_name -> whence.v1.AppendEntry
 	25, // 28: whence.v1.AppendEntry.records:type_name -> whence.v1.RecordData
 	0,  // 29: whence.v1.AppendEntry.compression:type_name -> whence.v1.Compression
 	26, // 30: whence.v1.RecordData.headers:type_name -> whence.v1.RecordHeader
 	28, // 31: whence.v1.AppendResponse.results:type_name -> whence.v1.AppendResult
-	40, // 32: whence.v1.AppendResult.range:type_name -> whence.v1.OffsetRange
-	38, // 33: whence.v1.AppendResult.error:type_name -> whence.v1.PartitionError
-	41, // 34: whence.v1.ReadRequest.isolation_level:type_name -> whence.v1.IsolationLevel
+	41, // 32: whence.v1.AppendResult.range:type_name -> whence.v1.OffsetRange
+	39, // 33: whence.v1.AppendResult.error:type_name -> whence.v1.PartitionError
+	42, // 34: whence.v1.ReadRequest.isolation_level:type_name -> whence.v1.IsolationLevel
 	31, // 35: whence.v1.ReadResponse.records:type_name -> whence.v1.ReadRecord
-	42, // 36: whence.v1.ReadResponse.bounds:type_name -> whence.v1.LogBounds
-	39, // 37: whence.v1.ReadRecord.info:type_name -> whence.v1.RecordInfo
+	43, // 36: whence.v1.ReadResponse.bounds:type_name -> whence.v1.LogBounds
+	40, // 37: whence.v1.ReadRecord.info:type_name -> whence.v1.RecordInfo
 	26, // 38: whence.v1.ReadRecord.headers:type_name -> whence.v1.RecordHeader
-	33, // 39: whence.v1.TrimLogRequest.entries:type_name -> whence.v1.TrimEntry
-	35, // 40: whence.v1.TrimLogResponse.results:type_name -> whence.v1.TrimResult
-	38, // 41: whence.v1.TrimResult.error:type_name -> whence.v1.PartitionError
-	4,  // 42: whence.v1.LogService.CreateTopic:input_type -> whence.v1.CreateTopicRequest
-	6,  // 43: whence.v1.LogService.DeleteTopic:input_type -> whence.v1.DeleteTopicRequest
-	8,  // 44: whence.v1.LogService.ListTopics:input_type -> whence.v1.ListTopicsRequest
-	12, // 45: whence.v1.LogService.DescribeTopic:input_type -> whence.v1.DescribeTopicRequest
-	23, // 46: whence.v1.LogService.Append:input_type -> whence.v1.AppendRequest
-	29, // 47: whence.v1.LogService.Read:input_type -> whence.v1.ReadRequest
-	32, // 48: whence.v1.LogService.TrimLog:input_type -> whence.v1.TrimLogRequest
-	5,  // 49: whence.v1.LogService.CreateTopic:output_type -> whence.v1.CreateTopicResponse
-	7,  // 50: whence.v1.LogService.DeleteTopic:output_type -> whence.v1.DeleteTopicResponse
-	9,  // 51: whence.v1.LogService.ListTopics:output_type -> whence.v1.ListTopicsResponse
-	13, // 52: whence.v1.LogService.DescribeTopic:output_type -> whence.v1.DescribeTopicResponse
-	27, // 53: whence.v1.LogService.Append:output_type -> whence.v1.AppendResponse
-	30, // 54: whence.v1.LogService.Read:output_type -> whence.v1.ReadResponse
-	34, // 55: whence.v1.LogService.TrimLog:output_type -> whence.v1.TrimLogResponse
-	49, // [49:56] is the sub-list for method output_type
-	42, // [42:49] is the sub-list for method input_type
-	42, // [42:42] is the sub-list for extension type_name
-	42, // [42:42] is the sub-list for extension extendee
-	0,  // [0:42] is the sub-list for field type_name
+	32, // 39: whence.v1.ReadRecord.decoded_key:type_name -> whence.v1.DecodedData
+	32, // 40: whence.v1.ReadRecord.decoded_value:type_name -> whence.v1.DecodedData
+	34, // 41: whence.v1.TrimLogRequest.entries:type_name -> whence.v1.TrimEntry
+	36, // 42: whence.v1.TrimLogResponse.results:type_name -> whence.v1.TrimResult
+	39, // 43: whence.v1.TrimResult.error:type_name -> whence.v1.PartitionError
+	4,  // 44: whence.v1.LogService.CreateTopic:input_type -> whence.v1.CreateTopicRequest
+	6,  // 45: whence.v1.LogService.DeleteTopic:input_type -> whence.v1.DeleteTopicRequest
+	8,  // 46: whence.v1.LogService.ListTopics:input_type -> whence.v1.ListTopicsRequest
+	12, // 47: whence.v1.LogService.DescribeTopic:input_type -> whence.v1.DescribeTopicRequest
+	23, // 48: whence.v1.LogService.Append:input_type -> whence.v1.AppendRequest
+	29, // 49: whence.v1.LogService.Read:input_type -> whence.v1.ReadRequest
+	33, // 50: whence.v1.LogService.TrimLog:input_type -> whence.v1.TrimLogRequest
+	5,  // 51: whence.v1.LogService.CreateTopic:output_type -> whence.v1.CreateTopicResponse
+	7,  // 52: whence.v1.LogService.DeleteTopic:output_type -> whence.v1.DeleteTopicResponse
+	9,  // 53: whence.v1.LogService.ListTopics:output_type -> whence.v1.ListTopicsResponse
+	13, // 54: whence.v1.LogService.DescribeTopic:output_type -> whence.v1.DescribeTopicResponse
+	27, // 55: whence.v1.LogService.Append:output_type -> whence.v1.AppendResponse
+	30, // 56: whence.v1.LogService.Read:output_type -> whence.v1.ReadResponse
+	35, // 57: whence.v1.LogService.TrimLog:output_type -> whence.v1.TrimLogResponse
+	51, // [51:58] is the sub-list for method output_type
+	44, // [44:51] is the sub-list for method input_type
+	44, // [44:44] is the sub-list for extension type_name
+	44, // [44:44] is the sub-list for extension extendee
+	0,  // [0:44] is the sub-list for field type_name
 }
 
 func init() { file_whence_v1_log_service_proto_init() }
@@ -3009,15 +3186,15 @@ func file_whence_v1_log_service_proto_init() {
 	file_whence_v1_log_service_proto_msgTypes[22].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[25].OneofWrappers = []any{}
 	file_whence_v1_log_service_proto_msgTypes[27].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[29].OneofWrappers = []any{}
-	file_whence_v1_log_service_proto_msgTypes[31].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[30].OneofWrappers = []any{}
+	file_whence_v1_log_service_proto_msgTypes[32].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_whence_v1_log_service_proto_rawDesc), len(file_whence_v1_log_service_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   34,
+			NumMessages:   35,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -456,7 +456,8 @@ type ResolveTimestampRequest struct {
 	// reports the age of the replica.
 	LocalOnly bool `protobuf:"varint,5,opt,name=local_only,json=localOnly,proto3" json:"local_only,omitempty"`
 	// The maximum staleness of a result, in milliseconds. A staler result is confirmed with the
-	// partition leader first, or fails. 0 confirms every result. Unset: the server's limit.
+	// partition leader first, or fails. 0 confirms every result. Unset: the server's limit. It also
+	// limits partition_list_age_ms if a query names no partitions or sets expect_partition_count.
 	MaxStalenessMs *int64 `protobuf:"varint,6,opt,name=max_staleness_ms,json=maxStalenessMs,proto3,oneof" json:"max_staleness_ms,omitempty"`
 	// Limits scans outside the indexed range of a Kafka source.
 	Scan *ScanOptions `protobuf:"bytes,7,opt,name=scan,proto3" json:"scan,omitempty"`
@@ -709,9 +710,12 @@ type TimestampQueryResult struct {
 	// Set if the whole query failed. In that case answers is empty.
 	Error *PartitionError `protobuf:"bytes,7,opt,name=error,proto3" json:"error,omitempty"`
 	// Replaces answers if the request set columnar. Unset if the whole query failed.
-	Columns       *TimestampColumns `protobuf:"bytes,8,opt,name=columns,proto3" json:"columns,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Columns *TimestampColumns `protobuf:"bytes,8,opt,name=columns,proto3" json:"columns,omitempty"`
+	// For a Kafka source, the milliseconds since Kafka reported partition_count. Partitions added since
+	// then are missing from a query for all partitions.
+	PartitionListAgeMs *int64 `protobuf:"varint,9,opt,name=partition_list_age_ms,json=partitionListAgeMs,proto3,oneof" json:"partition_list_age_ms,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *TimestampQueryResult) Reset() {
@@ -800,6 +804,13 @@ func (x *TimestampQueryResult) GetColumns() *TimestampColumns {
 	return nil
 }
 
+func (x *TimestampQueryResult) GetPartitionListAgeMs() int64 {
+	if x != nil && x.PartitionListAgeMs != nil {
+		return *x.PartitionListAgeMs
+	}
+	return 0
+}
+
 // The results of one query as parallel arrays, in the order of answers. Each element has the meaning
 // of the TimestampAnswer or RecordInfo field of the same name. A number that would be unset is -1.
 type TimestampColumns struct {
@@ -834,9 +845,11 @@ type TimestampColumns struct {
 	Errors []*IndexedError `protobuf:"bytes,14,rep,name=errors,proto3" json:"errors,omitempty"`
 	// One entry per result that is not proven to be exact, by ascending index. Empty unless the
 	// request set scan.allow_bounded.
-	Bounded       []*IndexedBound `protobuf:"bytes,15,rep,name=bounded,proto3" json:"bounded,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Bounded []*IndexedBound `protobuf:"bytes,15,rep,name=bounded,proto3" json:"bounded,omitempty"`
+	// The ages of the last compaction checks. Empty if no result has one.
+	CompactionCheckAgeMs []int64 `protobuf:"zigzag64,16,rep,packed,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3" json:"compaction_check_age_ms,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *TimestampColumns) Reset() {
@@ -970,6 +983,13 @@ func (x *TimestampColumns) GetErrors() []*IndexedError {
 func (x *TimestampColumns) GetBounded() []*IndexedBound {
 	if x != nil {
 		return x.Bounded
+	}
+	return nil
+}
+
+func (x *TimestampColumns) GetCompactionCheckAgeMs() []int64 {
+	if x != nil {
+		return x.CompactionCheckAgeMs
 	}
 	return nil
 }
@@ -1118,9 +1138,13 @@ type TimestampAnswer struct {
 	// The error. Set only for FAILED.
 	Error *PartitionError `protobuf:"bytes,12,opt,name=error,proto3" json:"error,omitempty"`
 	// Set if the result is not proven to be exact.
-	Bounded       *BoundedResult `protobuf:"bytes,13,opt,name=bounded,proto3" json:"bounded,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Bounded *BoundedResult `protobuf:"bytes,13,opt,name=bounded,proto3" json:"bounded,omitempty"`
+	// Set if the result comes from the index of a compacted partition: the milliseconds since the index
+	// was last compared with the leader. Records that Kafka has removed since then are still included.
+	// The largest int64 means that there has been no check since the server started.
+	CompactionCheckAgeMs *int64 `protobuf:"varint,14,opt,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3,oneof" json:"compaction_check_age_ms,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *TimestampAnswer) Reset() {
@@ -1242,6 +1266,13 @@ func (x *TimestampAnswer) GetBounded() *BoundedResult {
 		return x.Bounded
 	}
 	return nil
+}
+
+func (x *TimestampAnswer) GetCompactionCheckAgeMs() int64 {
+	if x != nil && x.CompactionCheckAgeMs != nil {
+		return *x.CompactionCheckAgeMs
+	}
+	return 0
 }
 
 // One request of a stream.
@@ -1878,9 +1909,12 @@ type WatchDone struct {
 	// The number of partitions that reached the target time: all of them, unless some failed.
 	ReachedCount int32 `protobuf:"varint,1,opt,name=reached_count,json=reachedCount,proto3" json:"reached_count,omitempty"`
 	// The number of partitions that failed.
-	FailedCount   int32 `protobuf:"varint,2,opt,name=failed_count,json=failedCount,proto3" json:"failed_count,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	FailedCount int32 `protobuf:"varint,2,opt,name=failed_count,json=failedCount,proto3" json:"failed_count,omitempty"`
+	// The number of partitions that were added during the watch to topics watched as a whole. They were
+	// not watched.
+	UnwatchedCount int32 `protobuf:"varint,3,opt,name=unwatched_count,json=unwatchedCount,proto3" json:"unwatched_count,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *WatchDone) Reset() {
@@ -1927,6 +1961,13 @@ func (x *WatchDone) GetFailedCount() int32 {
 	return 0
 }
 
+func (x *WatchDone) GetUnwatchedCount() int32 {
+	if x != nil {
+		return x.UnwatchedCount
+	}
+	return 0
+}
+
 // The request for ResolveWindow.
 type ResolveWindowRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1941,9 +1982,13 @@ type ResolveWindowRequest struct {
 	// For a Kafka source, uses the local replica without checking the leaders for newer records.
 	LocalOnly bool `protobuf:"varint,5,opt,name=local_only,json=localOnly,proto3" json:"local_only,omitempty"`
 	// Limits scans outside the indexed range of a Kafka source.
-	Scan          *ScanOptions `protobuf:"bytes,6,opt,name=scan,proto3" json:"scan,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Scan *ScanOptions `protobuf:"bytes,6,opt,name=scan,proto3" json:"scan,omitempty"`
+	// The maximum age in milliseconds of a topic's partition list and, with local_only, of a replica. An
+	// older list is checked with Kafka first, or its query fails. 0 always checks. Unset: a list older
+	// than three seconds is checked if Kafka responds within a second.
+	MaxStalenessMs *int64 `protobuf:"varint,7,opt,name=max_staleness_ms,json=maxStalenessMs,proto3,oneof" json:"max_staleness_ms,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ResolveWindowRequest) Reset() {
@@ -2016,6 +2061,13 @@ func (x *ResolveWindowRequest) GetScan() *ScanOptions {
 		return x.Scan
 	}
 	return nil
+}
+
+func (x *ResolveWindowRequest) GetMaxStalenessMs() int64 {
+	if x != nil && x.MaxStalenessMs != nil {
+		return *x.MaxStalenessMs
+	}
+	return 0
 }
 
 // A query for one time window in partitions of one topic.
@@ -2181,9 +2233,12 @@ type WindowQueryResult struct {
 	// ascending order.
 	Answers []*WindowAnswer `protobuf:"bytes,6,rep,name=answers,proto3" json:"answers,omitempty"`
 	// Set if the whole query failed. In that case answers is empty.
-	Error         *PartitionError `protobuf:"bytes,7,opt,name=error,proto3" json:"error,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Error *PartitionError `protobuf:"bytes,7,opt,name=error,proto3" json:"error,omitempty"`
+	// For a Kafka source, the milliseconds since Kafka reported partition_count. Partitions added since
+	// then are missing from a query for all partitions.
+	PartitionListAgeMs *int64 `protobuf:"varint,8,opt,name=partition_list_age_ms,json=partitionListAgeMs,proto3,oneof" json:"partition_list_age_ms,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *WindowQueryResult) Reset() {
@@ -2265,6 +2320,13 @@ func (x *WindowQueryResult) GetError() *PartitionError {
 	return nil
 }
 
+func (x *WindowQueryResult) GetPartitionListAgeMs() int64 {
+	if x != nil && x.PartitionListAgeMs != nil {
+		return *x.PartitionListAgeMs
+	}
+	return 0
+}
+
 // The result for one partition.
 type WindowAnswer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2294,9 +2356,13 @@ type WindowAnswer struct {
 	// The error. Set only for FAILED.
 	Error *PartitionError `protobuf:"bytes,12,opt,name=error,proto3" json:"error,omitempty"`
 	// Set if the result is not proven to be exact.
-	Bounded       *BoundedResult `protobuf:"bytes,13,opt,name=bounded,proto3" json:"bounded,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Bounded *BoundedResult `protobuf:"bytes,13,opt,name=bounded,proto3" json:"bounded,omitempty"`
+	// Set if the result comes from the index of a compacted partition: the milliseconds since the index
+	// was last compared with the leader. Records that Kafka has removed since then are still included.
+	// The largest int64 means that there has been no check since the server started.
+	CompactionCheckAgeMs *int64 `protobuf:"varint,14,opt,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3,oneof" json:"compaction_check_age_ms,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *WindowAnswer) Reset() {
@@ -2418,6 +2484,13 @@ func (x *WindowAnswer) GetBounded() *BoundedResult {
 		return x.Bounded
 	}
 	return nil
+}
+
+func (x *WindowAnswer) GetCompactionCheckAgeMs() int64 {
+	if x != nil && x.CompactionCheckAgeMs != nil {
+		return *x.CompactionCheckAgeMs
+	}
+	return 0
 }
 
 // The request for ResolveOffset.
@@ -2742,9 +2815,13 @@ type OffsetAnswer struct {
 	// Milliseconds since the local log was last known to be complete.
 	StalenessMs *int64 `protobuf:"varint,8,opt,name=staleness_ms,json=stalenessMs,proto3,oneof" json:"staleness_ms,omitempty"`
 	// The error. Set only for FAILED.
-	Error         *PartitionError `protobuf:"bytes,9,opt,name=error,proto3" json:"error,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Error *PartitionError `protobuf:"bytes,9,opt,name=error,proto3" json:"error,omitempty"`
+	// Set if the result comes from the index of a compacted partition: the milliseconds since the index
+	// was last compared with the leader. Records that Kafka has removed since then are still included.
+	// The largest int64 means that there has been no check since the server started.
+	CompactionCheckAgeMs *int64 `protobuf:"varint,10,opt,name=compaction_check_age_ms,json=compactionCheckAgeMs,proto3,oneof" json:"compaction_check_age_ms,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *OffsetAnswer) Reset() {
@@ -2840,6 +2917,13 @@ func (x *OffsetAnswer) GetError() *PartitionError {
 	return nil
 }
 
+func (x *OffsetAnswer) GetCompactionCheckAgeMs() int64 {
+	if x != nil && x.CompactionCheckAgeMs != nil {
+		return *x.CompactionCheckAgeMs
+	}
+	return 0
+}
+
 var File_whence_v1_resolver_service_proto protoreflect.FileDescriptor
 
 const file_whence_v1_resolver_service_proto_rawDesc = "" +
@@ -2880,7 +2964,7 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x18ResolveTimestampResponse\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12$\n" +
 	"\x0eserver_time_ms\x18\x02 \x01(\x03R\fserverTimeMs\x129\n" +
-	"\aresults\x18\x03 \x03(\v2\x1f.whence.v1.TimestampQueryResultR\aresults\"\xb8\x03\n" +
+	"\aresults\x18\x03 \x03(\v2\x1f.whence.v1.TimestampQueryResultR\aresults\"\x8a\x04\n" +
 	"\x14TimestampQueryResult\x12\x1f\n" +
 	"\vquery_index\x18\x01 \x01(\x05R\n" +
 	"queryIndex\x12\x14\n" +
@@ -2890,9 +2974,11 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x0fpartition_count\x18\x05 \x01(\x05H\x01R\x0epartitionCount\x88\x01\x01\x124\n" +
 	"\aanswers\x18\x06 \x03(\v2\x1a.whence.v1.TimestampAnswerR\aanswers\x12/\n" +
 	"\x05error\x18\a \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x125\n" +
-	"\acolumns\x18\b \x01(\v2\x1b.whence.v1.TimestampColumnsR\acolumnsB\x16\n" +
+	"\acolumns\x18\b \x01(\v2\x1b.whence.v1.TimestampColumnsR\acolumns\x126\n" +
+	"\x15partition_list_age_ms\x18\t \x01(\x03H\x02R\x12partitionListAgeMs\x88\x01\x01B\x16\n" +
 	"\x14_target_timestamp_msB\x12\n" +
-	"\x10_partition_count\"\xe3\x04\n" +
+	"\x10_partition_countB\x18\n" +
+	"\x16_partition_list_age_ms\"\x9a\x05\n" +
 	"\x10TimestampColumns\x12\x1c\n" +
 	"\tpartition\x18\x01 \x03(\x05R\tpartition\x12,\n" +
 	"\aoutcome\x18\x02 \x03(\x0e2\x12.whence.v1.OutcomeR\aoutcome\x12\x16\n" +
@@ -2910,13 +2996,14 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x06origin\x18\f \x03(\x0e2\x11.whence.v1.OriginR\x06origin\x12!\n" +
 	"\fstaleness_ms\x18\r \x03(\x12R\vstalenessMs\x12/\n" +
 	"\x06errors\x18\x0e \x03(\v2\x17.whence.v1.IndexedErrorR\x06errors\x121\n" +
-	"\abounded\x18\x0f \x03(\v2\x17.whence.v1.IndexedBoundR\abounded\"U\n" +
+	"\abounded\x18\x0f \x03(\v2\x17.whence.v1.IndexedBoundR\abounded\x125\n" +
+	"\x17compaction_check_age_ms\x18\x10 \x03(\x12R\x14compactionCheckAgeMs\"U\n" +
 	"\fIndexedError\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x05R\x05index\x12/\n" +
 	"\x05error\x18\x02 \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\"X\n" +
 	"\fIndexedBound\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x05R\x05index\x122\n" +
-	"\abounded\x18\x02 \x01(\v2\x18.whence.v1.BoundedResultR\abounded\"\xeb\x04\n" +
+	"\abounded\x18\x02 \x01(\v2\x18.whence.v1.BoundedResultR\abounded\"\xc3\x05\n" +
 	"\x0fTimestampAnswer\x12\x1c\n" +
 	"\tpartition\x18\x01 \x01(\x05R\tpartition\x12,\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x12.whence.v1.OutcomeR\aoutcome\x12\x1b\n" +
@@ -2932,11 +3019,13 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	" \x01(\x0e2\x11.whence.v1.OriginR\x06origin\x12&\n" +
 	"\fstaleness_ms\x18\v \x01(\x03H\x03R\vstalenessMs\x88\x01\x01\x12/\n" +
 	"\x05error\x18\f \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x122\n" +
-	"\abounded\x18\r \x01(\v2\x18.whence.v1.BoundedResultR\aboundedB\t\n" +
+	"\abounded\x18\r \x01(\v2\x18.whence.v1.BoundedResultR\abounded\x12:\n" +
+	"\x17compaction_check_age_ms\x18\x0e \x01(\x03H\x04R\x14compactionCheckAgeMs\x88\x01\x01B\t\n" +
 	"\a_offsetB\x0e\n" +
 	"\f_distance_msB\x12\n" +
 	"\x10_boundary_offsetB\x0f\n" +
-	"\r_staleness_ms\"o\n" +
+	"\r_staleness_msB\x1a\n" +
+	"\x18_compaction_check_age_ms\"o\n" +
 	"\x1dStreamResolveTimestampRequest\x12\x10\n" +
 	"\x03tag\x18\x01 \x01(\x04R\x03tag\x12<\n" +
 	"\arequest\x18\x02 \x01(\v2\".whence.v1.ResolveTimestampRequestR\arequest\"\xb2\x01\n" +
@@ -2979,10 +3068,11 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\rWatchProgress\x12#\n" +
 	"\rreached_count\x18\x01 \x01(\x05R\freachedCount\x12!\n" +
 	"\ffailed_count\x18\x02 \x01(\x05R\vfailedCount\x12#\n" +
-	"\rwaiting_count\x18\x03 \x01(\x05R\fwaitingCount\"S\n" +
+	"\rwaiting_count\x18\x03 \x01(\x05R\fwaitingCount\"|\n" +
 	"\tWatchDone\x12#\n" +
 	"\rreached_count\x18\x01 \x01(\x05R\freachedCount\x12!\n" +
-	"\ffailed_count\x18\x02 \x01(\x05R\vfailedCount\"\x9d\x02\n" +
+	"\ffailed_count\x18\x02 \x01(\x05R\vfailedCount\x12'\n" +
+	"\x0funwatched_count\x18\x03 \x01(\x05R\x0eunwatchedCount\"\xe1\x02\n" +
 	"\x14ResolveWindowRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12B\n" +
 	"\x0fisolation_level\x18\x02 \x01(\x0e2\x19.whence.v1.IsolationLevelR\x0eisolationLevel\x12,\n" +
@@ -2990,7 +3080,9 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\aqueries\x18\x04 \x03(\v2\x16.whence.v1.WindowQueryR\aqueries\x12\x1d\n" +
 	"\n" +
 	"local_only\x18\x05 \x01(\bR\tlocalOnly\x12*\n" +
-	"\x04scan\x18\x06 \x01(\v2\x16.whence.v1.ScanOptionsR\x04scan\"\xe9\x01\n" +
+	"\x04scan\x18\x06 \x01(\v2\x16.whence.v1.ScanOptionsR\x04scan\x12-\n" +
+	"\x10max_staleness_ms\x18\a \x01(\x03H\x00R\x0emaxStalenessMs\x88\x01\x01B\x13\n" +
+	"\x11_max_staleness_ms\"\xe9\x01\n" +
 	"\vWindowQuery\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1e\n" +
 	"\n" +
@@ -3003,7 +3095,7 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x15ResolveWindowResponse\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12$\n" +
 	"\x0eserver_time_ms\x18\x02 \x01(\x03R\fserverTimeMs\x126\n" +
-	"\aresults\x18\x03 \x03(\v2\x1c.whence.v1.WindowQueryResultR\aresults\"\x9e\x02\n" +
+	"\aresults\x18\x03 \x03(\v2\x1c.whence.v1.WindowQueryResultR\aresults\"\xf0\x02\n" +
 	"\x11WindowQueryResult\x12\x1f\n" +
 	"\vquery_index\x18\x01 \x01(\x05R\n" +
 	"queryIndex\x12\x14\n" +
@@ -3012,8 +3104,10 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x05to_ms\x18\x04 \x01(\x03R\x04toMs\x12,\n" +
 	"\x0fpartition_count\x18\x05 \x01(\x05H\x00R\x0epartitionCount\x88\x01\x01\x121\n" +
 	"\aanswers\x18\x06 \x03(\v2\x17.whence.v1.WindowAnswerR\aanswers\x12/\n" +
-	"\x05error\x18\a \x01(\v2\x19.whence.v1.PartitionErrorR\x05errorB\x12\n" +
-	"\x10_partition_count\"\xd6\x04\n" +
+	"\x05error\x18\a \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x126\n" +
+	"\x15partition_list_age_ms\x18\b \x01(\x03H\x01R\x12partitionListAgeMs\x88\x01\x01B\x12\n" +
+	"\x10_partition_countB\x18\n" +
+	"\x16_partition_list_age_ms\"\xae\x05\n" +
 	"\fWindowAnswer\x12\x1c\n" +
 	"\tpartition\x18\x01 \x01(\x05R\tpartition\x12,\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x12.whence.v1.OutcomeR\aoutcome\x12,\n" +
@@ -3029,8 +3123,10 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	" \x01(\x0e2\x11.whence.v1.OriginR\x06origin\x12&\n" +
 	"\fstaleness_ms\x18\v \x01(\x03H\x00R\vstalenessMs\x88\x01\x01\x12/\n" +
 	"\x05error\x18\f \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x122\n" +
-	"\abounded\x18\r \x01(\v2\x18.whence.v1.BoundedResultR\aboundedB\x0f\n" +
-	"\r_staleness_ms\"\xef\x01\n" +
+	"\abounded\x18\r \x01(\v2\x18.whence.v1.BoundedResultR\abounded\x12:\n" +
+	"\x17compaction_check_age_ms\x18\x0e \x01(\x03H\x01R\x14compactionCheckAgeMs\x88\x01\x01B\x0f\n" +
+	"\r_staleness_msB\x1a\n" +
+	"\x18_compaction_check_age_ms\"\xef\x01\n" +
 	"\x14ResolveOffsetRequest\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12B\n" +
 	"\x0fisolation_level\x18\x02 \x01(\x0e2\x19.whence.v1.IsolationLevelR\x0eisolationLevel\x120\n" +
@@ -3053,7 +3149,7 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\tpartition\x18\x03 \x01(\x05R\tpartition\x12,\n" +
 	"\x06bounds\x18\x04 \x01(\v2\x14.whence.v1.LogBoundsR\x06bounds\x121\n" +
 	"\aanswers\x18\x05 \x03(\v2\x17.whence.v1.OffsetAnswerR\aanswers\x12/\n" +
-	"\x05error\x18\x06 \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\"\xf6\x02\n" +
+	"\x05error\x18\x06 \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\"\xce\x03\n" +
 	"\fOffsetAnswer\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x03R\x06offset\x12,\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x12.whence.v1.OutcomeR\aoutcome\x12\x14\n" +
@@ -3063,8 +3159,11 @@ const file_whence_v1_resolver_service_proto_rawDesc = "" +
 	"\x10future_timestamp\x18\x06 \x01(\bR\x0ffutureTimestamp\x12)\n" +
 	"\x06origin\x18\a \x01(\x0e2\x11.whence.v1.OriginR\x06origin\x12&\n" +
 	"\fstaleness_ms\x18\b \x01(\x03H\x00R\vstalenessMs\x88\x01\x01\x12/\n" +
-	"\x05error\x18\t \x01(\v2\x19.whence.v1.PartitionErrorR\x05errorB\x0f\n" +
-	"\r_staleness_ms*\xa5\x01\n" +
+	"\x05error\x18\t \x01(\v2\x19.whence.v1.PartitionErrorR\x05error\x12:\n" +
+	"\x17compaction_check_age_ms\x18\n" +
+	" \x01(\x03H\x01R\x14compactionCheckAgeMs\x88\x01\x01B\x0f\n" +
+	"\r_staleness_msB\x1a\n" +
+	"\x18_compaction_check_age_ms*\xa5\x01\n" +
 	"\x0eTieredBoundary\x12\x1f\n" +
 	"\x1bTIERED_BOUNDARY_UNSPECIFIED\x10\x00\x12\"\n" +
 	"\x1eTIERED_BOUNDARY_EARLIEST_LOCAL\x10\x01\x12!\n" +
@@ -3264,6 +3363,7 @@ func file_whence_v1_resolver_service_proto_init() {
 		(*WatchTimestampResponse_Progress)(nil),
 		(*WatchTimestampResponse_Done)(nil),
 	}
+	file_whence_v1_resolver_service_proto_msgTypes[21].OneofWrappers = []any{}
 	file_whence_v1_resolver_service_proto_msgTypes[22].OneofWrappers = []any{}
 	file_whence_v1_resolver_service_proto_msgTypes[24].OneofWrappers = []any{}
 	file_whence_v1_resolver_service_proto_msgTypes[25].OneofWrappers = []any{}

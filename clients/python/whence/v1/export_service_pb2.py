@@ -26,7 +26,7 @@ from whence.v1 import common_pb2 as whence_dot_v1_dot_common__pb2
 from whence.v1 import log_service_pb2 as whence_dot_v1_dot_log__service__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1ewhence/v1/export_service.proto\x12\twhence.v1\x1a\x16whence/v1/common.proto\x1a\x1bwhence/v1/log_service.proto\"\x9e\x02\n\x14\x45xportRecordsRequest\x12\x0e\n\x06source\x18\x01 \x01(\t\x12\x32\n\x0fisolation_level\x18\x02 \x01(\x0e\x32\x19.whence.v1.IsolationLevel\x12&\n\x06ranges\x18\x03 \x03(\x0b\x32\x16.whence.v1.ExportRange\x12\x14\n\x07\x66rom_ms\x18\x04 \x01(\x03H\x00\x88\x01\x01\x12\x12\n\x05to_ms\x18\x05 \x01(\x03H\x01\x88\x01\x01\x12\x10\n\x03key\x18\x06 \x01(\x0cH\x02\x88\x01\x01\x12\x15\n\x08\x63ontains\x18\x07 \x01(\x0cH\x03\x88\x01\x01\x12\x12\n\x05limit\x18\x08 \x01(\x03H\x04\x88\x01\x01\x42\n\n\x08_from_msB\x08\n\x06_to_msB\x06\n\x04_keyB\x0b\n\t_containsB\x08\n\x06_limit\"k\n\x0b\x45xportRange\x12\r\n\x05topic\x18\x01 \x01(\t\x12\x10\n\x08topic_id\x18\x02 \x01(\t\x12\x11\n\tpartition\x18\x03 \x01(\x05\x12\x14\n\x0cstart_offset\x18\x04 \x01(\x03\x12\x12\n\nend_offset\x18\x05 \x01(\x03\"?\n\x15\x45xportRecordsResponse\x12&\n\x06\x63hunks\x18\x01 \x03(\x0b\x32\x16.whence.v1.ExportChunk\"_\n\x0b\x45xportChunk\x12\x13\n\x0brange_index\x18\x01 \x01(\x05\x12&\n\x07records\x18\x02 \x03(\x0b\x32\x15.whence.v1.ReadRecord\x12\x13\n\x0bnext_offset\x18\x03 \x01(\x03\x32\x65\n\rExportService\x12T\n\rExportRecords\x12\x1f.whence.v1.ExportRecordsRequest\x1a .whence.v1.ExportRecordsResponse0\x01\x42\x10\n\x0cio.whence.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1ewhence/v1/export_service.proto\x12\twhence.v1\x1a\x16whence/v1/common.proto\x1a\x1bwhence/v1/log_service.proto\"\xef\x02\n\x14\x45xportRecordsRequest\x12\x0e\n\x06source\x18\x01 \x01(\t\x12\x32\n\x0fisolation_level\x18\x02 \x01(\x0e\x32\x19.whence.v1.IsolationLevel\x12&\n\x06ranges\x18\x03 \x03(\x0b\x32\x16.whence.v1.ExportRange\x12\x14\n\x07\x66rom_ms\x18\x04 \x01(\x03H\x00\x88\x01\x01\x12\x12\n\x05to_ms\x18\x05 \x01(\x03H\x01\x88\x01\x01\x12\x10\n\x03key\x18\x06 \x01(\x0cH\x02\x88\x01\x01\x12\x15\n\x08\x63ontains\x18\x07 \x01(\x0cH\x03\x88\x01\x01\x12\x12\n\x05limit\x18\x08 \x01(\x03H\x04\x88\x01\x01\x12\x0e\n\x06\x64\x65\x63ode\x18\t \x01(\x08\x12\x15\n\rkeep_raw_keys\x18\n \x01(\x08\x12(\n\x07headers\x18\x0b \x03(\x0b\x32\x17.whence.v1.RecordHeaderB\n\n\x08_from_msB\x08\n\x06_to_msB\x06\n\x04_keyB\x0b\n\t_containsB\x08\n\x06_limit\"k\n\x0b\x45xportRange\x12\r\n\x05topic\x18\x01 \x01(\t\x12\x10\n\x08topic_id\x18\x02 \x01(\t\x12\x11\n\tpartition\x18\x03 \x01(\x05\x12\x14\n\x0cstart_offset\x18\x04 \x01(\x03\x12\x12\n\nend_offset\x18\x05 \x01(\x03\"\x8d\x01\n\x15\x45xportRecordsResponse\x12&\n\x06\x63hunks\x18\x01 \x03(\x0b\x32\x16.whence.v1.ExportChunk\x12\x0f\n\x07\x64\x65\x63oded\x18\x02 \x01(\x08\x12\x18\n\x10headers_filtered\x18\x03 \x01(\x08\x12!\n\x19undecodable_omitted_count\x18\x04 \x01(\x03\"_\n\x0b\x45xportChunk\x12\x13\n\x0brange_index\x18\x01 \x01(\x05\x12&\n\x07records\x18\x02 \x03(\x0b\x32\x15.whence.v1.ReadRecord\x12\x13\n\x0bnext_offset\x18\x03 \x01(\x03\x32\x65\n\rExportService\x12T\n\rExportRecords\x12\x1f.whence.v1.ExportRecordsRequest\x1a .whence.v1.ExportRecordsResponse0\x01\x42\x10\n\x0cio.whence.v1P\x01\x62\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -35,13 +35,13 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['DESCRIPTOR']._loaded_options = None
   _globals['DESCRIPTOR']._serialized_options = b'\n\014io.whence.v1P\001'
   _globals['_EXPORTRECORDSREQUEST']._serialized_start=99
-  _globals['_EXPORTRECORDSREQUEST']._serialized_end=385
-  _globals['_EXPORTRANGE']._serialized_start=387
-  _globals['_EXPORTRANGE']._serialized_end=494
-  _globals['_EXPORTRECORDSRESPONSE']._serialized_start=496
-  _globals['_EXPORTRECORDSRESPONSE']._serialized_end=559
-  _globals['_EXPORTCHUNK']._serialized_start=561
-  _globals['_EXPORTCHUNK']._serialized_end=656
-  _globals['_EXPORTSERVICE']._serialized_start=658
-  _globals['_EXPORTSERVICE']._serialized_end=759
+  _globals['_EXPORTRECORDSREQUEST']._serialized_end=466
+  _globals['_EXPORTRANGE']._serialized_start=468
+  _globals['_EXPORTRANGE']._serialized_end=575
+  _globals['_EXPORTRECORDSRESPONSE']._serialized_start=578
+  _globals['_EXPORTRECORDSRESPONSE']._serialized_end=719
+  _globals['_EXPORTCHUNK']._serialized_start=721
+  _globals['_EXPORTCHUNK']._serialized_end=816
+  _globals['_EXPORTSERVICE']._serialized_start=818
+  _globals['_EXPORTSERVICE']._serialized_end=919
 # @@protoc_insertion_point(module_scope)

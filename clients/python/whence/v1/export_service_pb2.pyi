@@ -9,7 +9,7 @@ from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class ExportRecordsRequest(_message.Message):
-    __slots__ = ("source", "isolation_level", "ranges", "from_ms", "to_ms", "key", "contains", "limit")
+    __slots__ = ("source", "isolation_level", "ranges", "from_ms", "to_ms", "key", "contains", "limit", "decode", "keep_raw_keys", "headers")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     RANGES_FIELD_NUMBER: _ClassVar[int]
@@ -18,6 +18,9 @@ class ExportRecordsRequest(_message.Message):
     KEY_FIELD_NUMBER: _ClassVar[int]
     CONTAINS_FIELD_NUMBER: _ClassVar[int]
     LIMIT_FIELD_NUMBER: _ClassVar[int]
+    DECODE_FIELD_NUMBER: _ClassVar[int]
+    KEEP_RAW_KEYS_FIELD_NUMBER: _ClassVar[int]
+    HEADERS_FIELD_NUMBER: _ClassVar[int]
     source: str
     isolation_level: _common_pb2.IsolationLevel
     ranges: _containers.RepeatedCompositeFieldContainer[ExportRange]
@@ -26,7 +29,10 @@ class ExportRecordsRequest(_message.Message):
     key: bytes
     contains: bytes
     limit: int
-    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., ranges: _Optional[_Iterable[_Union[ExportRange, _Mapping]]] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., key: _Optional[bytes] = ..., contains: _Optional[bytes] = ..., limit: _Optional[int] = ...) -> None: ...
+    decode: bool
+    keep_raw_keys: bool
+    headers: _containers.RepeatedCompositeFieldContainer[_log_service_pb2.RecordHeader]
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., ranges: _Optional[_Iterable[_Union[ExportRange, _Mapping]]] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., key: _Optional[bytes] = ..., contains: _Optional[bytes] = ..., limit: _Optional[int] = ..., decode: _Optional[bool] = ..., keep_raw_keys: _Optional[bool] = ..., headers: _Optional[_Iterable[_Union[_log_service_pb2.RecordHeader, _Mapping]]] = ...) -> None: ...
 
 class ExportRange(_message.Message):
     __slots__ = ("topic", "topic_id", "partition", "start_offset", "end_offset")
@@ -43,10 +49,16 @@ class ExportRange(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[str] = ..., partition: _Optional[int] = ..., start_offset: _Optional[int] = ..., end_offset: _Optional[int] = ...) -> None: ...
 
 class ExportRecordsResponse(_message.Message):
-    __slots__ = ("chunks",)
+    __slots__ = ("chunks", "decoded", "headers_filtered", "undecodable_omitted_count")
     CHUNKS_FIELD_NUMBER: _ClassVar[int]
+    DECODED_FIELD_NUMBER: _ClassVar[int]
+    HEADERS_FILTERED_FIELD_NUMBER: _ClassVar[int]
+    UNDECODABLE_OMITTED_COUNT_FIELD_NUMBER: _ClassVar[int]
     chunks: _containers.RepeatedCompositeFieldContainer[ExportChunk]
-    def __init__(self, chunks: _Optional[_Iterable[_Union[ExportChunk, _Mapping]]] = ...) -> None: ...
+    decoded: bool
+    headers_filtered: bool
+    undecodable_omitted_count: int
+    def __init__(self, chunks: _Optional[_Iterable[_Union[ExportChunk, _Mapping]]] = ..., decoded: _Optional[bool] = ..., headers_filtered: _Optional[bool] = ..., undecodable_omitted_count: _Optional[int] = ...) -> None: ...
 
 class ExportChunk(_message.Message):
     __slots__ = ("range_index", "records", "next_offset")

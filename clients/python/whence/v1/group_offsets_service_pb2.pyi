@@ -475,7 +475,7 @@ class LagSum(_message.Message):
     def __init__(self, partition_count: _Optional[int] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., max_staleness_ms: _Optional[int] = ..., max_span_ms: _Optional[int] = ..., partitions_without_offset: _Optional[int] = ..., partitions_stale: _Optional[int] = ..., partitions_below_start: _Optional[int] = ..., partitions_ahead_of_end: _Optional[int] = ..., partitions_failed: _Optional[int] = ..., partitions_uncounted: _Optional[int] = ...) -> None: ...
 
 class PartitionLag(_message.Message):
-    __slots__ = ("topic", "partition", "status", "committed_offset", "bounds", "offset_lag", "record_lag", "next_unread", "staleness_ms", "span_ms", "future_timestamp", "lost_offsets", "ahead_by", "error")
+    __slots__ = ("topic", "partition", "status", "committed_offset", "bounds", "offset_lag", "record_lag", "next_unread", "staleness_ms", "span_ms", "future_timestamp", "lost_offsets", "ahead_by", "error", "compaction_check_age_ms")
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
@@ -490,6 +490,7 @@ class PartitionLag(_message.Message):
     LOST_OFFSETS_FIELD_NUMBER: _ClassVar[int]
     AHEAD_BY_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
+    COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     topic: str
     partition: int
     status: LagStatus
@@ -504,7 +505,8 @@ class PartitionLag(_message.Message):
     lost_offsets: int
     ahead_by: int
     error: _common_pb2.PartitionError
-    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., status: _Optional[_Union[LagStatus, str]] = ..., committed_offset: _Optional[int] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., next_unread: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., staleness_ms: _Optional[int] = ..., span_ms: _Optional[int] = ..., future_timestamp: _Optional[bool] = ..., lost_offsets: _Optional[int] = ..., ahead_by: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
+    compaction_check_age_ms: int
+    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., status: _Optional[_Union[LagStatus, str]] = ..., committed_offset: _Optional[int] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., offset_lag: _Optional[int] = ..., record_lag: _Optional[int] = ..., next_unread: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., staleness_ms: _Optional[int] = ..., span_ms: _Optional[int] = ..., future_timestamp: _Optional[bool] = ..., lost_offsets: _Optional[int] = ..., ahead_by: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
 
 class ResetTarget(_message.Message):
     __slots__ = ("at_or_after", "earliest", "latest", "max_timestamp", "offset", "shift_by", "current", "group", "offsets", "source_group")

@@ -31,7 +31,7 @@ class GetHistogramRequest(_message.Message):
     def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., to: _Optional[_Union[_common_pb2.TimePoint, _Mapping]] = ..., bucket_ms: _Optional[int] = ..., max_buckets: _Optional[int] = ..., local_only: _Optional[bool] = ..., **kwargs) -> None: ...
 
 class GetHistogramResponse(_message.Message):
-    __slots__ = ("source", "server_time_ms", "topic", "partition_count", "from_ms", "to_ms", "bucket_ms", "totals", "incomplete_buckets", "partitions")
+    __slots__ = ("source", "server_time_ms", "topic", "partition_count", "from_ms", "to_ms", "bucket_ms", "totals", "incomplete_buckets", "partitions", "partition_list_age_ms")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     SERVER_TIME_MS_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
@@ -42,6 +42,7 @@ class GetHistogramResponse(_message.Message):
     TOTALS_FIELD_NUMBER: _ClassVar[int]
     INCOMPLETE_BUCKETS_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
+    PARTITION_LIST_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     source: str
     server_time_ms: int
     topic: str
@@ -52,10 +53,11 @@ class GetHistogramResponse(_message.Message):
     totals: _containers.RepeatedScalarFieldContainer[int]
     incomplete_buckets: int
     partitions: _containers.RepeatedCompositeFieldContainer[PartitionHistogram]
-    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., bucket_ms: _Optional[int] = ..., totals: _Optional[_Iterable[int]] = ..., incomplete_buckets: _Optional[int] = ..., partitions: _Optional[_Iterable[_Union[PartitionHistogram, _Mapping]]] = ...) -> None: ...
+    partition_list_age_ms: int
+    def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., topic: _Optional[str] = ..., partition_count: _Optional[int] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., bucket_ms: _Optional[int] = ..., totals: _Optional[_Iterable[int]] = ..., incomplete_buckets: _Optional[int] = ..., partitions: _Optional[_Iterable[_Union[PartitionHistogram, _Mapping]]] = ..., partition_list_age_ms: _Optional[int] = ...) -> None: ...
 
 class PartitionHistogram(_message.Message):
-    __slots__ = ("partition", "counts", "unindexed_buckets", "unindexed", "bounds", "origin", "staleness_ms", "error")
+    __slots__ = ("partition", "counts", "unindexed_buckets", "unindexed", "bounds", "origin", "staleness_ms", "error", "compaction_check_age_ms")
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     COUNTS_FIELD_NUMBER: _ClassVar[int]
     UNINDEXED_BUCKETS_FIELD_NUMBER: _ClassVar[int]
@@ -64,6 +66,7 @@ class PartitionHistogram(_message.Message):
     ORIGIN_FIELD_NUMBER: _ClassVar[int]
     STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
+    COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     partition: int
     counts: _containers.RepeatedScalarFieldContainer[int]
     unindexed_buckets: int
@@ -72,4 +75,5 @@ class PartitionHistogram(_message.Message):
     origin: _common_pb2.Origin
     staleness_ms: int
     error: _common_pb2.PartitionError
-    def __init__(self, partition: _Optional[int] = ..., counts: _Optional[_Iterable[int]] = ..., unindexed_buckets: _Optional[int] = ..., unindexed: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
+    compaction_check_age_ms: int
+    def __init__(self, partition: _Optional[int] = ..., counts: _Optional[_Iterable[int]] = ..., unindexed_buckets: _Optional[int] = ..., unindexed: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...

@@ -102,30 +102,36 @@ class DeleteTopicResponse(_message.Message):
     def __init__(self, topic: _Optional[_Union[TopicSummary, _Mapping]] = ...) -> None: ...
 
 class ListTopicsRequest(_message.Message):
-    __slots__ = ("source",)
+    __slots__ = ("source", "refresh")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
+    REFRESH_FIELD_NUMBER: _ClassVar[int]
     source: str
-    def __init__(self, source: _Optional[str] = ...) -> None: ...
+    refresh: bool
+    def __init__(self, source: _Optional[str] = ..., refresh: _Optional[bool] = ...) -> None: ...
 
 class ListTopicsResponse(_message.Message):
-    __slots__ = ("sources", "topics")
+    __slots__ = ("sources", "topics", "refresh_problem")
     SOURCES_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
+    REFRESH_PROBLEM_FIELD_NUMBER: _ClassVar[int]
     sources: _containers.RepeatedCompositeFieldContainer[SourceInfo]
     topics: _containers.RepeatedCompositeFieldContainer[TopicSummary]
-    def __init__(self, sources: _Optional[_Iterable[_Union[SourceInfo, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicSummary, _Mapping]]] = ...) -> None: ...
+    refresh_problem: str
+    def __init__(self, sources: _Optional[_Iterable[_Union[SourceInfo, _Mapping]]] = ..., topics: _Optional[_Iterable[_Union[TopicSummary, _Mapping]]] = ..., refresh_problem: _Optional[str] = ...) -> None: ...
 
 class SourceInfo(_message.Message):
-    __slots__ = ("name", "kind", "ready", "warnings")
+    __slots__ = ("name", "kind", "ready", "warnings", "has_schema_registry")
     NAME_FIELD_NUMBER: _ClassVar[int]
     KIND_FIELD_NUMBER: _ClassVar[int]
     READY_FIELD_NUMBER: _ClassVar[int]
     WARNINGS_FIELD_NUMBER: _ClassVar[int]
+    HAS_SCHEMA_REGISTRY_FIELD_NUMBER: _ClassVar[int]
     name: str
     kind: SourceKind
     ready: bool
     warnings: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, name: _Optional[str] = ..., kind: _Optional[_Union[SourceKind, str]] = ..., ready: _Optional[bool] = ..., warnings: _Optional[_Iterable[str]] = ...) -> None: ...
+    has_schema_registry: bool
+    def __init__(self, name: _Optional[str] = ..., kind: _Optional[_Union[SourceKind, str]] = ..., ready: _Optional[bool] = ..., warnings: _Optional[_Iterable[str]] = ..., has_schema_registry: _Optional[bool] = ...) -> None: ...
 
 class TopicSummary(_message.Message):
     __slots__ = ("source", "topic", "topic_id", "partition_count")
@@ -140,18 +146,20 @@ class TopicSummary(_message.Message):
     def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., topic_id: _Optional[str] = ..., partition_count: _Optional[int] = ...) -> None: ...
 
 class DescribeTopicRequest(_message.Message):
-    __slots__ = ("source", "topic", "partitions", "include_segments", "include_timestamp_report")
+    __slots__ = ("source", "topic", "partitions", "include_segments", "include_timestamp_report", "check_writable")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     INCLUDE_SEGMENTS_FIELD_NUMBER: _ClassVar[int]
     INCLUDE_TIMESTAMP_REPORT_FIELD_NUMBER: _ClassVar[int]
+    CHECK_WRITABLE_FIELD_NUMBER: _ClassVar[int]
     source: str
     topic: str
     partitions: _containers.RepeatedScalarFieldContainer[int]
     include_segments: bool
     include_timestamp_report: bool
-    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., include_segments: _Optional[bool] = ..., include_timestamp_report: _Optional[bool] = ...) -> None: ...
+    check_writable: bool
+    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partitions: _Optional[_Iterable[int]] = ..., include_segments: _Optional[bool] = ..., include_timestamp_report: _Optional[bool] = ..., check_writable: _Optional[bool] = ...) -> None: ...
 
 class DescribeTopicResponse(_message.Message):
     __slots__ = ("topic", "config", "partitions")
@@ -383,7 +391,7 @@ class AppendResult(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
 
 class ReadRequest(_message.Message):
-    __slots__ = ("source", "topic", "partition", "offset", "max_records", "max_bytes", "isolation_level")
+    __slots__ = ("source", "topic", "partition", "offset", "max_records", "max_bytes", "isolation_level", "decode", "keep_raw_keys")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
@@ -391,6 +399,8 @@ class ReadRequest(_message.Message):
     MAX_RECORDS_FIELD_NUMBER: _ClassVar[int]
     MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
+    DECODE_FIELD_NUMBER: _ClassVar[int]
+    KEEP_RAW_KEYS_FIELD_NUMBER: _ClassVar[int]
     source: str
     topic: str
     partition: int
@@ -398,29 +408,49 @@ class ReadRequest(_message.Message):
     max_records: int
     max_bytes: int
     isolation_level: _common_pb2.IsolationLevel
-    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., max_records: _Optional[int] = ..., max_bytes: _Optional[int] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ...) -> None: ...
+    decode: bool
+    keep_raw_keys: bool
+    def __init__(self, source: _Optional[str] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., max_records: _Optional[int] = ..., max_bytes: _Optional[int] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., decode: _Optional[bool] = ..., keep_raw_keys: _Optional[bool] = ...) -> None: ...
 
 class ReadResponse(_message.Message):
-    __slots__ = ("records", "bounds", "next_offset")
+    __slots__ = ("records", "bounds", "next_offset", "decoded")
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     BOUNDS_FIELD_NUMBER: _ClassVar[int]
     NEXT_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    DECODED_FIELD_NUMBER: _ClassVar[int]
     records: _containers.RepeatedCompositeFieldContainer[ReadRecord]
     bounds: _common_pb2.LogBounds
     next_offset: int
-    def __init__(self, records: _Optional[_Iterable[_Union[ReadRecord, _Mapping]]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., next_offset: _Optional[int] = ...) -> None: ...
+    decoded: bool
+    def __init__(self, records: _Optional[_Iterable[_Union[ReadRecord, _Mapping]]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., next_offset: _Optional[int] = ..., decoded: _Optional[bool] = ...) -> None: ...
 
 class ReadRecord(_message.Message):
-    __slots__ = ("info", "key", "value", "headers")
+    __slots__ = ("info", "key", "value", "headers", "decoded_key", "decoded_value")
     INFO_FIELD_NUMBER: _ClassVar[int]
     KEY_FIELD_NUMBER: _ClassVar[int]
     VALUE_FIELD_NUMBER: _ClassVar[int]
     HEADERS_FIELD_NUMBER: _ClassVar[int]
+    DECODED_KEY_FIELD_NUMBER: _ClassVar[int]
+    DECODED_VALUE_FIELD_NUMBER: _ClassVar[int]
     info: _common_pb2.RecordInfo
     key: bytes
     value: bytes
     headers: _containers.RepeatedCompositeFieldContainer[RecordHeader]
-    def __init__(self, info: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., key: _Optional[bytes] = ..., value: _Optional[bytes] = ..., headers: _Optional[_Iterable[_Union[RecordHeader, _Mapping]]] = ...) -> None: ...
+    decoded_key: DecodedData
+    decoded_value: DecodedData
+    def __init__(self, info: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., key: _Optional[bytes] = ..., value: _Optional[bytes] = ..., headers: _Optional[_Iterable[_Union[RecordHeader, _Mapping]]] = ..., decoded_key: _Optional[_Union[DecodedData, _Mapping]] = ..., decoded_value: _Optional[_Union[DecodedData, _Mapping]] = ...) -> None: ...
+
+class DecodedData(_message.Message):
+    __slots__ = ("json", "schema_id", "schema_guid", "error")
+    JSON_FIELD_NUMBER: _ClassVar[int]
+    SCHEMA_ID_FIELD_NUMBER: _ClassVar[int]
+    SCHEMA_GUID_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    json: str
+    schema_id: int
+    schema_guid: str
+    error: str
+    def __init__(self, json: _Optional[str] = ..., schema_id: _Optional[int] = ..., schema_guid: _Optional[str] = ..., error: _Optional[str] = ...) -> None: ...
 
 class TrimLogRequest(_message.Message):
     __slots__ = ("source", "entries")

@@ -114,7 +114,7 @@ class ResolveTimestampResponse(_message.Message):
     def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., results: _Optional[_Iterable[_Union[TimestampQueryResult, _Mapping]]] = ...) -> None: ...
 
 class TimestampQueryResult(_message.Message):
-    __slots__ = ("query_index", "topic", "position_kind", "target_timestamp_ms", "partition_count", "answers", "error", "columns")
+    __slots__ = ("query_index", "topic", "position_kind", "target_timestamp_ms", "partition_count", "answers", "error", "columns", "partition_list_age_ms")
     QUERY_INDEX_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     POSITION_KIND_FIELD_NUMBER: _ClassVar[int]
@@ -123,6 +123,7 @@ class TimestampQueryResult(_message.Message):
     ANSWERS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     COLUMNS_FIELD_NUMBER: _ClassVar[int]
+    PARTITION_LIST_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     query_index: int
     topic: str
     position_kind: PositionKind
@@ -131,10 +132,11 @@ class TimestampQueryResult(_message.Message):
     answers: _containers.RepeatedCompositeFieldContainer[TimestampAnswer]
     error: _common_pb2.PartitionError
     columns: TimestampColumns
-    def __init__(self, query_index: _Optional[int] = ..., topic: _Optional[str] = ..., position_kind: _Optional[_Union[PositionKind, str]] = ..., target_timestamp_ms: _Optional[int] = ..., partition_count: _Optional[int] = ..., answers: _Optional[_Iterable[_Union[TimestampAnswer, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., columns: _Optional[_Union[TimestampColumns, _Mapping]] = ...) -> None: ...
+    partition_list_age_ms: int
+    def __init__(self, query_index: _Optional[int] = ..., topic: _Optional[str] = ..., position_kind: _Optional[_Union[PositionKind, str]] = ..., target_timestamp_ms: _Optional[int] = ..., partition_count: _Optional[int] = ..., answers: _Optional[_Iterable[_Union[TimestampAnswer, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., columns: _Optional[_Union[TimestampColumns, _Mapping]] = ..., partition_list_age_ms: _Optional[int] = ...) -> None: ...
 
 class TimestampColumns(_message.Message):
-    __slots__ = ("partition", "outcome", "offset", "record_offset", "timestamp_ms", "timestamp_type", "leader_epoch", "log_start_offset", "end_offset", "start_cut", "boundary_offset", "origin", "staleness_ms", "errors", "bounded")
+    __slots__ = ("partition", "outcome", "offset", "record_offset", "timestamp_ms", "timestamp_type", "leader_epoch", "log_start_offset", "end_offset", "start_cut", "boundary_offset", "origin", "staleness_ms", "errors", "bounded", "compaction_check_age_ms")
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     OUTCOME_FIELD_NUMBER: _ClassVar[int]
     OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -150,6 +152,7 @@ class TimestampColumns(_message.Message):
     STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
     ERRORS_FIELD_NUMBER: _ClassVar[int]
     BOUNDED_FIELD_NUMBER: _ClassVar[int]
+    COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     partition: _containers.RepeatedScalarFieldContainer[int]
     outcome: _containers.RepeatedScalarFieldContainer[_common_pb2.Outcome]
     offset: _containers.RepeatedScalarFieldContainer[int]
@@ -165,7 +168,8 @@ class TimestampColumns(_message.Message):
     staleness_ms: _containers.RepeatedScalarFieldContainer[int]
     errors: _containers.RepeatedCompositeFieldContainer[IndexedError]
     bounded: _containers.RepeatedCompositeFieldContainer[IndexedBound]
-    def __init__(self, partition: _Optional[_Iterable[int]] = ..., outcome: _Optional[_Iterable[_Union[_common_pb2.Outcome, str]]] = ..., offset: _Optional[_Iterable[int]] = ..., record_offset: _Optional[_Iterable[int]] = ..., timestamp_ms: _Optional[_Iterable[int]] = ..., timestamp_type: _Optional[_Iterable[_Union[_common_pb2.TimestampType, str]]] = ..., leader_epoch: _Optional[_Iterable[int]] = ..., log_start_offset: _Optional[_Iterable[int]] = ..., end_offset: _Optional[_Iterable[int]] = ..., start_cut: _Optional[_Iterable[bool]] = ..., boundary_offset: _Optional[_Iterable[int]] = ..., origin: _Optional[_Iterable[_Union[_common_pb2.Origin, str]]] = ..., staleness_ms: _Optional[_Iterable[int]] = ..., errors: _Optional[_Iterable[_Union[IndexedError, _Mapping]]] = ..., bounded: _Optional[_Iterable[_Union[IndexedBound, _Mapping]]] = ...) -> None: ...
+    compaction_check_age_ms: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, partition: _Optional[_Iterable[int]] = ..., outcome: _Optional[_Iterable[_Union[_common_pb2.Outcome, str]]] = ..., offset: _Optional[_Iterable[int]] = ..., record_offset: _Optional[_Iterable[int]] = ..., timestamp_ms: _Optional[_Iterable[int]] = ..., timestamp_type: _Optional[_Iterable[_Union[_common_pb2.TimestampType, str]]] = ..., leader_epoch: _Optional[_Iterable[int]] = ..., log_start_offset: _Optional[_Iterable[int]] = ..., end_offset: _Optional[_Iterable[int]] = ..., start_cut: _Optional[_Iterable[bool]] = ..., boundary_offset: _Optional[_Iterable[int]] = ..., origin: _Optional[_Iterable[_Union[_common_pb2.Origin, str]]] = ..., staleness_ms: _Optional[_Iterable[int]] = ..., errors: _Optional[_Iterable[_Union[IndexedError, _Mapping]]] = ..., bounded: _Optional[_Iterable[_Union[IndexedBound, _Mapping]]] = ..., compaction_check_age_ms: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class IndexedError(_message.Message):
     __slots__ = ("index", "error")
@@ -184,7 +188,7 @@ class IndexedBound(_message.Message):
     def __init__(self, index: _Optional[int] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ...) -> None: ...
 
 class TimestampAnswer(_message.Message):
-    __slots__ = ("partition", "outcome", "offset", "record", "bounds", "distance_ms", "start_cut", "future_timestamp", "boundary_offset", "origin", "staleness_ms", "error", "bounded")
+    __slots__ = ("partition", "outcome", "offset", "record", "bounds", "distance_ms", "start_cut", "future_timestamp", "boundary_offset", "origin", "staleness_ms", "error", "bounded", "compaction_check_age_ms")
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     OUTCOME_FIELD_NUMBER: _ClassVar[int]
     OFFSET_FIELD_NUMBER: _ClassVar[int]
@@ -198,6 +202,7 @@ class TimestampAnswer(_message.Message):
     STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     BOUNDED_FIELD_NUMBER: _ClassVar[int]
+    COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     partition: int
     outcome: _common_pb2.Outcome
     offset: int
@@ -211,7 +216,8 @@ class TimestampAnswer(_message.Message):
     staleness_ms: int
     error: _common_pb2.PartitionError
     bounded: _common_pb2.BoundedResult
-    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., offset: _Optional[int] = ..., record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., distance_ms: _Optional[int] = ..., start_cut: _Optional[bool] = ..., future_timestamp: _Optional[bool] = ..., boundary_offset: _Optional[int] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ...) -> None: ...
+    compaction_check_age_ms: int
+    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., offset: _Optional[int] = ..., record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., distance_ms: _Optional[int] = ..., start_cut: _Optional[bool] = ..., future_timestamp: _Optional[bool] = ..., boundary_offset: _Optional[int] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
 
 class StreamResolveTimestampRequest(_message.Message):
     __slots__ = ("tag", "request")
@@ -302,28 +308,32 @@ class WatchProgress(_message.Message):
     def __init__(self, reached_count: _Optional[int] = ..., failed_count: _Optional[int] = ..., waiting_count: _Optional[int] = ...) -> None: ...
 
 class WatchDone(_message.Message):
-    __slots__ = ("reached_count", "failed_count")
+    __slots__ = ("reached_count", "failed_count", "unwatched_count")
     REACHED_COUNT_FIELD_NUMBER: _ClassVar[int]
     FAILED_COUNT_FIELD_NUMBER: _ClassVar[int]
+    UNWATCHED_COUNT_FIELD_NUMBER: _ClassVar[int]
     reached_count: int
     failed_count: int
-    def __init__(self, reached_count: _Optional[int] = ..., failed_count: _Optional[int] = ...) -> None: ...
+    unwatched_count: int
+    def __init__(self, reached_count: _Optional[int] = ..., failed_count: _Optional[int] = ..., unwatched_count: _Optional[int] = ...) -> None: ...
 
 class ResolveWindowRequest(_message.Message):
-    __slots__ = ("source", "isolation_level", "allow_unusual_time", "queries", "local_only", "scan")
+    __slots__ = ("source", "isolation_level", "allow_unusual_time", "queries", "local_only", "scan", "max_staleness_ms")
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     ISOLATION_LEVEL_FIELD_NUMBER: _ClassVar[int]
     ALLOW_UNUSUAL_TIME_FIELD_NUMBER: _ClassVar[int]
     QUERIES_FIELD_NUMBER: _ClassVar[int]
     LOCAL_ONLY_FIELD_NUMBER: _ClassVar[int]
     SCAN_FIELD_NUMBER: _ClassVar[int]
+    MAX_STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
     source: str
     isolation_level: _common_pb2.IsolationLevel
     allow_unusual_time: bool
     queries: _containers.RepeatedCompositeFieldContainer[WindowQuery]
     local_only: bool
     scan: _common_pb2.ScanOptions
-    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., queries: _Optional[_Iterable[_Union[WindowQuery, _Mapping]]] = ..., local_only: _Optional[bool] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ...) -> None: ...
+    max_staleness_ms: int
+    def __init__(self, source: _Optional[str] = ..., isolation_level: _Optional[_Union[_common_pb2.IsolationLevel, str]] = ..., allow_unusual_time: _Optional[bool] = ..., queries: _Optional[_Iterable[_Union[WindowQuery, _Mapping]]] = ..., local_only: _Optional[bool] = ..., scan: _Optional[_Union[_common_pb2.ScanOptions, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ...) -> None: ...
 
 class WindowQuery(_message.Message):
     __slots__ = ("topic", "partitions", "to", "expect_partition_count")
@@ -349,7 +359,7 @@ class ResolveWindowResponse(_message.Message):
     def __init__(self, source: _Optional[str] = ..., server_time_ms: _Optional[int] = ..., results: _Optional[_Iterable[_Union[WindowQueryResult, _Mapping]]] = ...) -> None: ...
 
 class WindowQueryResult(_message.Message):
-    __slots__ = ("query_index", "topic", "from_ms", "to_ms", "partition_count", "answers", "error")
+    __slots__ = ("query_index", "topic", "from_ms", "to_ms", "partition_count", "answers", "error", "partition_list_age_ms")
     QUERY_INDEX_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     FROM_MS_FIELD_NUMBER: _ClassVar[int]
@@ -357,6 +367,7 @@ class WindowQueryResult(_message.Message):
     PARTITION_COUNT_FIELD_NUMBER: _ClassVar[int]
     ANSWERS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
+    PARTITION_LIST_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     query_index: int
     topic: str
     from_ms: int
@@ -364,10 +375,11 @@ class WindowQueryResult(_message.Message):
     partition_count: int
     answers: _containers.RepeatedCompositeFieldContainer[WindowAnswer]
     error: _common_pb2.PartitionError
-    def __init__(self, query_index: _Optional[int] = ..., topic: _Optional[str] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., partition_count: _Optional[int] = ..., answers: _Optional[_Iterable[_Union[WindowAnswer, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
+    partition_list_age_ms: int
+    def __init__(self, query_index: _Optional[int] = ..., topic: _Optional[str] = ..., from_ms: _Optional[int] = ..., to_ms: _Optional[int] = ..., partition_count: _Optional[int] = ..., answers: _Optional[_Iterable[_Union[WindowAnswer, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., partition_list_age_ms: _Optional[int] = ...) -> None: ...
 
 class WindowAnswer(_message.Message):
-    __slots__ = ("partition", "outcome", "range", "record_count", "outside_count", "first_record", "last_record", "bounds", "start_cut", "origin", "staleness_ms", "error", "bounded")
+    __slots__ = ("partition", "outcome", "range", "record_count", "outside_count", "first_record", "last_record", "bounds", "start_cut", "origin", "staleness_ms", "error", "bounded", "compaction_check_age_ms")
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     OUTCOME_FIELD_NUMBER: _ClassVar[int]
     RANGE_FIELD_NUMBER: _ClassVar[int]
@@ -381,6 +393,7 @@ class WindowAnswer(_message.Message):
     STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     BOUNDED_FIELD_NUMBER: _ClassVar[int]
+    COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     partition: int
     outcome: _common_pb2.Outcome
     range: _common_pb2.OffsetRange
@@ -394,7 +407,8 @@ class WindowAnswer(_message.Message):
     staleness_ms: int
     error: _common_pb2.PartitionError
     bounded: _common_pb2.BoundedResult
-    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., record_count: _Optional[int] = ..., outside_count: _Optional[int] = ..., first_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., last_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., start_cut: _Optional[bool] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ...) -> None: ...
+    compaction_check_age_ms: int
+    def __init__(self, partition: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., range: _Optional[_Union[_common_pb2.OffsetRange, _Mapping]] = ..., record_count: _Optional[int] = ..., outside_count: _Optional[int] = ..., first_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., last_record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., start_cut: _Optional[bool] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., bounded: _Optional[_Union[_common_pb2.BoundedResult, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
 
 class ResolveOffsetRequest(_message.Message):
     __slots__ = ("source", "isolation_level", "queries", "local_only", "scan")
@@ -447,7 +461,7 @@ class OffsetQueryResult(_message.Message):
     def __init__(self, query_index: _Optional[int] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., bounds: _Optional[_Union[_common_pb2.LogBounds, _Mapping]] = ..., answers: _Optional[_Iterable[_Union[OffsetAnswer, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
 
 class OffsetAnswer(_message.Message):
-    __slots__ = ("offset", "outcome", "exact", "record", "start_cut", "future_timestamp", "origin", "staleness_ms", "error")
+    __slots__ = ("offset", "outcome", "exact", "record", "start_cut", "future_timestamp", "origin", "staleness_ms", "error", "compaction_check_age_ms")
     OFFSET_FIELD_NUMBER: _ClassVar[int]
     OUTCOME_FIELD_NUMBER: _ClassVar[int]
     EXACT_FIELD_NUMBER: _ClassVar[int]
@@ -457,6 +471,7 @@ class OffsetAnswer(_message.Message):
     ORIGIN_FIELD_NUMBER: _ClassVar[int]
     STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
+    COMPACTION_CHECK_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     offset: int
     outcome: _common_pb2.Outcome
     exact: bool
@@ -466,4 +481,5 @@ class OffsetAnswer(_message.Message):
     origin: _common_pb2.Origin
     staleness_ms: int
     error: _common_pb2.PartitionError
-    def __init__(self, offset: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., exact: _Optional[bool] = ..., record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., start_cut: _Optional[bool] = ..., future_timestamp: _Optional[bool] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ...) -> None: ...
+    compaction_check_age_ms: int
+    def __init__(self, offset: _Optional[int] = ..., outcome: _Optional[_Union[_common_pb2.Outcome, str]] = ..., exact: _Optional[bool] = ..., record: _Optional[_Union[_common_pb2.RecordInfo, _Mapping]] = ..., start_cut: _Optional[bool] = ..., future_timestamp: _Optional[bool] = ..., origin: _Optional[_Union[_common_pb2.Origin, str]] = ..., staleness_ms: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.PartitionError, _Mapping]] = ..., compaction_check_age_ms: _Optional[int] = ...) -> None: ...
