@@ -66,6 +66,9 @@ public final class TopicReads {
    */
   public boolean needsListCheck() {
     long limitMs = freshness.maxStalenessMs();
+    if (failure != null) { // The topic may have been created or recreated since the last check.
+      return freshness.usesBrokers() && limitMs != LookupOptions.ANY_STALENESS;
+    }
     long ageMs = partitionListAgeMs();
     if (ageMs == PartitionLogs.NO_AGE) {
       return false;

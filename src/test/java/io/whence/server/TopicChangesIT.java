@@ -150,6 +150,15 @@ class TopicChangesIT {
   }
 
   @Test
+  void stalenessLimit_findsATopicThatWasJustCreated() {
+    KafkaTopics.create(admin, "fresh", 2);
+    String latest =
+        "source: 'never' max_staleness_ms: 5000 queries {topic: 'fresh' position {latest {}}}";
+
+    assertThat(calls.ok("ResolveTimestamp", latest)).contains("partition_count: 2");
+  }
+
+  @Test
   void refreshedListing_hasNewTopicsAndPartitions() {
     KafkaTopics.create(admin, "listed", 1);
     calls.ok("DescribeTopic", "source: 'earliest' topic: 'listed'");

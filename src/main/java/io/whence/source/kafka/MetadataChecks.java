@@ -176,7 +176,9 @@ final class MetadataChecks implements AutoCloseable {
   private boolean isDue(String name, MetadataCheck check) {
     FollowedTopic known = topics.find(name).orElse(null);
     if (known == null) {
-      return check.maxAgeMs() == 0 ? discoverable.test(name) : admitUnknown(name);
+      return (check.maxAgeMs() == 0 || check.required())
+          ? discoverable.test(name)
+          : admitUnknown(name);
     }
     long ageMs = known.status().ageMs(System.nanoTime());
     if (check.maxAgeMs() == 0 || ageMs > check.maxAgeMs() || known.invalidation() != null) {
