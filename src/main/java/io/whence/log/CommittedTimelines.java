@@ -43,6 +43,6 @@ final class CommittedTimelines {
         TimelineScan.of(log, IsolationLevel.READ_COMMITTED, index.baseOffset(), index.nextOffset());
     SegmentTimeline timeline = scan.timeline().compacted();
     return new SegmentView(
-        view.file(), index.withTimestamps(scan.figures()), budget.reserve(timeline));
+        view.file(), index.withTimestamps(scan.timestampHealth()), budget.reserve(timeline));
   }
 }

@@ -189,7 +189,7 @@ public final class LogSnapshot {
   }
 
   /** Trims the first timeline to the log start in place. Only for logs whose start never moves. */
-  public void cutLoadedHead() {
+  public void trimLoadedTimeline() {
     LogStartTrim.apply(views(), logStartOffset());
   }
 

@@ -92,7 +92,7 @@ public final class TimelineScan implements RecordVisitor {
   }
 
   /** Summarizes the scanned timestamps, without measuring their disorder. */
-  public TimestampHealth figures() {
+  public TimestampHealth timestampHealth() {
     return new TimestampHealth(recordCount, recordCount - timedCount, minMs, maxMs, 0);
   }
 }

@@ -4,11 +4,13 @@ import io.whence.model.ErrorReason;
 import io.whence.model.WhenceException;
 
 /**
- * The leader's offsets {@code [startOffset, endOffset)} that precede a partial replica. Thread
+ * The leader's offsets {@code [startOffset, endOffset)} that precede a partial replica. They are
+ * the oldest part, or head, of the leader's log, and this server has not replicated them. Thread
  * safety: immutable.
  *
  * @param source the source name, for error messages
- * @param belowMs all timestamps in the range are below this; the largest long if that is unknown
+ * @param belowMs all timestamps in the range are below this; {@link Long#MAX_VALUE} if no bound is
+ *     known
  */
 public record UnfollowedHead(String source, long startOffset, long endOffset, long belowMs) {
   public UnfollowedHead {

@@ -5,17 +5,23 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lookup result with the limits of its search.
+ * A lookup result that may be inexact because a scan of the broker's log stopped early, for example
+ * at its byte budget.
  *
- * @param gap null if the result is exact
+ * @param value the result for the records that were scanned
+ * @param remainder what is left to scan; null if the result is exact
  */
-public record Bounded<T>(T value, @Nullable Gap gap) {
+public record Bounded<T>(T value, @Nullable ScanRemainder remainder) {
   /**
-   * The work that a scan left undone.
+   * The part of a scan that was not run.
    *
-   * @param unsearched offsets that may hold late records; null if only counts are unknown
+   * @param unsearched the offsets that were not searched for out-of-order records, which could
+   *     change the result; null if only the counts are unknown
+   * @param countsUnknown whether a window's record counts could not be determined
+   * @param remainingOffsets how many offsets must still be scanned for an exact result
+   * @param resumeToken lets a repeated request continue the scan where it stopped
    */
-  public record Gap(
+  public record ScanRemainder(
       @Nullable OffsetRange unsearched,
       boolean countsUnknown,
       long remainingOffsets,

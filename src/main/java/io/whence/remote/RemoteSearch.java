@@ -176,7 +176,7 @@ public final class RemoteSearch {
     Optional<RecordStamp> inOrder = lastBefore(split, filter);
     Scan late = scanToEnd(split, filter);
     return new Bounded<>(
-        late.summary().lastMatch().or(() -> inOrder), gap(List.of(late), late, false));
+        late.summary().lastMatch().or(() -> inOrder), remainder(List.of(late), late, false));
   }
 
   /**
@@ -209,7 +209,7 @@ public final class RemoteSearch {
             after.times());
     boolean countsUnknown =
         !inOrder.isComplete() || (continues && found.first().isPresent() && !late.isComplete());
-    return new Bounded<>(found, gap(List.of(inOrder, late), late, countsUnknown));
+    return new Bounded<>(found, remainder(List.of(inOrder, late), late, countsUnknown));
   }
 
   /** Uses a fetched record, because ListOffsets can match a much earlier transaction marker. */
@@ -226,11 +226,12 @@ public final class RemoteSearch {
     return scan;
   }
 
-  private Bounded.@Nullable Gap gap(List<Scan> scans, Scan late, boolean countsUnknown) {
+  private Bounded.@Nullable ScanRemainder remainder(
+      List<Scan> scans, Scan late, boolean countsUnknown) {
     long remaining = scans.stream().mapToLong(Scan::remainingOffsets).sum();
     return remaining == 0
         ? null
-        : new Bounded.Gap(
+        : new Bounded.ScanRemainder(
             late.isComplete() ? null : new OffsetRange(late.position(), end()),
             countsUnknown,
             remaining,

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A request's options for scans on the brokers.
  *
  * @param maxBytes the byte budget; empty for the source's default
- * @param allowBounded whether a lookup may return a {@link Bounded} result with a gap
+ * @param allowBounded whether a lookup may return a {@link Bounded} result that is inexact
  * @param resumed the progress of earlier requests, if the client continues them
  * @param polling whether the source's budget also limits probes, as it must for background work
  */

@@ -21,20 +21,20 @@ import org.jspecify.annotations.Nullable;
 final class CombinedSearch implements RecordSearch {
   private final RemoteSearch head;
   private final @Nullable IndexSearch replica;
-  private Bounded.@Nullable Gap gap;
+  private Bounded.@Nullable ScanRemainder remainder;
 
   CombinedSearch(RemoteSearch head, @Nullable IndexSearch replica) {
     this.head = head;
     this.replica = replica;
   }
 
-  /** Marks a result with any gap in the searches that produced it. */
+  /** Marks a result as inexact if the broker scan that produced it stopped early. */
   <T> Bounded<T> mark(T result) {
-    return new Bounded<>(result, gap);
+    return new Bounded<>(result, remainder);
   }
 
   private <T> T unmark(Bounded<T> result) {
-    gap = result.gap();
+    remainder = result.remainder();
     return result.value();
   }
 
@@ -128,7 +128,7 @@ final class CombinedSearch implements RecordSearch {
   @Override
   public WindowCounter count(OffsetRange range, TimeWindow window) {
     RemoteWindow part = inHead(window);
-    if (gap != null && gap.countsUnknown()) {
+    if (remainder != null && remainder.countsUnknown()) {
       return new WindowCounter(window);
     }
     WindowCounter counts =

@@ -6,18 +6,19 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Builds a segment's timeline incrementally. It packs a few hundred records at a time and merges
- * parts of similar size, so that parts stay few and each record is repacked only a few times.
- * Thread safety: single-writer; built timelines are immutable.
+ * Builds a segment's timeline incrementally. New records collect in plain arrays, the tail. A full
+ * tail is packed into a compact, immutable {@link Part} of level 0. The builder merges parts of
+ * similar size, so that parts stay few and each record is repacked only a few times. Thread safety:
+ * single-writer; built timelines are immutable.
  */
 public final class SegmentTimelineBuilder {
-  /** Bounds the tail, because a search may scan all of it. */
+  /** The most records that stay unpacked. It is small because a search may scan all of it. */
   private static final int TAIL_RECORDS = 256;
 
   private static final int INITIAL_RECORDS = 8;
 
   /** How many parts of one level become one of the next. */
-  private static final int PARTS_OF_LEVEL = 8;
+  private static final int MERGE_FACTOR = 8;
 
   private final List<Part> parts = new ArrayList<>();
   private final List<Integer> levels = new ArrayList<>();
@@ -30,8 +31,8 @@ public final class SegmentTimelineBuilder {
   private boolean tailOrdered = true;
   private long tailMinMs = Long.MAX_VALUE;
   private RecordMarks marks = RecordMarks.NONE;
-  private SegmentTimeline packed = SegmentTimeline.EMPTY;
-  private boolean packedIsOld;
+  private SegmentTimeline packedTimeline = SegmentTimeline.EMPTY;
+  private boolean partsChanged;
 
   public SegmentTimelineBuilder() {}
 
@@ -41,7 +42,7 @@ public final class SegmentTimelineBuilder {
       parts.add(part);
       levels.add(levelOf(part));
     }
-    packedIsOld = !parts.isEmpty();
+    partsChanged = !parts.isEmpty();
     RecordTail tail = timeline.tail();
     marks = tail.marks();
     for (int record = 0; record < tail.count(); record++) {
@@ -87,7 +88,7 @@ public final class SegmentTimelineBuilder {
   private static int levelOf(Part part) {
     int level = 0;
     long rows = part.rowCount();
-    for (long full = TAIL_RECORDS; full < rows; full *= PARTS_OF_LEVEL) {
+    for (long full = TAIL_RECORDS; full < rows; full *= MERGE_FACTOR) {
       level++;
     }
     return level;
@@ -96,15 +97,15 @@ public final class SegmentTimelineBuilder {
   private void addPart(Part part, int level) {
     parts.add(part);
     levels.add(level);
-    packedIsOld = true;
+    partsChanged = true;
     int from = parts.size();
     while (from > 0 && levels.get(from - 1) <= level) {
       from--;
     }
-    if (parts.size() - from >= PARTS_OF_LEVEL) {
-      List<Part> lowest = parts.subList(from, parts.size());
-      Part merged = TimelineMerger.merge(List.copyOf(lowest));
-      lowest.clear();
+    if (parts.size() - from >= MERGE_FACTOR) {
+      List<Part> partsToMerge = parts.subList(from, parts.size());
+      Part merged = TimelineMerger.merge(List.copyOf(partsToMerge));
+      partsToMerge.clear();
       levels.subList(from, levels.size()).clear();
       addPart(merged, level + 1);
     }
@@ -112,18 +113,18 @@ public final class SegmentTimelineBuilder {
 
   /** Returns all parts, including the packed tail. */
   List<Part> packedParts() {
-    List<Part> all = new ArrayList<>(parts);
+    List<Part> allParts = new ArrayList<>(parts);
     if (count > 0) {
-      all.add(tail().pack());
+      allParts.add(tail().pack());
     }
-    return all;
+    return allParts;
   }
 
   public SegmentTimeline build() {
-    if (packedIsOld) {
-      packed = new SegmentTimeline(parts, RecordTail.EMPTY);
-      packedIsOld = false;
+    if (partsChanged) {
+      packedTimeline = new SegmentTimeline(parts, RecordTail.EMPTY);
+      partsChanged = false;
     }
-    return packed.withTail(tail());
+    return packedTimeline.withTail(tail());
   }
 }

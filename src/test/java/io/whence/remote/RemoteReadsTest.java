@@ -101,8 +101,8 @@ class RemoteReadsTest {
             result -> {
               assertThat(result.value().range()).isEqualTo(new OffsetRange(100, 200));
               assertThat(result.value().recordCount()).isEqualTo(100);
-              assertThat(result.gap().unsearched().startOffset()).isBetween(300L, 1000L);
-              assertThat(result.gap().unsearched().endOffset()).isEqualTo(2000);
+              assertThat(result.remainder().unsearched().startOffset()).isBetween(300L, 1000L);
+              assertThat(result.remainder().unsearched().endOffset()).isEqualTo(2000);
             });
     assertThat(broker.fetchedBytes).isBetween(8_000_000L, 9_000_000L);
   }
@@ -123,9 +123,9 @@ class RemoteReadsTest {
               .apply(ALL.get(0));
       tokens = new ResumeTokens();
       assertThat(broker.fetchedBytes).isLessThan(3_000_000);
-    } while (result.gap() != null && tokens.add(result.gap().resumeToken()));
+    } while (result.remainder() != null && tokens.add(result.remainder().resumeToken()));
 
-    assertThat(result.gap()).isNull();
+    assertThat(result.remainder()).isNull();
     assertThat(result.value().recordCount()).isEqualTo(1000);
   }
 
@@ -165,7 +165,7 @@ class RemoteReadsTest {
     ByteBuffer token =
         run(0, true, log -> log.resolve(new Position.AtOrBefore(T)))
             .apply(ALL.get(0))
-            .gap()
+            .remainder()
             .resumeToken();
     assertThat(new ResumeTokens().add(token)).isTrue();
     for (int length = 0; length < token.limit(); length++) {

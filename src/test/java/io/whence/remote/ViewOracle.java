@@ -123,7 +123,7 @@ public final class ViewOracle {
         untilExact(
             log -> log.resolve(position),
             partial -> {
-              Resolution expected = without(partial.gap()).resolve(position, isolation);
+              Resolution expected = without(partial.remainder()).resolve(position, isolation);
               assertThat(partial.value().boundaryOffset()).isEqualTo(expected.boundaryOffset());
               if (position instanceof Position.AtOrBefore) {
                 assertThat(partial.value().record()).isEqualTo(expected.record());
@@ -143,14 +143,15 @@ public final class ViewOracle {
         untilExact(
             log -> log.window(new LogResolver(), window),
             partial -> {
-              WindowResolution expected = without(partial.gap()).resolveWindow(window, isolation);
+              WindowResolution expected =
+                  without(partial.remainder()).resolveWindow(window, isolation);
               assertThat(partial.value().range()).isEqualTo(expected.range());
-              if (!hasLateRecord(partial.gap(), window.toMs())) {
+              if (!hasLateRecord(partial.remainder(), window.toMs())) {
                 WindowResolution full = oracle.resolveWindow(window, isolation);
                 assertThat(partial.value().outcome()).as("%s", window).isEqualTo(full.outcome());
               }
               assertThat(partial.value().recordCount())
-                  .isEqualTo(partial.gap().countsUnknown() ? 0 : expected.recordCount());
+                  .isEqualTo(partial.remainder().countsUnknown() ? 0 : expected.recordCount());
             });
     WindowResolution expected = oracle.resolveWindow(window, isolation);
     if (found.origin() == Origin.BROKER) {
@@ -161,22 +162,22 @@ public final class ViewOracle {
   }
 
   /** Returns whether an unsearched record precedes a time, which voids a bounded result. */
-  private boolean hasLateRecord(Bounded.Gap gap, long endMs) {
-    return gap.unsearched() != null
+  private boolean hasLateRecord(Bounded.ScanRemainder remainder, long endMs) {
+    return remainder.unsearched() != null
         && oracle.visible(isolation).stream()
-            .filter(r -> gap.unsearched().intersects(r.offset(), r.offset() + 1))
+            .filter(r -> remainder.unsearched().intersects(r.offset(), r.offset() + 1))
             .anyMatch(r -> r.isTimed() && r.timestampMs() < endMs);
   }
 
   /** Returns the oracle of the log without its unsearched records. */
-  private BruteForce without(Bounded.Gap gap) {
+  private BruteForce without(Bounded.ScanRemainder remainder) {
     LogBounds bounds = oracle.bounds(isolation);
     return new BruteForce(
         oracle.records().stream()
             .filter(
                 r ->
-                    gap.unsearched() == null
-                        || !gap.unsearched().intersects(r.offset(), r.offset() + 1))
+                    remainder.unsearched() == null
+                        || !remainder.unsearched().intersects(r.offset(), r.offset() + 1))
             .toList(),
         bounds.logStartOffset(),
         bounds.endOffset(),
@@ -194,7 +195,7 @@ public final class ViewOracle {
       try {
         Bounded<T> result =
             run(new ScanLimits(OptionalLong.of(budget), allowBounded, tokens), lookup);
-        if (result.gap() == null) {
+        if (result.remainder() == null) {
           exact++;
           return result.value();
         }
@@ -202,7 +203,7 @@ public final class ViewOracle {
         bounded++;
         checkBounded.accept(result);
         tokens = new ResumeTokens();
-        assertThat(tokens.add(result.gap().resumeToken())).isTrue();
+        assertThat(tokens.add(result.remainder().resumeToken())).isTrue();
       } catch (WhenceException e) {
         assertThat(RemoteSearch.isIncomplete(e)).as(e.getMessage()).isTrue();
       }

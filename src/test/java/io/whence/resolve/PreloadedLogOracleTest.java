@@ -152,7 +152,8 @@ class PreloadedLogOracleTest {
 
           @Override
           public List<Log> preloadedLogs() {
-            return List.of(new Log(new TopicPartition("t", 0), log.snapshot(), log::cutLoadedHead));
+            return List.of(
+                new Log(new TopicPartition("t", 0), log.snapshot(), log::trimLoadedTimeline));
           }
         });
     while (preload.loadNext(Long.MAX_VALUE)) {}

@@ -68,7 +68,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertNothing(resolve(log, new AtOrAfter(9)), Outcome.AFTER_END, 4);
   }
 
-  // Reports 7 and 25.
   @Test
   void atOrAfter_laterThanAllRecords_isAfterEndWithTheEndOffset() {
     assertNothing(resolve(load(log("0:10")), new AtOrAfter(11)), Outcome.AFTER_END, 1);
@@ -197,7 +196,6 @@ class ReportCasesTest extends WrittenLogFixture {
     assertNothing(resolve(log, new AtOrAfter(now)), Outcome.AFTER_END, 1);
   }
 
-  // Reports 43 and 44.
   @Test
   void onePartition_severalLookups_haveIndependentResults() {
     LogSnapshot log = load(log("0:10 1:20 2:30"));

@@ -59,7 +59,7 @@ class GroupReportsTest {
     client.close();
   }
 
-  /** Spring Kafka 3186: a commit that was retried after a newer one moved the group back. */
+  /** Guards against this bug: a commit that was retried after a newer one moved the group back. */
   @Test
   void lateRetryOfAnOlderCommit_isRejected() {
     CommitOffsetRequest.Builder late = group.request(entry(topic, 0, 100)).setRequestId("late");
@@ -71,7 +71,7 @@ class GroupReportsTest {
     assertThat(meant.getOffsetNow()).isEqualTo(100);
   }
 
-  /** librdkafka 2782: the writer of a much older offset could not be identified. */
+  /** Guards against this bug: the writer of a much older offset could not be identified. */
   @Test
   void everyChange_isInTheHistoryWithItsWriter() {
     group.commit(group.request(entry(topic, 0, 500)).setWriter("app-1").setRequestId("a"));
@@ -94,7 +94,7 @@ class GroupReportsTest {
             });
   }
 
-  /** kafka-go 900: a lower commit silently rewound the group. */
+  /** Guards against this bug: a lower commit silently rewound the group. */
   @Test
   void lowerCommit_requiresAllowRewind() {
     group.commit(entry(topic, 0, 500));
@@ -113,7 +113,7 @@ class GroupReportsTest {
     assertThat(right.getOffsetBefore()).isEqualTo(500);
   }
 
-  /** kaf 103, sarama 925: a time that was not found was committed as -1. */
+  /** Guards against this bug: a time that was not found was committed as -1. */
   @Test
   void minusOne_isRejected() {
     StatusRuntimeException failure = Client.failure(() -> group.commit(entry(topic, 0, -1)));
@@ -122,7 +122,7 @@ class GroupReportsTest {
     assertThat(group.fetch().getExists()).isFalse();
   }
 
-  /** sarama 530: a commit without a client timestamp expired within a minute. */
+  /** Guards against this bug: a commit without a client timestamp expired within a minute. */
   @Test
   void commitTime_isTheServers() throws Exception {
     group.commit(entry(topic, 0, 1));
@@ -164,7 +164,7 @@ class GroupReportsTest {
     assertThat(commits("metadata_too_large") - tooLarge).isEqualTo(3);
   }
 
-  /** ruby-kafka 231: offsets outside the log were committed. */
+  /** Guards against this bug: offsets outside the log were committed. */
   @Test
   void offsetOutsideTheLog_isRejectedUnlessAllowed() {
     String short10 = "short-" + topic;
@@ -201,7 +201,9 @@ class GroupReportsTest {
     assertThat(never.fetch(topic, 0).hasCommitted()).isFalse();
   }
 
-  /** strimzi 9269: offsets from before a topic's recreation made the group read nothing. */
+  /**
+   * Guards against this bug: offsets from before a topic's recreation made the group read nothing.
+   */
   @Test
   void offsetAboveTheEndOfARecreatedTopic_stale() {
     group.commit(entry(topic, 0, RECORDS));
@@ -210,8 +212,8 @@ class GroupReportsTest {
   }
 
   /**
-   * kop 616: the recreated topic had already passed the old offset, so its first records were
-   * skipped.
+   * Guards against this bug: the recreated topic had already passed the old offset, so its first
+   * records were skipped.
    */
   @Test
   void offsetInsideARecreatedTopic_isStillStale() {
@@ -232,7 +234,7 @@ class GroupReportsTest {
     assertThat(group.fetch(topic, 0).getStatus()).isEqualTo(OffsetStatus.OFFSET_STATUS_CURRENT);
   }
 
-  /** grpc-web 1229: large offsets were rounded in JavaScript. */
+  /** Guards against this bug: large offsets were rounded in JavaScript. */
   @Test
   void largeOffset_exactAlsoInJson() throws Exception {
     long large = (1L << 53) + 1;

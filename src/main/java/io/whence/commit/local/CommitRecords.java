@@ -7,7 +7,7 @@ import io.whence.commit.format.OffsetValue;
 import io.whence.commit.format.OffsetsKey;
 import io.whence.commit.format.OffsetsTopic;
 import io.whence.commit.format.StoredResponse;
-import io.whence.commit.rules.Verdicts;
+import io.whence.commit.rules.CommitValidation;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
@@ -31,13 +31,13 @@ final class CommitRecords {
    *
    * @throws WhenceException {@code RECORD_TOO_LARGE}
    */
-  static void requireSize(CommitRequest request, Verdicts verdicts) {
+  static void requireSize(CommitRequest request, CommitValidation validation) {
     long common =
         FIXED_BYTES
             + MAX_UTF8_BYTES * (request.group().length() + request.writer().length())
             + MAX_UTF8_BYTES * request.requestId().length();
     long bytes = 0;
-    for (Verdicts.Write write : verdicts.writes()) {
+    for (CommitValidation.Write write : validation.writes()) {
       bytes +=
           common
               + write.partition().topic().length()
@@ -59,10 +59,10 @@ final class CommitRecords {
   }
 
   /** Returns one offset record for each write, in order. */
-  static List<SourceRecord> of(CommitRequest request, Verdicts verdicts, long nowMs) {
-    List<SourceRecord> records = new ArrayList<>(verdicts.writes().size() + 1);
+  static List<SourceRecord> of(CommitRequest request, CommitValidation validation, long nowMs) {
+    List<SourceRecord> records = new ArrayList<>(validation.writes().size() + 1);
     Keys keys = new Keys(request.group());
-    for (Verdicts.Write write : verdicts.writes()) {
+    for (CommitValidation.Write write : validation.writes()) {
       CommittedOffset committed = write.committed();
       byte[] value =
           new OffsetValue(
@@ -81,12 +81,12 @@ final class CommitRecords {
   }
 
   static SourceRecord responseRecord(
-      CommitRequest request, Verdicts verdicts, long fingerprint, long nowMs) {
+      CommitRequest request, CommitValidation validation, long fingerprint, long nowMs) {
     byte[] group = request.group().getBytes(StandardCharsets.UTF_8);
     return new SourceRecord(
         nowMs,
         OffsetsKey.request(group, request.requestId()),
-        new StoredResponse(fingerprint, verdicts.results()).toBytes(),
+        new StoredResponse(fingerprint, validation.results()).toBytes(),
         List.of());
   }
 

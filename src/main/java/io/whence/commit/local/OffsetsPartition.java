@@ -11,8 +11,8 @@ import io.whence.commit.format.RequestKey;
 import io.whence.commit.format.StoredCommits;
 import io.whence.commit.format.StoredResponse;
 import io.whence.commit.rules.CommitFailures;
+import io.whence.commit.rules.CommitValidation;
 import io.whence.commit.rules.EntryFacts;
-import io.whence.commit.rules.Verdicts;
 import io.whence.log.LogSnapshot;
 import io.whence.log.leader.AppendBatch;
 import io.whence.model.Cancellation;
@@ -135,8 +135,9 @@ final class OffsetsPartition {
 
   /** Validates a request against an empty group. */
   static CommitReply dryRun(CommitRequest request, List<EntryFacts> facts, long nowMs) {
-    Verdicts verdicts = Verdicts.of(request, facts, Group.empty(request.group()), nowMs, 0);
-    return new CommitReply(verdicts.results(), false, CompletableFuture.completedFuture(null));
+    CommitValidation validation =
+        CommitValidation.of(request, facts, Group.empty(request.group()), nowMs, 0);
+    return new CommitReply(validation.results(), false, CompletableFuture.completedFuture(null));
   }
 
   /** Validates a request and writes the accepted entries. */
@@ -179,21 +180,22 @@ final class OffsetsPartition {
   private CommitReply decide(
       CommitRequest request, List<EntryFacts> facts, long nowMs, @Nullable RequestKey key) {
     Group before = latest(request.group());
-    Verdicts verdicts = Verdicts.of(request, facts, before, nowMs, pending.nextOffset());
-    if (request.dryRun() || (verdicts.writes().isEmpty() && key == null)) {
+    CommitValidation validation =
+        CommitValidation.of(request, facts, before, nowMs, pending.nextOffset());
+    if (request.dryRun() || (validation.writes().isEmpty() && key == null)) {
       // The results reflect pending writes, which must be durable before the client sees them.
-      return new CommitReply(verdicts.results(), false, pending.tail());
+      return new CommitReply(validation.results(), false, pending.tail());
     }
     pending.requireCapacity();
-    CommitRecords.requireSize(request, verdicts);
+    CommitRecords.requireSize(request, validation);
     long fingerprint = key == null ? 0 : StoredResponse.fingerprintOf(request);
-    List<SourceRecord> records = CommitRecords.of(request, verdicts, nowMs);
+    List<SourceRecord> records = CommitRecords.of(request, validation, nowMs);
     if (key != null) {
-      records.add(CommitRecords.responseRecord(request, verdicts, fingerprint, nowMs));
+      records.add(CommitRecords.responseRecord(request, validation, fingerprint, nowMs));
     }
-    List<Group> after = verdicts.writes().isEmpty() ? List.of() : List.of(verdicts.after());
+    List<Group> after = validation.writes().isEmpty() ? List.of() : List.of(validation.after());
     PendingCommits.Batch batch = pending.add(records.size(), after, key);
-    CommitReply reply = new CommitReply(verdicts.results(), false, batch.durable());
+    CommitReply reply = new CommitReply(validation.results(), false, batch.durable());
     if (key != null) {
       requests.addPending(key, nowMs, fingerprint, batch.endOffset() - 1, reply);
     }

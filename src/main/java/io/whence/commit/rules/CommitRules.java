@@ -36,7 +36,7 @@ public final class CommitRules {
    */
   public static List<CommitResult> validate(
       CommitRequest request, List<EntryFacts> facts, Group before, long nowMs) {
-    return List.copyOf(Verdicts.of(request, facts, before, nowMs, 0).results());
+    return List.copyOf(CommitValidation.of(request, facts, before, nowMs, 0).results());
   }
 
   /** Returns a hash of the request's contents that is stable across processes. */

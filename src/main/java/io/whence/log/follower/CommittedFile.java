@@ -25,31 +25,36 @@ final class CommittedFile {
   private CommittedFile() {}
 
   /** Writes a read committed view, if its timeline is loaded and its block index is stored. */
-  static void write(LogSnapshot log, SegmentView seen) throws IOException {
-    Optional<BlocksSummary> blocks = blocks(seen);
-    Optional<SegmentTimeline> timeline = seen.timeline();
+  static void write(LogSnapshot log, SegmentView committedView) throws IOException {
+    Optional<BlocksSummary> blocks = blocks(committedView);
+    Optional<SegmentTimeline> timeline = committedView.timeline();
     if (blocks.isPresent() && timeline.isPresent()) {
-      file(log, seen).write(seen.index(), blocks.get(), timeline.get(), startOf(log, seen));
+      file(log, committedView)
+          .write(committedView.index(), blocks.get(), timeline.get(), startOf(log, committedView));
     }
   }
 
   /** Reads a segment's read committed view, if the file matches the segment and is complete. */
-  static Optional<SegmentView> read(LogSnapshot log, SegmentView all) {
-    Optional<BlocksSummary> blocks = blocks(all);
+  static Optional<SegmentView> read(LogSnapshot log, SegmentView uncommittedView) {
+    Optional<BlocksSummary> blocks = blocks(uncommittedView);
     if (blocks.isEmpty()) {
       return Optional.empty();
     }
-    return file(log, all)
+    return file(log, uncommittedView)
         .read(summary -> true)
         .filter(contents -> contents.summary().blocks().equals(blocks.get()))
-        .filter(contents -> contents.summary().timelineStart() <= startOf(log, all))
+        .filter(contents -> contents.summary().timelineStart() <= startOf(log, uncommittedView))
         .filter(contents -> contents.timeline().filter(SegmentTimeline::isComplete).isPresent())
-        .map(contents -> seen(all, contents));
+        .map(contents -> toCommittedView(uncommittedView, contents));
   }
 
-  private static SegmentView seen(SegmentView all, TimelineFile.Contents contents) {
-    TimestampHealth figures = contents.summary().index().timestamps();
-    return new SegmentView(all.file(), all.index().withTimestamps(figures), contents.timeline());
+  private static SegmentView toCommittedView(
+      SegmentView uncommittedView, TimelineFile.Contents contents) {
+    TimestampHealth timestampHealth = contents.summary().index().timestamps();
+    return new SegmentView(
+        uncommittedView.file(),
+        uncommittedView.index().withTimestamps(timestampHealth),
+        contents.timeline());
   }
 
   private static Optional<BlocksSummary> blocks(SegmentView view) {

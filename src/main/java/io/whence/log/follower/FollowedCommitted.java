@@ -30,30 +30,32 @@ final class FollowedCommitted {
   private final Map<Long, SegmentView> withAborts = new HashMap<>();
 
   /** The segment that contains the last stable offset. */
-  private @Nullable Growing growing;
+  private @Nullable GrowingSegment growing;
 
   /** The offset up to which the timelines are built. */
   private long builtTo;
 
   /** A segment whose stable part is still growing. */
-  private static final class Growing {
+  private static final class GrowingSegment {
     private final long baseOffset;
     private SegmentTimelineBuilder timeline = new SegmentTimelineBuilder();
-    private TimestampHealth figures = TimestampHealth.NONE;
+    private TimestampHealth timestampHealth = TimestampHealth.NONE;
 
-    Growing(long baseOffset) {
+    GrowingSegment(long baseOffset) {
       this.baseOffset = baseOffset;
     }
 
-    Growing(SegmentIndex index, SegmentTimeline all) {
+    GrowingSegment(SegmentIndex index, SegmentTimeline unfiltered) {
       this.baseOffset = index.baseOffset();
-      this.timeline = new SegmentTimelineBuilder(all);
-      this.figures = index.timestamps();
+      this.timeline = new SegmentTimelineBuilder(unfiltered);
+      this.timestampHealth = index.timestamps();
     }
 
-    SegmentView view(SegmentView all) {
+    SegmentView view(SegmentView uncommittedView) {
       return new SegmentView(
-          all.file(), all.index().withTimestamps(figures), Optional.of(timeline.build()));
+          uncommittedView.file(),
+          uncommittedView.index().withTimestamps(timestampHealth),
+          Optional.of(timeline.build()));
     }
   }
 
@@ -63,7 +65,7 @@ final class FollowedCommitted {
     last.timeline()
         .ifPresent(
             timeline -> {
-              growing = new Growing(last.index(), timeline);
+              growing = new GrowingSegment(last.index(), timeline);
               builtTo = log.highWatermark();
             });
   }
@@ -71,7 +73,7 @@ final class FollowedCommitted {
   /** Adds the records that became stable since the last call. Returns null if a read fails. */
   @Nullable TimelineSearch advance(LogSnapshot log) {
     try {
-      cutHead(log);
+      trimToLogStart(log);
       readStable(log);
       return search(log);
     } catch (WhenceException e) {
@@ -88,7 +90,7 @@ final class FollowedCommitted {
    *
    * @param log the snapshot before the replacement
    */
-  static Optional<SegmentView> seenOf(
+  static Optional<SegmentView> committedViewOf(
       LogSnapshot log, SegmentView replacement, Cancellation cancellation) {
     SegmentIndex index = replacement.index();
     LogSnapshot alone =
@@ -114,7 +116,7 @@ final class FollowedCommitted {
       return Optional.of(
           new SegmentView(
               replacement.file(),
-              index.withTimestamps(scan.figures()),
+              index.withTimestamps(scan.timestampHealth()),
               Optional.of(scan.timeline().compacted())));
     } catch (WhenceException e) {
       return Optional.empty(); // It is rebuilt when needed.
@@ -122,15 +124,15 @@ final class FollowedCommitted {
   }
 
   /**
-   * Replaces segments with a compacted one. If {@code seen} is empty but needed, the next {@link
-   * #advance} builds it.
+   * Replaces segments with a compacted one. If {@code committedView} is empty but needed, the next
+   * {@link #advance} builds it.
    */
-  void replace(List<Long> oldBases, SegmentView by, Optional<SegmentView> seen) {
+  void replace(List<Long> oldBases, SegmentView replacement, Optional<SegmentView> committedView) {
     oldBases.forEach(withAborts::remove);
-    SegmentIndex index = by.index();
+    SegmentIndex index = replacement.index();
     boolean wasGrowing = growing != null && oldBases.contains(growing.baseOffset);
-    if (seen.isPresent() && !wasGrowing) {
-      withAborts.put(index.baseOffset(), seen.get());
+    if (committedView.isPresent() && !wasGrowing) {
+      withAborts.put(index.baseOffset(), committedView.get());
     } else if (builtTo > index.baseOffset()) {
       growing = null; // It was built from the replaced segments.
       builtTo = index.baseOffset();
@@ -138,14 +140,16 @@ final class FollowedCommitted {
   }
 
   /** Switches a view to the segment's stored block index, and writes its timeline. */
-  void settled(LogSnapshot log, SegmentView all) {
-    long base = all.index().baseOffset();
-    SegmentView known = withAborts.get(base);
-    if (known != null) {
-      SegmentIndex index = all.index().withTimestamps(known.index().timestamps());
-      SegmentView seen = new SegmentView(all.file(), index, known.timeline());
-      withAborts.put(base, seen);
-      store(log, seen);
+  void settled(LogSnapshot log, SegmentView uncommittedView) {
+    long base = uncommittedView.index().baseOffset();
+    SegmentView previousView = withAborts.get(base);
+    if (previousView != null) {
+      SegmentIndex index =
+          uncommittedView.index().withTimestamps(previousView.index().timestamps());
+      SegmentView committedView =
+          new SegmentView(uncommittedView.file(), index, previousView.timeline());
+      withAborts.put(base, committedView);
+      store(log, committedView);
     }
   }
 
@@ -160,7 +164,7 @@ final class FollowedCommitted {
       boolean isWhole = i < log.segmentCount() - 1 && index.nextOffset() <= end;
       if (!isWhole) {
         readStable(log, view);
-      } else if (!isKnown(log, view)) {
+      } else if (!needsNoScan(log, view)) {
         readStable(log, view);
         finish(log, view);
       } else {
@@ -170,7 +174,7 @@ final class FollowedCommitted {
   }
 
   /** Returns whether a stable segment needs no scan. */
-  private boolean isKnown(LogSnapshot log, SegmentView view) {
+  private boolean needsNoScan(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
     if (isGrowing(index)) {
       return false;
@@ -181,7 +185,7 @@ final class FollowedCommitted {
     Optional<SegmentView> stored = CommittedFile.read(log, view);
     if (stored.isPresent()) {
       withAborts.put(index.baseOffset(), stored.get());
-      cutHead(log, index.baseOffset()); // The log start may have risen since it was stored.
+      trimToLogStart(log, index.baseOffset()); // The log start may have risen since it was stored.
     }
     return stored.isPresent();
   }
@@ -205,12 +209,12 @@ final class FollowedCommitted {
     if (!isGrowing(index)) {
       enter(log, view);
     }
-    Growing segment = growing;
+    GrowingSegment segment = growing;
     long to = Math.min(index.nextOffset(), log.lastStableOffset());
     if (segment != null && to > builtTo) {
       TimelineScan scan =
           TimelineScan.of(log, IsolationLevel.READ_COMMITTED, builtTo, to, segment.timeline);
-      segment.figures = segment.figures.plus(scan.figures());
+      segment.timestampHealth = segment.timestampHealth.plus(scan.timestampHealth());
       builtTo = to;
     }
   }
@@ -219,31 +223,31 @@ final class FollowedCommitted {
     SegmentIndex index = view.index();
     Optional<SegmentTimeline> timeline = view.timeline();
     if (timeline.isPresent() && !log.hidesSome(index)) {
-      growing = new Growing(index, timeline.get());
+      growing = new GrowingSegment(index, timeline.get());
       builtTo = index.nextOffset();
     } else {
-      growing = new Growing(index.baseOffset());
+      growing = new GrowingSegment(index.baseOffset());
       builtTo = Math.max(index.baseOffset(), log.logStartOffset());
     }
   }
 
   private void finish(LogSnapshot log, SegmentView view) {
     SegmentIndex index = view.index();
-    Growing segment = growing;
+    GrowingSegment segment = growing;
     if (segment != null && segment.baseOffset == index.baseOffset()) {
       growing = null;
       if (log.hidesSome(index)) {
-        SegmentView seen = packed(segment.view(view));
-        withAborts.put(index.baseOffset(), seen);
-        store(log, seen);
+        SegmentView committedView = packed(segment.view(view));
+        withAborts.put(index.baseOffset(), committedView);
+        store(log, committedView);
       }
     }
     builtTo = Math.max(builtTo, index.nextOffset());
   }
 
-  private static void store(LogSnapshot log, SegmentView seen) {
+  private static void store(LogSnapshot log, SegmentView committedView) {
     try {
-      CommittedFile.write(log, seen);
+      CommittedFile.write(log, committedView);
     } catch (IOException e) {
       // The disk may be full. The next startup rebuilds the timeline from the log.
     }
@@ -267,43 +271,43 @@ final class FollowedCommitted {
   }
 
   private SegmentView committed(SegmentView view) {
-    Growing segment = growing;
+    GrowingSegment segment = growing;
     return segment != null && segment.baseOffset == view.index().baseOffset()
         ? segment.view(view)
         : withAborts.getOrDefault(view.index().baseOffset(), view);
   }
 
   /** Trims the first segment's timeline to the log start. */
-  private void cutHead(LogSnapshot log) {
+  private void trimToLogStart(LogSnapshot log) {
     long start = log.logStartOffset();
     long firstBase = log.segment(0).index().baseOffset();
     withAborts.keySet().removeIf(base -> base < firstBase);
     for (SegmentView view : log.views()) {
       if (view.index().nextOffset() > start) {
-        cutHead(log, view.index().baseOffset());
+        trimToLogStart(log, view.index().baseOffset());
         return;
       }
     }
   }
 
-  private void cutHead(LogSnapshot log, long baseOffset) {
+  private void trimToLogStart(LogSnapshot log, long baseOffset) {
     SegmentView own = withAborts.get(baseOffset);
     if (own != null) {
       own.timeline()
-          .flatMap(timeline -> cut(log, timeline))
+          .flatMap(timeline -> trim(log, timeline))
           .map(rest -> new SegmentView(own.file(), own.index(), Optional.of(rest.compacted())))
           .ifPresent(view -> withAborts.put(baseOffset, view)); // Older snapshots keep theirs.
     }
-    Growing segment = growing;
+    GrowingSegment segment = growing;
     if (segment != null && segment.baseOffset == baseOffset) {
-      cut(log, segment.timeline.build())
+      trim(log, segment.timeline.build())
           .ifPresent(rest -> segment.timeline = new SegmentTimelineBuilder(rest));
       builtTo = Math.max(builtTo, log.logStartOffset());
     }
   }
 
   /** Returns the trimmed timeline, or empty if it has no records below the log start. */
-  private static Optional<SegmentTimeline> cut(LogSnapshot log, SegmentTimeline timeline) {
+  private static Optional<SegmentTimeline> trim(LogSnapshot log, SegmentTimeline timeline) {
     long start = log.logStartOffset();
     TimelineHit first = new TimelineHit();
     if (!timeline.first(first) || first.offset() >= start) {

@@ -193,7 +193,7 @@ final class FollowedCompactor {
     LogSegment segment = cleaned.asSegment(context.nowMs());
     Optional<SegmentView> committed;
     try {
-      committed = FollowedCommitted.seenOf(log, segment.view(), pass.cancellation());
+      committed = FollowedCommitted.committedViewOf(log, segment.view(), pass.cancellation());
     } catch (RuntimeException e) {
       cleaned.discard(e);
       throw e;

@@ -8,7 +8,7 @@ import io.whence.log.UnfollowedHead;
 import io.whence.log.file.CorruptFileException;
 import io.whence.log.file.Damage;
 import io.whence.log.file.SegmentNames;
-import io.whence.log.follower.FollowedState.Poison;
+import io.whence.log.follower.FollowedState.CorruptRange;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
 import io.whence.model.OffsetRange;
@@ -42,7 +42,7 @@ final class FollowedContents {
   /** Earlier offsets were never fetched and may contain the start of a transaction. */
   private final long followedFrom;
 
-  private boolean decided;
+  private boolean earlierTransactionsComplete;
   private final List<Damage> unknown;
 
   /** Whether the state file is stale, and whether recovering from it would be incorrect. */
@@ -62,10 +62,11 @@ final class FollowedContents {
     this.context = context;
     this.segments = loaded.segments();
     this.followedFrom = loaded.state().followedFrom();
-    this.decided = loaded.state().decided();
+    this.earlierTransactionsComplete = loaded.state().earlierTransactionsComplete();
     this.unknown = new ArrayList<>(loaded.state().unknown());
     this.transactions =
-        new TransactionTracker(Map.of(), segments.poison().stream().map(Poison::damage).toList());
+        new TransactionTracker(
+            Map.of(), segments.corruptRanges().stream().map(CorruptRange::damage).toList());
     for (LogSegment segment : segments.all()) {
       segment.view().index().transactions().forEach(transactions::add);
     }
@@ -103,16 +104,18 @@ final class FollowedContents {
 
   private int readLastEpoch() {
     List<LogSegment> all = segments.all();
-    List<Poison> poison = segments.poison();
+    List<CorruptRange> corruptRanges = segments.corruptRanges();
     for (int i = all.size() - 1; i >= 0; i--) {
       LogSegment segment = all.get(i);
       if (!segment.isEmpty()) {
-        return segment.nextOffset() == segments.endOffset() || poison.isEmpty()
+        return segment.nextOffset() == segments.endOffset() || corruptRanges.isEmpty()
             ? LogTruncator.lastEpoch(segment.view())
-            : poison.get(poison.size() - 1).leaderEpoch();
+            : corruptRanges.get(corruptRanges.size() - 1).leaderEpoch();
       }
     }
-    return poison.isEmpty() ? FollowPosition.NO_EPOCH : poison.get(poison.size() - 1).leaderEpoch();
+    return corruptRanges.isEmpty()
+        ? FollowPosition.NO_EPOCH
+        : corruptRanges.get(corruptRanges.size() - 1).leaderEpoch();
   }
 
   FollowPosition position() {
@@ -142,14 +145,14 @@ final class FollowedContents {
   /** Applies the leader's offsets; returns whether anything changed. */
   boolean note(FollowedEnds ends) {
     boolean changed = false;
-    if (!decided
+    if (!earlierTransactionsComplete
         && ends.provesCompletedBelow(ends.lastStableOffset())
         && ends.lastStableOffset() >= followedFrom) {
-      decided = true;
+      earlierTransactionsComplete = true;
       stateChanged = true;
       changed = true;
     }
-    changed |= decided && endOrphans(ends);
+    changed |= earlierTransactionsComplete && endOrphans(ends);
     changed |= head.setStart(ends.logStartOffset());
     previousEnds = latestEnds;
     latestEnds = ends;
@@ -182,24 +185,25 @@ final class FollowedContents {
 
   LogSnapshot snapshot() {
     UnfollowedHead unfollowed = head.before(segments.logStartOffset());
-    AbortedTransactions known =
-        decided
+    AbortedTransactions abortedTransactions =
+        earlierTransactionsComplete
             ? transactions.transactions()
-            : transactions.transactions(OptionalLong.of(undecidedFrom(unfollowed)));
-    LogSnapshot now = segments.snapshot(known, null, unfollowed, epochs.all());
+            : transactions.transactions(OptionalLong.of(firstUnstableOffset(unfollowed)));
+    LogSnapshot now = segments.snapshot(abortedTransactions, null, unfollowed, epochs.all());
     if (now.hasTransactions()) {
       LogSnapshot before = last;
       if (before != null && !before.hasTransactions()) {
         committed.begin(before);
       }
-      now = segments.snapshot(known, committed.advance(now), unfollowed, epochs.all());
+      now =
+          segments.snapshot(abortedTransactions, committed.advance(now), unfollowed, epochs.all());
     }
     last = now;
     return now;
   }
 
   /** No followed offset is stable yet; below them, the leader's last stable offset applies. */
-  private long undecidedFrom(@Nullable UnfollowedHead unfollowed) {
+  private long firstUnstableOffset(@Nullable UnfollowedHead unfollowed) {
     return unfollowed == null ? 0 : Math.min(latestEnds.lastStableOffset(), unfollowed.endOffset());
   }
 
@@ -248,17 +252,17 @@ final class FollowedContents {
             start,
             older.followedFrom(),
             segments.endOffset(),
-            state(first, first).decided(),
-            concat(older.poison(), segments.poison()),
+            state(first, first).earlierTransactionsComplete(),
+            concat(older.corruptRanges(), segments.corruptRanges()),
             concat(older.unknown(), unknown));
-    FollowedSegments all =
+    FollowedSegments combined =
         new FollowedSegments(
             context,
             concat(prefix.segments(), segments.all()),
-            state.poison(),
+            state.corruptRanges(),
             older.logStartOffset());
     FollowedContents merged =
-        new FollowedContents(context, new FollowedLoader.Loaded(all, state), head);
+        new FollowedContents(context, new FollowedLoader.Loaded(combined, state), head);
     merged.note(latestEnds);
     merged.raiseStart(start);
     merged.writeState();
@@ -282,8 +286,11 @@ final class FollowedContents {
     return segments;
   }
 
-  /** Installs a compacted segment; {@code seen} is its read-committed view, if that differs. */
-  void replace(List<LogSegment> old, LogSegment by, Optional<SegmentView> seen) {
+  /**
+   * Installs a compacted segment; {@code committedView} is its read-committed view, if that
+   * differs.
+   */
+  void replace(List<LogSegment> old, LogSegment replacement, Optional<SegmentView> committedView) {
     for (LogSegment each : old) {
       try {
         CommittedFile.delete(context.directory(), each.baseOffset());
@@ -292,8 +299,9 @@ final class FollowedContents {
         context.warn("could not delete a timeline: " + e);
       }
     }
-    segments.replace(old, by);
-    committed.replace(old.stream().map(LogSegment::baseOffset).toList(), by.view(), seen);
+    segments.replace(old, replacement);
+    committed.replace(
+        old.stream().map(LogSegment::baseOffset).toList(), replacement.view(), committedView);
   }
 
   /** Records that the index of a sealed segment has moved to files. */
@@ -329,16 +337,16 @@ final class FollowedContents {
             logStartOffset,
             followedFrom,
             segments.endOffset(),
-            decided,
-            segments.poison(),
+            earlierTransactionsComplete,
+            segments.corruptRanges(),
             unknown);
     boolean keepsOpenStarts = transactions.firstOpenOffset().orElse(firstBase) >= firstBase;
-    return keepsOpenStarts ? state : state.undecided(firstBase);
+    return keepsOpenStarts ? state : state.withEarlierTransactionsUnresolved(firstBase);
   }
 
   /** Moves a truncation offset inside a corrupt range back to the start of that range. */
-  private long cutOffset(long offset) {
-    for (Poison each : segments.poison()) {
+  private long truncationOffset(long offset) {
+    for (CorruptRange each : segments.corruptRanges()) {
       OffsetRange range = each.damage().range();
       if (range.startOffset() < offset && offset < range.endOffset()) {
         return range.startOffset();
@@ -348,10 +356,10 @@ final class FollowedContents {
   }
 
   /** Truncates from the batch or corrupt range containing an offset. Invalidates this object. */
-  void cutFiles(long offset) throws IOException {
-    long end = cutOffset(offset);
-    List<Poison> kept =
-        segments.poison().stream()
+  void truncateFiles(long offset) throws IOException {
+    long end = truncationOffset(offset);
+    List<CorruptRange> kept =
+        segments.corruptRanges().stream()
             .filter(each -> each.damage().range().endOffset() <= end)
             .toList();
     List<Damage> stillUnknown =
@@ -360,9 +368,9 @@ final class FollowedContents {
     long firstBase = segments.firstBaseOffset(start);
     state(start, firstBase)
         .with(kept, stillUnknown)
-        .undecided(firstBase)
+        .withEarlierTransactionsUnresolved(firstBase)
         .write(context.directory());
-    new LogTruncator(context).cut(segments.all(), end);
+    new LogTruncator(context).truncate(segments.all(), end);
   }
 
   /** Returns the segments whose files are unchanged, even after a failed truncation. */
@@ -374,7 +382,7 @@ final class FollowedContents {
 
   /** Deletes all segments. Invalidates this object. */
   void deleteFiles() throws IOException {
-    new LogTruncator(context).cut(segments.all(), 0);
+    new LogTruncator(context).truncate(segments.all(), 0);
   }
 
   /** Flushes the active segment and the state file. */

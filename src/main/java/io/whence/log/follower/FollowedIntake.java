@@ -2,7 +2,7 @@ package io.whence.log.follower;
 
 import io.whence.log.TransactionTracker;
 import io.whence.log.file.Damage;
-import io.whence.log.follower.FollowedState.Poison;
+import io.whence.log.follower.FollowedState.CorruptRange;
 import io.whence.log.index.BatchInspector;
 import io.whence.log.index.BatchStats;
 import io.whence.log.index.TransactionEvent;
@@ -96,7 +96,7 @@ final class FollowedIntake {
     pendingStart = 0;
     pending.clear();
     buffers.stripper().clear();
-    boolean poisoned = false;
+    boolean foundCorruption = false;
     try {
       int at = 0;
       while (in.limit() - at >= BatchFormat.RECORDS) {
@@ -110,11 +110,11 @@ final class FollowedIntake {
         Optional<BatchFault> fault = take(batch, nextBase, buffers);
         if (fault.isPresent()) {
           write(buffers, buffers.stripper().sizeInBytes());
-          poisoned |= addPoison(batch, fault.get(), Math.min(nextBase, highWatermark));
+          foundCorruption |= addCorruptRange(batch, fault.get(), Math.min(nextBase, highWatermark));
         }
       }
       write(buffers, buffers.stripper().sizeInBytes());
-      return poisoned;
+      return foundCorruption;
     } finally {
       pending.clear();
     }
@@ -235,7 +235,8 @@ final class FollowedIntake {
    * @param limit all offsets of the batch are below this
    * @return whether the batch had new offsets
    */
-  private boolean addPoison(RecordBatch batch, BatchFault fault, long limit) throws IOException {
+  private boolean addCorruptRange(RecordBatch batch, BatchFault fault, long limit)
+      throws IOException {
     long start = segments.endOffset();
     boolean isOrdered = batch.baseOffset() <= batch.lastOffset();
     if (isOrdered && batch.lastOffset() < start) {
@@ -255,7 +256,7 @@ final class FollowedIntake {
             0,
             fault.expected(),
             fault.found());
-    segments.addPoison(new Poison(damage, epoch));
+    segments.addCorruptRange(new CorruptRange(damage, epoch));
     transactions.addDamage(damage);
     lastEpoch = epoch;
     return true;

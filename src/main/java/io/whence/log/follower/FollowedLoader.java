@@ -5,7 +5,7 @@ import io.whence.log.file.CorruptFileException;
 import io.whence.log.file.Damage;
 import io.whence.log.file.SegmentFile;
 import io.whence.log.file.SegmentNames;
-import io.whence.log.follower.FollowedState.Poison;
+import io.whence.log.follower.FollowedState.CorruptRange;
 import io.whence.log.index.KafkaIndexFiles;
 import io.whence.log.segment.LoadedSegment;
 import io.whence.log.segment.LogContext;
@@ -41,7 +41,7 @@ final class FollowedLoader {
   private final List<LogSegment> segments = new ArrayList<>();
 
   /** Segments that snapshots still use, by base offset. A file must not be opened twice. */
-  private final Map<Long, LogSegment> kept;
+  private final Map<Long, LogSegment> openSegments;
 
   private FollowedState state;
 
@@ -49,13 +49,14 @@ final class FollowedLoader {
   private boolean appendable;
 
   /** Whether a truncation requires dropping all later segments. */
-  private boolean cut;
+  private boolean truncated;
 
-  private FollowedLoader(LogContext context, FollowedState state, List<LogSegment> kept) {
+  private FollowedLoader(LogContext context, FollowedState state, List<LogSegment> openSegments) {
     this.context = context;
     this.state = state;
-    this.kept =
-        kept.stream().collect(Collectors.toMap(LogSegment::baseOffset, Function.identity()));
+    this.openSegments =
+        openSegments.stream()
+            .collect(Collectors.toMap(LogSegment::baseOffset, Function.identity()));
   }
 
   /** The recovered segments and the state that cannot be derived from them. */
@@ -75,20 +76,20 @@ final class FollowedLoader {
   /**
    * Opens a log, or creates an empty one at {@code startOffset}.
    *
-   * @param kept open segments whose files are unchanged
+   * @param openSegments open segments whose files are unchanged
    */
-  static Loaded load(LogContext context, long startOffset, List<LogSegment> kept)
+  static Loaded load(LogContext context, long startOffset, List<LogSegment> openSegments)
       throws IOException {
     FollowedState state = FollowedState.startingAt(startOffset);
-    boolean known = false;
+    boolean hasStateFile = false;
     try {
       state = FollowedState.read(context.directory(), nameOf(context.partition())).orElse(state);
-      known = Files.exists(context.directory().resolve(FollowedState.FILE_NAME));
+      hasStateFile = Files.exists(context.directory().resolve(FollowedState.FILE_NAME));
     } catch (CorruptFileException | IllegalArgumentException e) {
       context.warn("refetching the partition because its checkpoint is corrupt: " + e.getMessage());
     }
-    FollowedLoader loader = new FollowedLoader(context, state, kept);
-    return loader.load(known, startOffset);
+    FollowedLoader loader = new FollowedLoader(context, state, openSegments);
+    return loader.load(hasStateFile, startOffset);
   }
 
   /** Returns the path reported for corruption in fetched data. */
@@ -96,34 +97,34 @@ final class FollowedLoader {
     return partition + ", as fetched";
   }
 
-  private Loaded load(boolean known, long startOffset) throws IOException {
+  private Loaded load(boolean hasStateFile, long startOffset) throws IOException {
     TreeMap<Long, Path> logs =
         PartitionFiles.cleanAndListLogs(context.directory(), LEFTOVERS, context::warn);
-    if (!known) {
-      // Without the state file, corrupt ranges would look like gaps and open transactions would be
-      // missed.
+    if (!hasStateFile) {
+      // Refetch everything: without the state file, corrupt ranges would look like gaps and open
+      // transactions would be missed.
       dropAll(logs);
     }
     PartitionFiles.finishTrim(context.directory(), logs, state.logStartOffset());
     for (long baseOffset : List.copyOf(logs.keySet())) {
       Path path = Objects.requireNonNull(logs.get(baseOffset), "a listed file");
-      if (cut || !follows(baseOffset)) {
+      if (truncated || !continuesLog(baseOffset)) {
         drop(baseOffset, path);
       } else {
         loadSegment(baseOffset, path, logs);
       }
     }
     dropBelowStart();
-    long firstOffset = known ? Math.max(startOffset, state.logStartOffset()) : startOffset;
+    long firstOffset = hasStateFile ? Math.max(startOffset, state.logStartOffset()) : startOffset;
     if (segments.isEmpty()) {
       state = FollowedState.startingAt(firstOffset);
-      // State first: recovery drops segments that have no state file.
+      // Write the state first: recovery drops segments that have no state file.
       state.write(context.directory());
     }
-    keepConnectedPoison();
+    dropCorruptRangesAfterGap();
     addAppendableSegment(firstOffset);
     FollowedSegments loaded =
-        new FollowedSegments(context, segments, state.poison(), state.logStartOffset());
+        new FollowedSegments(context, segments, state.corruptRanges(), state.logStartOffset());
     return new Loaded(loaded, state);
   }
 
@@ -140,17 +141,20 @@ final class FollowedLoader {
     Files.delete(path);
   }
 
-  /** Detects the gap left by a lost segment file. */
-  private boolean follows(long baseOffset) {
+  /**
+   * Returns whether a segment continues the log. An overlap, or the gap left by a lost file,
+   * truncates the log here.
+   */
+  private boolean continuesLog(long baseOffset) {
     long lastEnd = segments.isEmpty() ? 0 : lastEnd();
     long end =
         segments.isEmpty()
             ? state.logStartOffset()
-            : FollowedSegments.endOf(lastEnd, state.poison());
-    boolean follows =
+            : FollowedSegments.endOf(lastEnd, state.corruptRanges());
+    boolean continuesLog =
         baseOffset >= lastEnd && (baseOffset <= end || baseOffset - end >= LARGEST_LOST_GAP);
-    cut = !follows;
-    return follows;
+    truncated = !continuesLog;
+    return continuesLog;
   }
 
   private long lastEnd() {
@@ -160,21 +164,21 @@ final class FollowedLoader {
   private void loadSegment(long baseOffset, Path path, TreeMap<Long, Path> logs)
       throws IOException {
     Long nextBase = logs.higherKey(baseOffset);
-    LogSegment known = kept.get(baseOffset);
-    if (known != null) {
-      appendable = nextBase == null && !known.isSettled();
-      segments.add(known);
+    LogSegment open = openSegments.get(baseOffset);
+    if (open != null) {
+      appendable = nextBase == null && !open.isSettled();
+      segments.add(open);
       return;
     }
     LoadedSegment loaded = read(path, baseOffset, nextBase == null ? Long.MAX_VALUE : nextBase);
     while (!loaded.damages().isEmpty() || loaded.tail().isPresent()) {
-      cutAtFault(loaded, path, baseOffset);
-      cut = true;
+      truncateAtCorruption(loaded, path, baseOffset);
+      truncated = true;
       loaded = read(path, baseOffset, Long.MAX_VALUE);
     }
     loaded.warnings().forEach(context::warn);
     LogSegment segment = loaded.segment();
-    appendable = cut || nextBase == null;
+    appendable = truncated || nextBase == null;
     if (!appendable) {
       segment.settle();
       repairIndexes(segment);
@@ -186,19 +190,20 @@ final class FollowedLoader {
   }
 
   private LoadedSegment read(Path path, long baseOffset, long endOffset) throws IOException {
-    // A segment is fsynced before the next one is created.
+    // Treat all offsets as flushed: a segment is fsynced before the next one is created.
     LoadedSegment.StoredOffsets stored =
         new LoadedSegment.StoredOffsets(Long.MAX_VALUE, state.logStartOffset());
     return LoadedSegment.load(path, baseOffset, endOffset, stored, context);
   }
 
-  private void cutAtFault(LoadedSegment loaded, Path path, long baseOffset) throws IOException {
+  private void truncateAtCorruption(LoadedSegment loaded, Path path, long baseOffset)
+      throws IOException {
     Damage fault =
         loaded.damages().isEmpty()
             ? loaded.tail().orElseThrow(() -> new IllegalStateException("no fault"))
             : loaded.damages().get(0);
     context.warn("truncating corrupt data to refetch it: " + fault);
-    // Indexes first: stale ones could appear to match the refetched data.
+    // Delete the indexes first: stale ones could appear to match the refetched data.
     PartitionFiles.deleteIndexes(context.directory(), baseOffset);
     SegmentFile file = context.writableFile(path);
     file.truncateTo(fault.position());
@@ -213,15 +218,15 @@ final class FollowedLoader {
         segment.writeCheckpoint();
       }
     } catch (IOException e) {
-      // The disk may be full. Lookups do not depend on these files.
+      // The disk may be full. Continue: lookups do not depend on these files.
       context.warn("could not write indexes: " + e);
     }
   }
 
-  /** After a crash or corruption, all remaining segments may be below the log start. */
+  /** Deletes the segments if all are below the log start, as after a crash or corruption. */
   private void dropBelowStart() throws IOException {
     if (!segments.isEmpty()
-        && FollowedSegments.endOf(lastEnd(), state.poison()) < state.logStartOffset()) {
+        && FollowedSegments.endOf(lastEnd(), state.corruptRanges()) < state.logStartOffset()) {
       for (LogSegment segment : segments) {
         segment.retire();
         drop(segment.baseOffset(), segment.file().path());
@@ -231,25 +236,25 @@ final class FollowedLoader {
   }
 
   /** Forgets corruption after a lost range; fetching finds it again. */
-  private void keepConnectedPoison() {
+  private void dropCorruptRangesAfterGap() {
     long end = segments.isEmpty() ? state.logStartOffset() : lastEnd();
-    List<Poison> kept = new ArrayList<>();
-    for (Poison each : state.poison()) {
+    List<CorruptRange> retained = new ArrayList<>();
+    for (CorruptRange each : state.corruptRanges()) {
       OffsetRange range = each.damage().range();
       if (range.startOffset() <= end && range.endOffset() > state.logStartOffset()) {
-        kept.add(each);
+        retained.add(each);
         end = Math.max(end, range.endOffset());
       }
     }
-    long known = end;
+    long recoveredEnd = end;
     List<Damage> unknown =
         state.unknown().stream()
-            .filter(each -> each.range().startOffset() < known)
+            .filter(each -> each.range().startOffset() < recoveredEnd)
             .filter(each -> each.range().endOffset() > state.logStartOffset())
             .toList();
-    state = state.with(kept, unknown);
+    state = state.with(retained, unknown);
     if (end < state.endOffset() && !segments.isEmpty()) {
-      state = state.undecided(segments.get(0).baseOffset());
+      state = state.withEarlierTransactionsUnresolved(segments.get(0).baseOffset());
     }
   }
 
@@ -257,7 +262,7 @@ final class FollowedLoader {
     if (segments.isEmpty()) {
       segments.add(LogSegment.create(context, firstOffset));
     } else if (!appendable) {
-      long end = FollowedSegments.endOf(lastEnd(), state.poison());
+      long end = FollowedSegments.endOf(lastEnd(), state.corruptRanges());
       segments.add(LogSegment.create(context, end));
     }
   }

@@ -241,7 +241,7 @@ public final class FollowedLog {
           restart(offset);
         } else if (offset < contents.position().nextOffset()) {
           broken = true;
-          contents.cutFiles(offset);
+          contents.truncateFiles(offset);
           reload();
         }
       }
@@ -332,9 +332,9 @@ public final class FollowedLog {
   }
 
   /** Trims the first timeline to the log start. Call after loading a timeline. */
-  public void cutLoadedHead() {
+  public void trimLoadedTimeline() {
     synchronized (lock) {
-      if (stopped == null && !broken && contents.segments().cutHead()) {
+      if (stopped == null && !broken && contents.segments().trimToLogStart()) {
         publish();
       }
     }

@@ -8,7 +8,7 @@ import io.whence.log.TimelineSearch;
 import io.whence.log.UnfollowedHead;
 import io.whence.log.file.Damage;
 import io.whence.log.file.LeaderEpochs;
-import io.whence.log.follower.FollowedState.Poison;
+import io.whence.log.follower.FollowedState.CorruptRange;
 import io.whence.log.index.BatchStats;
 import io.whence.log.segment.LogContext;
 import io.whence.log.segment.LogSegment;
@@ -22,34 +22,41 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of a followed log and its unreadable offset ranges ("poison"). Invariant: the log
- * ends after the last segment or after the poison adjoining it. Thread safety: single-writer;
- * guarded by the log's lock.
+ * The segments of a followed log and its corrupt (unreadable) offset ranges. Invariant: the log
+ * ends after the last segment or after the corrupt ranges adjoining it. Thread safety:
+ * single-writer; guarded by the log's lock.
  */
 final class FollowedSegments extends LogSegments {
   private final LogContext context;
 
-  private final List<Poison> poison;
+  private final List<CorruptRange> corruptRanges;
 
   private long endOffset;
 
-  /** The poison as snapshots expose it; empty after a change. */
+  /** The corrupt ranges as snapshots expose them; empty after a change. */
   private Optional<List<Damage>> damages = Optional.empty();
 
-  /** Poison must be ordered and adjoin the segments; the log start must not exceed the end. */
+  /**
+   * Corrupt ranges must be ordered and adjoin the segments; the log start must not exceed the end.
+   */
   FollowedSegments(
-      LogContext context, List<LogSegment> segments, List<Poison> poison, long logStartOffset) {
+      LogContext context,
+      List<LogSegment> segments,
+      List<CorruptRange> corruptRanges,
+      long logStartOffset) {
     super(segments, logStartOffset);
     this.context = context;
-    this.poison = new ArrayList<>(poison);
-    this.endOffset = endOf(active().nextOffset(), poison);
-    cutHead();
+    this.corruptRanges = new ArrayList<>(corruptRanges);
+    this.endOffset = endOf(active().nextOffset(), corruptRanges);
+    trimToLogStart();
   }
 
-  /** Extends the end offset of the last segment over adjoining poison, ordered by offset. */
-  static long endOf(long nextOffset, List<Poison> poison) {
+  /**
+   * Extends the end offset of the last segment over adjoining corrupt ranges, ordered by offset.
+   */
+  static long endOf(long nextOffset, List<CorruptRange> corruptRanges) {
     long end = nextOffset;
-    for (Poison each : poison) {
+    for (CorruptRange each : corruptRanges) {
       if (each.damage().range().startOffset() <= end) {
         end = Math.max(end, each.damage().range().endOffset());
       }
@@ -63,8 +70,8 @@ final class FollowedSegments extends LogSegments {
   }
 
   /** Returns a live view, ordered by offset. */
-  List<Poison> poison() {
-    return poison;
+  List<CorruptRange> corruptRanges() {
+    return corruptRanges;
   }
 
   /** Returns the log end offset, exclusive. */
@@ -84,14 +91,15 @@ final class FollowedSegments extends LogSegments {
       @Nullable UnfollowedHead head,
       LeaderEpochs epochs) {
 
-    List<Damage> known = damages.orElseGet(() -> poison.stream().map(Poison::damage).toList());
-    damages = Optional.of(known);
+    List<Damage> currentDamages =
+        damages.orElseGet(() -> corruptRanges.stream().map(CorruptRange::damage).toList());
+    damages = Optional.of(currentDamages);
     return new LogSnapshot(
         sealedTable(),
         active().view(),
         new LogExtent(head == null ? logStartOffset : head.startOffset(), endOffset, head, epochs),
         transactions,
-        known,
+        currentDamages,
         committedTimelines);
   }
 
@@ -101,55 +109,56 @@ final class FollowedSegments extends LogSegments {
   }
 
   /** Appends an unreadable offset range. */
-  void addPoison(Poison unreadable) {
-    poison.add(unreadable);
+  void addCorruptRange(CorruptRange unreadable) {
+    corruptRanges.add(unreadable);
     damages = Optional.empty();
     endOffset = unreadable.damage().range().endOffset();
   }
 
   /** Starts a new segment and seals the previous one, or deletes it if it is empty. */
   void roll(long baseOffset) throws IOException {
-    LogSegment full = active();
+    LogSegment previous = active();
     LogSegment next = LogSegment.create(context, baseOffset);
     segments.add(next);
     invalidateTable();
-    if (full.isEmpty()) {
-      segments.remove(full);
-      context.deleteLater(full);
+    if (previous.isEmpty()) {
+      segments.remove(previous);
+      context.deleteLater(previous);
       return;
     }
-    full.settle();
-    context.seal(full);
+    previous.settle();
+    context.seal(previous);
     context.events().rolled(context.partition(), baseOffset);
   }
 
   @Override
   public void replace(List<LogSegment> run, LogSegment replacement) {
     super.replace(run, replacement);
-    cutHead();
+    trimToLogStart();
   }
 
   @Override
   public List<LogSegment> raiseStart(long newLogStartOffset) {
-    List<LogSegment> below = super.raiseStart(newLogStartOffset);
-    poison.removeIf(each -> each.damage().range().endOffset() <= newLogStartOffset);
+    List<LogSegment> removedSegments = super.raiseStart(newLogStartOffset);
+    corruptRanges.removeIf(each -> each.damage().range().endOffset() <= newLogStartOffset);
     damages = Optional.empty();
-    cutHead();
-    return below;
+    trimToLogStart();
+    return removedSegments;
   }
 
   /** Trims the first timeline to the log start if it is loaded; returns whether it changed. */
-  boolean cutHead() {
-    LogSegment head = segments.get(0);
-    if (logStartOffset <= head.baseOffset() || head.view().slot().isUncuttable(logStartOffset)) {
+  boolean trimToLogStart() {
+    LogSegment first = segments.get(0);
+    if (logStartOffset <= first.baseOffset() || first.view().slot().isUncuttable(logStartOffset)) {
       return false;
     }
-    Optional<SegmentTimeline> whole = head.view().timeline();
-    Optional<SegmentTimeline> rest = LogStartTrim.of(head.view(), logStartOffset, Long.MAX_VALUE);
-    if (rest.isEmpty() || rest.equals(whole)) {
+    Optional<SegmentTimeline> untrimmed = first.view().timeline();
+    Optional<SegmentTimeline> trimmed =
+        LogStartTrim.of(first.view(), logStartOffset, Long.MAX_VALUE);
+    if (trimmed.isEmpty() || trimmed.equals(untrimmed)) {
       return false;
     }
-    head.setTimeline(rest.get(), logStartOffset);
+    first.setTimeline(trimmed.get(), logStartOffset);
     invalidateTable();
     return true;
   }
@@ -162,7 +171,7 @@ final class FollowedSegments extends LogSegments {
         active().file().force();
         active().writeCheckpoint();
       } catch (IOException e) {
-        // A missing checkpoint only makes recovery slower.
+        // Continue: a missing checkpoint only makes recovery slower.
         context.warn("could not write an index checkpoint: " + e);
       }
     }

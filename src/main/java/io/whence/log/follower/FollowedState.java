@@ -18,7 +18,7 @@ import java.util.Optional;
  * The state of a replica that cannot be derived from its segments. Thread safety: immutable.
  *
  * <pre>
- *   start 40 12 90 1 -                      log start, followed from, end, the {@code decided} flag
+ *   start 40 12 90 1 -                      log start, followed from, end, the {@code earlierTransactionsComplete} flag
  *   poison 57 60 4 CRC-32C+0x1 CRC-32C+0x2  offsets [57, 60) are unreadable; the epoch, or - for none
  *   unknown 61 70 - the+end none            offsets [61, 70) have an unknown transaction outcome
  * </pre>
@@ -26,33 +26,33 @@ import java.util.Optional;
  * @param logStartOffset the earliest offset that a client may read, inclusive
  * @param followedFrom the first offset that was ever fetched
  * @param endOffset the log end offset when this state was written
- * @param decided whether all transactions that began below {@code followedFrom} are known to be
- *     complete; valid only if the log still reaches {@code endOffset}
- * @param poison the unreadable ranges, by offset
+ * @param earlierTransactionsComplete whether all transactions that began below {@code followedFrom}
+ *     are known to be complete; valid only if the log still reaches {@code endOffset}
+ * @param corruptRanges the unreadable ranges, by offset
  * @param unknown the ranges whose transaction outcome is unknown
  */
 record FollowedState(
     long logStartOffset,
     long followedFrom,
     long endOffset,
-    boolean decided,
-    List<Poison> poison,
+    boolean earlierTransactionsComplete,
+    List<CorruptRange> corruptRanges,
     List<Damage> unknown) {
   static final String FILE_NAME = "followed-checkpoint";
 
   private static final int FIELDS = 6;
   private static final String START = "start";
-  private static final String POISON = "poison";
+  private static final String POISON = "poison"; // The stored keyword for a corrupt range.
   private static final String UNKNOWN = "unknown";
   private static final String NOTHING = "-";
 
   FollowedState {
-    poison = List.copyOf(poison);
+    corruptRanges = List.copyOf(corruptRanges);
     unknown = List.copyOf(unknown);
   }
 
   /** An unreadable batch. Its leader epoch comes from the header, and is negative for none. */
-  record Poison(Damage damage, int leaderEpoch) {}
+  record CorruptRange(Damage damage, int leaderEpoch) {}
 
   /** Returns the state of a new, empty replica. */
   static FollowedState startingAt(long offset) {
@@ -68,17 +68,17 @@ record FollowedState(
   static Optional<FollowedState> read(Path directory, String log) throws IOException {
     AtomicFile file = new AtomicFile(directory.resolve(FILE_NAME));
     FollowedState state = null;
-    List<Poison> poison = new ArrayList<>();
+    List<CorruptRange> corruptRanges = new ArrayList<>();
     List<Damage> unknown = new ArrayList<>();
     for (Line line : CheckpointLines.read(file, FIELDS)) {
       switch (line.text(0)) {
         case START -> state = start(line);
-        case POISON -> poison.add(new Poison(damage(line, log), epoch(line)));
+        case POISON -> corruptRanges.add(new CorruptRange(damage(line, log), epoch(line)));
         case UNKNOWN -> unknown.add(damage(line, log));
         default -> throw line.corrupt("start, poison or unknown", "'" + line.text(0) + "'");
       }
     }
-    return Optional.ofNullable(state).map(start -> start.with(poison, unknown));
+    return Optional.ofNullable(state).map(start -> start.with(corruptRanges, unknown));
   }
 
   private static FollowedState start(Line line) {
@@ -91,9 +91,14 @@ record FollowedState(
         List.of());
   }
 
-  FollowedState with(List<Poison> otherPoison, List<Damage> otherUnknown) {
+  FollowedState with(List<CorruptRange> newCorruptRanges, List<Damage> otherUnknown) {
     return new FollowedState(
-        logStartOffset, followedFrom, endOffset, decided, otherPoison, otherUnknown);
+        logStartOffset,
+        followedFrom,
+        endOffset,
+        earlierTransactionsComplete,
+        newCorruptRanges,
+        otherUnknown);
   }
 
   /**
@@ -102,9 +107,14 @@ record FollowedState(
    * @param firstBase the first segment's base offset; transactions that began below it are
    *     invisible
    */
-  FollowedState undecided(long firstBase) {
+  FollowedState withEarlierTransactionsUnresolved(long firstBase) {
     return new FollowedState(
-        logStartOffset, Math.max(followedFrom, firstBase), endOffset, false, poison, unknown);
+        logStartOffset,
+        Math.max(followedFrom, firstBase),
+        endOffset,
+        false,
+        corruptRanges,
+        unknown);
   }
 
   private static Damage damage(Line line, String log) {
@@ -133,9 +143,9 @@ record FollowedState(
             Long.toString(logStartOffset),
             Long.toString(followedFrom),
             Long.toString(endOffset),
-            decided ? "1" : "0",
+            earlierTransactionsComplete ? "1" : "0",
             NOTHING));
-    poison.forEach(each -> lines.add(line(POISON, each.damage(), each.leaderEpoch())));
+    corruptRanges.forEach(each -> lines.add(line(POISON, each.damage(), each.leaderEpoch())));
     unknown.forEach(each -> lines.add(line(UNKNOWN, each, FollowPosition.NO_EPOCH)));
     CheckpointLines.write(new AtomicFile(directory.resolve(FILE_NAME)), lines);
   }

@@ -39,7 +39,7 @@ final class LogTruncator {
    *
    * @param segments by base offset; afterwards only {@link LogSegment#file} may be used
    */
-  void cut(List<LogSegment> segments, long endOffset) throws IOException {
+  void truncate(List<LogSegment> segments, long endOffset) throws IOException {
     for (int i = segments.size() - 1; i >= 0; i--) {
       LogSegment segment = segments.get(i);
       if (segment.nextOffset() <= endOffset && segment.baseOffset() < endOffset) {

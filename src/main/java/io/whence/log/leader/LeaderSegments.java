@@ -36,7 +36,7 @@ final class LeaderSegments extends LogSegments {
     this.damages = new ArrayList<>(damages);
     sealed().forEach(LogSegment::settle);
     this.durable = active().view();
-    cutHead(Long.MAX_VALUE); // No append is waiting yet.
+    trimToLogStart(Long.MAX_VALUE); // No append is waiting yet.
   }
 
   long highWatermark() {
@@ -98,12 +98,12 @@ final class LeaderSegments extends LogSegments {
     List<LogSegment> below = super.raiseStart(newLogStartOffset);
     damages.removeIf(damage -> damage.range().endOffset() <= newLogStartOffset);
     if (segments.size() == 1) {
-      cutHead(MAX_ACTIVE_CUT_OFFSETS); // Sealed segments are trimmed outside the lock.
+      trimToLogStart(MAX_ACTIVE_CUT_OFFSETS); // Sealed segments are trimmed outside the lock.
     }
     return below;
   }
 
-  private void cutHead(long maxOffsets) {
+  private void trimToLogStart(long maxOffsets) {
     LogSegment head = segments.get(0);
     if (logStartOffset > head.baseOffset()) {
       LogStartTrim.of(head.view(), logStartOffset, maxOffsets)

@@ -124,7 +124,7 @@ public final class PartitionLog {
       raiseStart(newLogStartOffset, "trim", store);
       logStartOffset = segments.logStartOffset();
     }
-    cutLoadedHead();
+    trimLoadedTimeline();
     return logStartOffset;
   }
 
@@ -210,7 +210,7 @@ public final class PartitionLog {
    */
   public long compact(RecordKeeper keeper) throws IOException {
     long removed = compactor.compact(keeper);
-    cutLoadedHead();
+    trimLoadedTimeline();
     return removed;
   }
 
@@ -218,7 +218,7 @@ public final class PartitionLog {
    * Trims the first timeline to the log start if it is loaded. Reads outside the lock and does
    * nothing if the log start changes concurrently.
    */
-  public void cutLoadedHead() {
+  public void trimLoadedTimeline() {
     LogSnapshot seen = snapshot();
     Optional<SegmentView> head = LogStartTrim.due(seen);
     if (head.isEmpty()) {

@@ -47,16 +47,18 @@ public final class ScanProtos {
   }
 
   public static Optional<BoundedResult> bounded(Bounded<?> result) {
-    Bounded.Gap gap = result.gap();
-    if (gap == null) {
+    Bounded.ScanRemainder remainder = result.remainder();
+    if (remainder == null) {
       return Optional.empty();
     }
     BoundedResult.Builder bounded =
         BoundedResult.newBuilder()
-            .setCountsUnknown(gap.countsUnknown())
-            .setRemainingOffsets(gap.remainingOffsets())
-            .setResumeToken(ByteString.copyFrom(gap.resumeToken().duplicate()));
-    Optional.ofNullable(gap.unsearched()).map(Protos::range).ifPresent(bounded::setUnsearched);
+            .setCountsUnknown(remainder.countsUnknown())
+            .setRemainingOffsets(remainder.remainingOffsets())
+            .setResumeToken(ByteString.copyFrom(remainder.resumeToken().duplicate()));
+    Optional.ofNullable(remainder.unsearched())
+        .map(Protos::range)
+        .ifPresent(bounded::setUnsearched);
     return Optional.of(bounded.build());
   }
 }

@@ -94,7 +94,7 @@ final class ArchivedTopic implements PartitionLogs {
     for (ArchivedPartition each : partitions) {
       LogSnapshot log = each.log();
       if (log != null) {
-        logs.add(new PreloadSource.Log(each.partition(), log, log::cutLoadedHead));
+        logs.add(new PreloadSource.Log(each.partition(), log, log::trimLoadedTimeline));
       }
     }
     return logs;

@@ -101,7 +101,7 @@ public final class EmbeddedSource implements WritableLogSource, PreloadSource, A
   @Override
   public List<Log> preloadedLogs() {
     return logs().stream()
-        .map(log -> new Log(log.partition(), log.snapshot(), log::cutLoadedHead))
+        .map(log -> new Log(log.partition(), log.snapshot(), log::trimLoadedTimeline))
         .toList();
   }
 

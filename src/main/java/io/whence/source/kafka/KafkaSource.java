@@ -49,15 +49,15 @@ import io.whence.source.kafka.membership.ClusterOptions;
 import io.whence.source.kafka.replica.CatchUp;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.FollowedTopic;
-import io.whence.source.kafka.replica.HeadProofs;
+import io.whence.source.kafka.replica.HeadBoundProber;
 import io.whence.source.kafka.replica.KafkaPartition;
 import io.whence.source.kafka.replica.LeaderBounds;
 import io.whence.source.kafka.replica.LeaderResponses;
 import io.whence.source.kafka.replica.ReplicaFetchers;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
+import io.whence.source.kafka.replica.StartOffsetResolver;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
-import io.whence.source.kafka.replica.Starts;
 import io.whence.source.kafka.write.ChangeWait;
 import io.whence.source.kafka.write.KafkaWriter;
 import java.io.IOException;
@@ -83,13 +83,13 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   /** One fifth of a caller's remaining time is reserved for sending the response. */
   private static final int RESPONSE_SHARE = 5;
 
-  /** An unreachable cluster causes one warning per partition, and the first few are enough. */
+  /** Caps the warnings, because an unreachable cluster causes one per partition. */
   private static final int MAX_WARNINGS = 20;
 
   private static final Duration DELETE_DELAY = Duration.ofMinutes(1);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
-  private static final Duration START_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration PROVE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration START_LOOKUP_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration HEAD_PROBE_INTERVAL = Duration.ofSeconds(2);
   private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(2);
 
   private final String name;
@@ -103,7 +103,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private final ReplicaFetchers fetchers;
   private final StartOffsets configured;
   private final StartOffsets earliest;
-  private final Starts starts;
+  private final StartOffsetResolver resolver;
   private final KafkaTopicCache topics;
   private final TopicFilter filter;
   private final TopicIdSupport topicIds;
@@ -150,18 +150,17 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     this.fetchers = startFetchers(processLock == null ? 0 : options.lanes());
     this.configured = startOffsets(options.limits().clamp(options.start()));
     this.earliest = startOffsets(new StartPoint.Earliest());
-    this.starts = new Starts(admin, configured, fetchers, tasks);
+    this.resolver = new StartOffsetResolver(admin, configured, fetchers, tasks);
     this.topics =
         new KafkaTopicCache(
-            name, options.directory(), environment(), this::partition, starts, demand::includes);
+            name, options.directory(), environment(), this::partition, resolver, demand::includes);
     this.filter = new TopicFilter(name, options.topics());
     this.topicIds = new TopicIdSupport(name, topics, fetchers::fetchesByName);
     this.refresh = newRefresh();
     this.compactions = new Compactions(name, topics::partitions, admin, options, bandwidth);
     this.indexer = newIndexer();
     this.checks = newChecks();
-
-    this.served = new ServedTopics(topics, filter, refresh, starts, checks);
+    this.served = new ServedTopics(topics, filter, refresh, resolver, checks);
     this.writer = options.writable() ? newWriter() : null;
     Rebalancer.Parts parts = new Rebalancer.Parts(topics, refresh, indexer, demand);
     this.rebalancer =
@@ -187,7 +186,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   private TopicRefresh newRefresh() {
     ForgottenTopics forgotten =
         new ForgottenTopics(options.directory(), admin::ids, options.timing().request());
-    return new TopicRefresh(name, options, () -> admin.topics(filter), topics, starts, forgotten);
+    return new TopicRefresh(name, options, () -> admin.topics(filter), topics, resolver, forgotten);
   }
 
   private MetadataChecks newChecks() {
@@ -196,7 +195,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
             topics,
             admin::topics,
             topic -> refresh.isListed() && filter.accepts(topic),
-            starts::lookUpOffsets,
+            resolver::lookUpOffsets,
             options.timing().request(),
             options.resources().threads());
     clients.observeTopics(created::observed);
@@ -218,7 +217,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
         demand,
         topics,
         new Backfills(planner, () -> startFetcher("-backfill"), fetchers, bandwidth),
-        starts::lookUpOffsets,
+        resolver::lookUpOffsets,
         options.resources().threads(),
         failure -> options.resources().events().taskFailed(name, failure));
   }
@@ -253,18 +252,18 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   /** A partition created after the first listing is always replicated from its start. */
   private FollowedPartition partition(TopicId id, FollowedLog log) {
-    boolean isOld =
-        !options.start().isEager() || topics.wasThereAtFirst(id, log.partition().partition());
-    boolean hasLimit = options.limits().bytesPerSecond().isPresent();
+    boolean usesConfiguredStart =
+        !options.start().isEager() || topics.wasInFirstListing(id, log.partition().partition());
+    boolean hasRateLimit = options.limits().bytesPerSecond().isPresent();
     FollowedPartition partition =
         new FollowedPartition(
             name,
             id,
             log,
-            new ResetOffsetLookup(isOld ? configured : earliest, fetchers),
+            new ResetOffsetLookup(usesConfiguredStart ? configured : earliest, fetchers),
             options.timing().maxStaleness(),
-            hasLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
-            !hasLimit);
+            hasRateLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
+            !hasRateLimit);
     partition.compaction().restore();
     return partition;
   }
@@ -303,16 +302,16 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private void start() {
     KafkaEvents events = options.resources().events();
-    HeadProofs proofs =
-        new HeadProofs(admin, topics::partitions, tasks, options.timing().request());
+    HeadBoundProber headProber =
+        new HeadBoundProber(admin, topics::partitions, tasks, options.timing().request());
     FollowingProgress progress = new FollowingProgress(name, topics::partitions, events);
     DamageRepair repair = new DamageRepair(name, topics::partitions, fetchers, events);
     rebalancer.ifPresent(Rebalancer::start);
     refresh.start();
     checks.start();
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, progress::report);
-    tasks.every(START_INTERVAL, START_INTERVAL, starts::lookUpOffsets);
-    tasks.every(PROVE_INTERVAL, PROVE_INTERVAL, proofs::check);
+    tasks.every(START_LOOKUP_INTERVAL, START_LOOKUP_INTERVAL, resolver::lookUpOffsets);
+    tasks.every(HEAD_PROBE_INTERVAL, HEAD_PROBE_INTERVAL, headProber::check);
     tasks.every(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::check);
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, this::notifyOfPermanentFaults);
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, topicIds::log);
@@ -387,19 +386,19 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public List<String> warnings() {
-    List<String> all = new ArrayList<>(refresh.warnings());
-    rebalancer.flatMap(Rebalancer::warning).ifPresent(all::add);
-    topicIds.warning().ifPresent(all::add);
+    List<String> warnings = new ArrayList<>(refresh.warnings());
+    rebalancer.flatMap(Rebalancer::warning).ifPresent(warnings::add);
+    topicIds.warning().ifPresent(warnings::add);
     for (FollowedPartition partition : topics.partitions()) {
-      FollowingProgress.failing(partition).ifPresent(all::add);
+      FollowingProgress.failing(partition).ifPresent(warnings::add);
     }
-    all.addAll(compactions.warnings());
-    all.addAll(indexer.warnings());
-    if (all.size() <= MAX_WARNINGS) {
-      return List.copyOf(all);
+    warnings.addAll(compactions.warnings());
+    warnings.addAll(indexer.warnings());
+    if (warnings.size() <= MAX_WARNINGS) {
+      return List.copyOf(warnings);
     }
-    int more = all.size() - MAX_WARNINGS;
-    List<String> first = new ArrayList<>(all.subList(0, MAX_WARNINGS));
+    int more = warnings.size() - MAX_WARNINGS;
+    List<String> first = new ArrayList<>(warnings.subList(0, MAX_WARNINGS));
     first.add("and " + more + " more; run whence describe to see every partition of a topic");
     return List.copyOf(first);
   }
@@ -412,7 +411,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
                 new Log(
                     partition.partition(),
                     partition.log().snapshot(),
-                    partition.log()::cutLoadedHead))
+                    partition.log()::trimLoadedTimeline))
         .toList();
   }
 
@@ -424,19 +423,19 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public TopicInfo topic(String topic) {
-    return existing(topic).info();
+    return requireTopic(topic).info();
   }
 
-  /** Half of the time is left for the rest of the request. */
+  /** Waits for at most half of the timeout, to leave time for the rest of the request. */
   @Override
   public Uni<Map<String, WhenceException>> checkTopics(
       Collection<String> names, MetadataCheck check, BrokerWait wait) {
-    return checks.check(names, check, limit(wait.cancellation()).dividedBy(2), wait);
+    return checks.check(names, check, brokerTimeout(wait.cancellation()).dividedBy(2), wait);
   }
 
   @Override
   public Uni<List<String>> listTopicNames(BrokerWait wait) {
-    return wait.await(limit(wait.cancellation()).dividedBy(2), admin::topicNames, List::of)
+    return wait.await(brokerTimeout(wait.cancellation()).dividedBy(2), admin::topicNames, List::of)
         .map(
             response -> {
               if (!response.isDone() || response.isCompletedExceptionally()) {
@@ -459,19 +458,20 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public PartitionLogs logs(String topic) {
-    return existing(topic);
+    return requireTopic(topic);
   }
 
   @Override
   public PartitionLogs logsOrBounds(
       String topic, List<Integer> partitions, Cancellation cancellation) {
-    FollowedTopic found = existing(topic);
-    // A failing replica reports its fault instead.
+    FollowedTopic found = requireTopic(topic);
+    // Skip failing replicas, each of which reports its fault instead.
     List<Integer> healthy =
         partitions.stream()
             .filter(n -> !found.hosts(n) || found.partition(n).fault().isEmpty())
             .toList();
-    return LeaderBounds.list(admin, found, healthy, Deadline.in(limit(cancellation)), cancellation);
+    return LeaderBounds.list(
+        admin, found, healthy, Deadline.in(brokerTimeout(cancellation)), cancellation);
   }
 
   @Override
@@ -504,9 +504,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public LogSnapshot snapshotForRead(TopicPartition partition, Cancellation cancellation) {
     int number = partition.partition();
-    Deadline deadline = Deadline.in(limit(cancellation));
+    Deadline deadline = Deadline.in(brokerTimeout(cancellation));
     return LeaderBounds.list(
-            admin, existing(partition.topic()), List.of(number), deadline, cancellation)
+            admin, requireTopic(partition.topic()), List.of(number), deadline, cancellation)
         .snapshot(number);
   }
 
@@ -516,7 +516,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     Map<String, KafkaPartition> byTopic = new HashMap<>();
     for (RecordScan.Range range : ranges) {
       String topic = range.partition().topic();
-      byTopic.put(topic, existing(topic).identify(range.partition().partition()));
+      byTopic.put(topic, requireTopic(topic).identify(range.partition().partition()));
     }
     return new ConsumerScan(
         clients.settings(),
@@ -530,7 +530,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public List<StoredRecord> read(LogSnapshot log, ReadRange range, Cancellation cancellation) {
     KafkaPartition partition =
-        existing(range.partition().topic()).identify(range.partition().partition());
+        requireTopic(range.partition().topic()).identify(range.partition().partition());
     try (KafkaWait unused = KafkaWait.begin()) {
       try {
         List<StoredRecord> records =
@@ -548,7 +548,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private void requireSameTopics(Collection<KafkaPartition> partitions, Cancellation cancellation) {
     List<String> names = partitions.stream().map(each -> each.partition().topic()).toList();
-    Duration timeout = limit(cancellation);
+    Duration timeout = brokerTimeout(cancellation);
     var ids =
         BrokerWait.block(
             cancellation, wait -> wait.await(timeout, () -> admin.ids(names), Map::values));
@@ -577,7 +577,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   @Override
   public Uni<Map<TopicPartition, WhenceException>> catchUp(
       Collection<TopicPartition> partitions, BrokerWait wait) {
-    CatchUp catchUp = new CatchUp(logEnds::submit, admin, limit(wait.cancellation()), wait);
+    CatchUp catchUp = new CatchUp(logEnds::submit, admin, brokerTimeout(wait.cancellation()), wait);
     PartitionsByTopic.of(partitions).forEachTopic((topic, numbers) -> add(catchUp, topic, numbers));
     return catchUp.confirm();
   }
@@ -597,11 +597,11 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   }
 
   /** Returns a timeout that expires before the caller's, so that only the slow partitions fail. */
-  private Duration limit(Cancellation cancellation) {
+  private Duration brokerTimeout(Cancellation cancellation) {
     Duration remaining = Duration.ofNanos(Math.max(0, cancellation.remainingNanos()));
     Duration share = remaining.minus(remaining.dividedBy(RESPONSE_SHARE));
-    Duration limit = options.timing().request();
-    return share.compareTo(limit) < 0 ? share : limit;
+    Duration requestTimeout = options.timing().request();
+    return share.compareTo(requestTimeout) < 0 ? share : requestTimeout;
   }
 
   @Override
@@ -611,15 +611,16 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public LogWatch watch(TopicPartition partition, long targetMs, Runnable onRecords) {
-    return indexer.watch(existing(partition.topic()), partition.partition(), targetMs, onRecords);
+    return indexer.watch(
+        requireTopic(partition.topic()), partition.partition(), targetMs, onRecords);
   }
 
   @Override
   public long stalenessMs() {
-    return 0; // Each partition has its own.
+    return 0; // Staleness is reported per partition instead.
   }
 
-  private FollowedTopic existing(String topic) {
+  private FollowedTopic requireTopic(String topic) {
     return served.require(topic);
   }
 
@@ -647,7 +648,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       checks.close();
       boolean indexerStopped = indexer.awaitStop();
       boolean rebalancerStopped = rebalancer.map(Rebalancer::awaitStop).orElse(true);
-      starts.close();
+      resolver.close();
       fetchers.close();
       isClosed = topics.close(options.resources().threads()) && indexerStopped && rebalancerStopped;
       // A running thread may be opening a log that is not in the cache yet.

@@ -177,7 +177,7 @@ final class KafkaTopicCache implements Indexer.Topics {
   }
 
   /** Returns whether a partition was in the first listing. */
-  boolean wasThereAtFirst(TopicId topic, int partition) {
+  boolean wasInFirstListing(TopicId topic, int partition) {
     Map<TopicId, Integer> counts = initialCounts;
     return counts == null || partition < counts.getOrDefault(topic, 0);
   }

@@ -3,7 +3,7 @@ package io.whence.source.kafka;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
 import io.whence.source.kafka.replica.FollowedTopic;
-import io.whence.source.kafka.replica.Starts;
+import io.whence.source.kafka.replica.StartOffsetResolver;
 import io.whence.source.kafka.write.TopicCatalog;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.TopicListing;
@@ -17,7 +17,7 @@ record ServedTopics(
     KafkaTopicCache topics,
     TopicFilter filter,
     TopicRefresh refresh,
-    Starts starts,
+    StartOffsetResolver startResolver,
     MetadataChecks checks)
     implements TopicCatalog {
   @Override
@@ -52,7 +52,7 @@ record ServedTopics(
   public void created(String name, TopicId id, int partitionCount) {
     if (refresh.isListed() && exclusionCause(name).isEmpty()) {
       topics.update(name, new KafkaMetadataClient.Topic(id, partitionCount), refresh::hasEnded);
-      starts.lookUpOffsets();
+      startResolver.lookUpOffsets();
     }
   }
 

@@ -5,8 +5,8 @@ import io.whence.kafka.KafkaText;
 import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.WhenceException;
+import io.whence.source.kafka.replica.StartOffsetResolver;
 import io.whence.source.kafka.replica.StartPoint;
-import io.whence.source.kafka.replica.Starts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class TopicRefresh implements AutoCloseable {
   private final KafkaOptions options;
   private final Lister lister;
   private final KafkaTopicCache topics;
-  private final Starts starts;
+  private final StartOffsetResolver startResolver;
   private final ForgottenTopics forgotten;
 
   private final BackgroundTask task;
@@ -61,13 +61,13 @@ final class TopicRefresh implements AutoCloseable {
       KafkaOptions options,
       Lister lister,
       KafkaTopicCache topics,
-      Starts starts,
+      StartOffsetResolver startResolver,
       ForgottenTopics forgotten) {
     this.source = source;
     this.options = options;
     this.lister = lister;
     this.topics = topics;
-    this.starts = starts;
+    this.startResolver = startResolver;
     this.forgotten = forgotten;
     this.task = new BackgroundTask(options.resources().threads(), this::run);
   }
@@ -118,7 +118,7 @@ final class TopicRefresh implements AutoCloseable {
       if (task.isStopped()) {
         return;
       }
-      starts.lookUpOffsets();
+      startResolver.lookUpOffsets();
       String undeleted = hasFiles && listed ? deleteForgotten(listing) : null;
       listed = true;
       firstListing.complete(null);

@@ -63,9 +63,9 @@ class FollowedDamageTest {
 
   @Test
   void unreadableBatch_isMarkedCorruptAndFetchingContinues() throws IOException {
-    byte[] poison = flipped(batch(2, 3, 4), BatchFormat.RECORDS + 3);
+    byte[] corruptBatch = flipped(batch(2, 3, 4), BatchFormat.RECORDS + 3);
     try (Follower follower = Follower.open(directory, 0)) {
-      follower.append(batch(0, 1, 2), poison, batch(4, 5));
+      follower.append(batch(0, 1, 2), corruptBatch, batch(4, 5));
 
       for (int round = 0; round < 2; round++) {
         assertThat(damage(follower)).containsExactly(new OffsetRange(2, 4));
@@ -84,9 +84,9 @@ class FollowedDamageTest {
 
   @Test
   void unreadableLastBatch_advancesPositionAndEpochDurably() throws IOException {
-    byte[] poison = BatchBuilder.batch(2).leaderEpoch(3).records(3, 4).build();
+    byte[] corruptBatch = BatchBuilder.batch(2).leaderEpoch(3).records(3, 4).build();
     try (Follower follower = Follower.open(directory, 0, "segment.bytes", 1024)) {
-      follower.append(batch(0, 1, 2), flipped(poison, BatchFormat.RECORDS + 2));
+      follower.append(batch(0, 1, 2), flipped(corruptBatch, BatchFormat.RECORDS + 2));
 
       for (int round = 0; round < 2; round++) {
         assertThat(follower.log().position()).isEqualTo(new FollowPosition(4, 3));

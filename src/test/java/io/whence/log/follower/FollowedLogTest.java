@@ -342,7 +342,7 @@ class FollowedLogTest {
       StoredBlocks stored = (StoredBlocks) head.index().blocks();
       head.slot().set(Optional.of(stored.files().readTimeline()));
 
-      follower.log().cutLoadedHead();
+      follower.log().trimLoadedTimeline();
 
       assertThat(follower.log().snapshot().timelines(READ_COMMITTED).firstAtOrAfter(900, hit))
           .isEqualTo(TimelineSearch.Result.FOUND);

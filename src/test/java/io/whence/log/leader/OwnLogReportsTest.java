@@ -134,7 +134,7 @@ class OwnLogReportsTest {
       // The corrupt segment was not read, so its corruption is undetected.
       assertThat(log.log().snapshot().damages()).isEmpty();
       assertThat(resolve(log, new AtOrAfter(NOW)).offset()).isZero();
-      // Reading it fails rather than returning a wrong record (report 121).
+      // Reading it fails rather than returning a wrong record.
       assertThatThrownBy(() -> TestLogs.offsets(log.log().snapshot()))
           .isInstanceOfSatisfying(
               WhenceException.class,

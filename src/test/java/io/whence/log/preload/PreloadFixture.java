@@ -66,7 +66,7 @@ abstract class PreloadFixture {
       @Override
       public List<Log> preloadedLogs() {
         return logs.stream()
-            .map(log -> new Log(OwnedLog.PARTITION, log.snapshot(), log.log()::cutLoadedHead))
+            .map(log -> new Log(OwnedLog.PARTITION, log.snapshot(), log.log()::trimLoadedTimeline))
             .toList();
       }
     };

@@ -59,7 +59,7 @@ class WindowEncoderTest {
               window,
               random.nextBoolean()
                   ? null
-                  : new Bounded.Gap(
+                  : new Bounded.ScanRemainder(
                       new OffsetRange(1, 5),
                       true,
                       number(),

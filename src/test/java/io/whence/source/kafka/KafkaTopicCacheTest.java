@@ -148,9 +148,9 @@ class KafkaTopicCacheTest {
             new KafkaMetadataClient.Topic(OTHER, 1)),
         () -> false);
 
-    assertThat(topics.wasThereAtFirst(ORDERS, 1)).isTrue();
-    assertThat(topics.wasThereAtFirst(ORDERS, 2)).isFalse();
-    assertThat(topics.wasThereAtFirst(OTHER, 0)).isFalse();
+    assertThat(topics.wasInFirstListing(ORDERS, 1)).isTrue();
+    assertThat(topics.wasInFirstListing(ORDERS, 2)).isFalse();
+    assertThat(topics.wasInFirstListing(OTHER, 0)).isFalse();
     topics.close(Thread::new);
   }
 

@@ -17,9 +17,9 @@ import io.whence.source.kafka.replica.FakeLeaders;
 import io.whence.source.kafka.replica.FollowedPartition;
 import io.whence.source.kafka.replica.ReplicaFetchers;
 import io.whence.source.kafka.replica.ResetOffsetLookup;
+import io.whence.source.kafka.replica.StartOffsetResolver;
 import io.whence.source.kafka.replica.StartOffsets;
 import io.whence.source.kafka.replica.StartPoint;
-import io.whence.source.kafka.replica.Starts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ class TopicRefreshTest {
             options(),
             this::listTopics,
             topics,
-            new Starts(leaders, rule, idle, Runnable::run),
+            new StartOffsetResolver(leaders, rule, idle, Runnable::run),
             new ForgottenTopics(directory, leaders::ids, LIMIT));
   }
 

@@ -5,12 +5,13 @@ import io.whence.model.TopicId;
 import java.util.Map;
 
 /**
- * A node's JoinGroup metadata.
+ * A Whence node that requests cluster membership, as described by its JoinGroup metadata.
  *
- * @param admitted whether its last assignment accepted it
- * @param startedMs when its process started
+ * @param admitted whether the previous rebalance admitted the node; such a node wins a conflict
+ *     with a new one
+ * @param startedMs when its process started; otherwise the older node wins
  * @param settings the settings that all nodes must share
- * @param demand the times from which it indexes on-demand topics
+ * @param demand for each on-demand topic, the timestamp from which the node indexes it
  */
 record Candidate(
     Node node,

@@ -14,7 +14,7 @@ import io.whence.model.ErrorReason;
 import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
-import io.whence.source.kafka.replica.StartOffsets.Begin;
+import io.whence.source.kafka.replica.StartOffsets.StartPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -222,7 +222,7 @@ public final class FollowedPartition implements PartitionFeed {
   }
 
   /** Sets the start offset before the first fetch, and returns whether it could be stored. */
-  boolean beginAt(Begin begin) {
+  boolean beginAt(StartPosition begin) {
     try {
       moveTo(begin);
       state.fault = null;
@@ -232,7 +232,7 @@ public final class FollowedPartition implements PartitionFeed {
     }
   }
 
-  private void moveTo(Begin begin) {
+  private void moveTo(StartPosition begin) {
     if (begin.offset() != log.firstOffset() || begin.offset() != log.position().nextOffset()) {
       state.countTruncation();
       run(() -> log.restartAt(begin.offset()));

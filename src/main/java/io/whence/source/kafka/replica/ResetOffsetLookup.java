@@ -1,6 +1,6 @@
 package io.whence.source.kafka.replica;
 
-import io.whence.source.kafka.replica.StartOffsets.Begin;
+import io.whence.source.kafka.replica.StartOffsets.StartPosition;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -30,17 +30,17 @@ public final class ResetOffsetLookup {
    *
    * @param moveTo receives the offset before the fetcher reads the position again
    */
-  void lookUp(FollowedPartition partition, Consumer<Begin> moveTo) {
+  void lookUp(FollowedPartition partition, Consumer<StartPosition> moveTo) {
     if (!inFlight.compareAndSet(false, true)) {
       return;
     }
-    CompletionStage<Begin> response =
+    CompletionStage<StartPosition> response =
         Objects.requireNonNull(rule.of(List.of(partition.partition())).get(partition.partition()));
     response.whenComplete(
-        (begin, failure) -> {
+        (startPosition, failure) -> {
           inFlight.set(false);
           if (failure == null) {
-            moveTo.accept(begin);
+            moveTo.accept(startPosition);
           }
           fetchers.reposition(partition);
         });

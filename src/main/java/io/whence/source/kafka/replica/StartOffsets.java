@@ -33,31 +33,31 @@ public final class StartOffsets {
    *
    * @param provenMs a timestamp that is later than every earlier record, if one is known
    */
-  record Begin(long offset, OptionalLong provenMs) {}
+  record StartPosition(long offset, OptionalLong provenMs) {}
 
   boolean isEarliest() {
     return point instanceof StartPoint.Earliest;
   }
 
   /** Lists the start offsets, with the partitions of each leader in one request. */
-  Map<TopicPartition, CompletableFuture<Begin>> of(Collection<TopicPartition> partitions) {
+  Map<TopicPartition, CompletableFuture<StartPosition>> of(Collection<TopicPartition> partitions) {
     if (point instanceof StartPoint.Ago ago) {
       return since(partitions, Math.max(0, clock.instant().minus(ago.span()).toEpochMilli()));
     }
     Position position = isEarliest() ? new Position.Earliest() : new Position.Latest();
-    Map<TopicPartition, CompletableFuture<Begin>> begins = new HashMap<>();
+    Map<TopicPartition, CompletableFuture<StartPosition>> startPositions = new HashMap<>();
     list(partitions, position)
         .forEach(
             (partition, response) ->
-                begins.put(
+                startPositions.put(
                     partition,
                     response.thenApply(
-                        listed -> new Begin(listed.offset(), OptionalLong.empty()))));
-    return begins;
+                        listed -> new StartPosition(listed.offset(), OptionalLong.empty()))));
+    return startPositions;
   }
 
   /** Lists the ends first, so that the timestamp search covers any record written in between. */
-  private Map<TopicPartition, CompletableFuture<Begin>> since(
+  private Map<TopicPartition, CompletableFuture<StartPosition>> since(
       Collection<TopicPartition> partitions, long sinceMs) {
     Map<TopicPartition, CompletableFuture<LeaderOffset>> ends =
         list(partitions, new Position.Latest());
@@ -70,22 +70,22 @@ public final class StartOffsets {
                             .filter(partition -> !of(partition, ends).isCompletedExceptionally())
                             .toList(),
                         new Position.AtOrAfter(sinceMs)));
-    Map<TopicPartition, CompletableFuture<Begin>> begins = new HashMap<>();
+    Map<TopicPartition, CompletableFuture<StartPosition>> startPositions = new HashMap<>();
     ends.forEach(
         (partition, end) ->
-            begins.put(
+            startPositions.put(
                 partition,
                 end.thenCompose(
                     logEnd ->
                         hits.thenCompose(all -> of(partition, all))
-                            .thenApply(hit -> begin(hit, logEnd, sinceMs)))));
-    return begins;
+                            .thenApply(hit -> startPosition(hit, logEnd, sinceMs)))));
+    return startPositions;
   }
 
-  private static Begin begin(LeaderOffset hit, LeaderOffset end, long sinceMs) {
+  private static StartPosition startPosition(LeaderOffset hit, LeaderOffset end, long sinceMs) {
     return hit.isFound()
-        ? new Begin(hit.offset(), OptionalLong.of(sinceMs))
-        : new Begin(end.offset(), OptionalLong.empty());
+        ? new StartPosition(hit.offset(), OptionalLong.of(sinceMs))
+        : new StartPosition(end.offset(), OptionalLong.empty());
   }
 
   private Map<TopicPartition, CompletableFuture<LeaderOffset>> list(

@@ -68,7 +68,7 @@ public final class TestPartitions {
   /** Creates a replica with the leader's records from an offset. */
   FollowedPartition following(TopicPartition name, FakeLeaders.Log log, long firstOffset) {
     FollowedPartition partition = make(name);
-    partition.beginAt(new StartOffsets.Begin(firstOffset, OptionalLong.empty()));
+    partition.beginAt(new StartOffsets.StartPosition(firstOffset, OptionalLong.empty()));
     catchUp(partition, log);
     return partition;
   }

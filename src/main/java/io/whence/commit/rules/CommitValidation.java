@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The outcome of validating a request against a group's offsets: one result per entry, and the
- * records to write. Not thread-safe.
+ * records to write. A renewal is a commit that repeats the stored offset, leader epoch and
+ * metadata: it is written to refresh the commit time, and reported as unchanged. Not thread-safe.
  */
-public final class Verdicts {
+public final class CommitValidation {
   private final CommitRequest request;
   private final Group before;
   private final long nowMs;
@@ -29,7 +30,7 @@ public final class Verdicts {
   /** An offset record to write, with the note for its header. */
   public record Write(TopicPartition partition, CommittedOffset committed, ChangeNote note) {}
 
-  private Verdicts(CommitRequest request, Group before, long nowMs) {
+  private CommitValidation(CommitRequest request, Group before, long nowMs) {
     this.request = request;
     this.before = before;
     this.nowMs = nowMs;
@@ -44,17 +45,17 @@ public final class Verdicts {
    * @param nowMs the current time, in epoch milliseconds
    * @param basePosition the log offset that the first written record will get
    */
-  public static Verdicts of(
+  public static CommitValidation of(
       CommitRequest request, List<EntryFacts> facts, Group before, long nowMs, long basePosition) {
-    Verdicts verdicts = new Verdicts(request, before, nowMs);
+    CommitValidation validation = new CommitValidation(request, before, nowMs);
     boolean anyRejected = false;
     for (int i = 0; i < facts.size(); i++) {
-      anyRejected |= !verdicts.evaluate(request.entries().get(i), facts.get(i), basePosition);
+      anyRejected |= !validation.evaluate(request.entries().get(i), facts.get(i), basePosition);
     }
     if (anyRejected && request.atomic()) {
-      verdicts.applyNothing();
+      validation.discardWrites();
     }
-    return verdicts;
+    return validation;
   }
 
   public List<CommitResult> results() {
@@ -70,6 +71,7 @@ public final class Verdicts {
     return before.with(writes, Write::partition, Write::committed);
   }
 
+  /** Adds the result of an entry, and its write if it is accepted; returns whether it is. */
   private boolean evaluate(CommitEntry entry, EntryFacts facts, long basePosition) {
     Optional<CommittedOffset> stored = before.offset(facts.partition());
     long storedOffset = stored.isPresent() ? stored.get().nextOffset() : -1;
@@ -79,7 +81,7 @@ public final class Verdicts {
       return false;
     }
     long position = basePosition + writes.size();
-    CommittedOffset after = after(entry, facts.id(), stored, position);
+    CommittedOffset after = offsetToStore(entry, facts.id(), stored, position);
     boolean renewal = after.changePosition() != position;
     writes.add(new Write(facts.partition(), after, note(after, stored, renewal)));
     results.add(
@@ -91,10 +93,10 @@ public final class Verdicts {
     return true;
   }
 
-  private CommittedOffset after(
+  private CommittedOffset offsetToStore(
       CommitEntry entry, @Nullable TopicId id, Optional<CommittedOffset> stored, long position) {
     boolean sameTopic = stored.isPresent() && !stored.get().isStaleFor(Optional.ofNullable(id));
-    boolean renewal = sameTopic && isSame(entry, id, stored.get());
+    boolean renewal = sameTopic && matchesStored(entry, id, stored.get());
     return new CommittedOffset(
         entry.nextOffset(),
         entry.leaderEpoch(),
@@ -106,7 +108,8 @@ public final class Verdicts {
         renewal ? stored.get().changePosition() : position);
   }
 
-  private static boolean isSame(CommitEntry entry, @Nullable TopicId id, CommittedOffset stored) {
+  private static boolean matchesStored(
+      CommitEntry entry, @Nullable TopicId id, CommittedOffset stored) {
     return entry.nextOffset() == stored.nextOffset()
         && Math.max(entry.leaderEpoch(), -1) == Math.max(stored.epoch(), -1)
         && entry.metadata().equals(stored.metadata())
@@ -126,7 +129,7 @@ public final class Verdicts {
         request.requestId());
   }
 
-  private void applyNothing() {
+  private void discardWrites() {
     writes.clear();
     results.replaceAll(
         result ->

@@ -24,10 +24,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Runs the {@link HeadSearch} of every partial replica. Each round sends one ListOffsets request
- * per leader for all its partitions. Confined to the executor's single thread.
+ * Finds an upper bound for the timestamps in the {@link UnfollowedHead} of every partial replica,
+ * that is, in the leader's records before the replica's first offset. Lookups of later times can
+ * then ignore those records. A pass runs the {@link HeadSearch} of each replica in rounds. Each
+ * round sends one ListOffsets request per leader for all its partitions. Confined to the executor's
+ * single thread.
  */
-public final class HeadProofs {
+public final class HeadBoundProber {
   /** More than any search needs while the replica does not grow. */
   private static final int MAX_ROUNDS = 150;
 
@@ -47,7 +50,7 @@ public final class HeadProofs {
   private int roundsLeft;
 
   /** {@code executor} handles the responses, on the same thread that calls {@link #check}. */
-  public HeadProofs(
+  public HeadBoundProber(
       Leaders leaders,
       Supplier<List<FollowedPartition>> partitions,
       Executor executor,
@@ -77,7 +80,7 @@ public final class HeadProofs {
     }
     failed.clear();
     roundsLeft = MAX_ROUNDS;
-    Map<FollowedPartition, Pass> now = new IdentityHashMap<>();
+    Map<FollowedPartition, Pass> current = new IdentityHashMap<>();
     for (FollowedPartition partition : partitions.get()) {
       int truncations = partition.truncations();
       LogSnapshot log = partition.log().snapshot();
@@ -85,27 +88,27 @@ public final class HeadProofs {
       if (head != null && partition.isCaughtUp()) {
         long largestMs = log.largestTimestampMs(head.endOffset());
         searchOf(partition, log, head, largestMs)
-            .ifPresent(search -> now.put(partition, new Pass(search, largestMs, truncations)));
+            .ifPresent(search -> current.put(partition, new Pass(search, largestMs, truncations)));
       }
     }
-    searches = now;
+    searches = current;
     sendRound();
   }
 
-  /** A search needs at least one replicated record. */
+  /** Continues or starts a search. Returns empty if no replicated record has a timestamp yet. */
   private Optional<HeadSearch> searchOf(
       FollowedPartition partition, LogSnapshot log, UnfollowedHead head, long largestMs) {
-    Pass before = searches.get(partition);
-    if (before != null
-        && before.truncations() == partition.truncations()
-        && before.search().endOffset() == head.endOffset()) {
-      HeadSearch known = before.search();
-      known.nextPass();
-      known.proven(head.belowMs());
-      if (known.provenMs() < head.belowMs()) {
-        partition.log().proveHead(known.endOffset(), known.provenMs());
+    Pass previous = searches.get(partition);
+    if (previous != null
+        && previous.truncations() == partition.truncations()
+        && previous.search().endOffset() == head.endOffset()) {
+      HeadSearch search = previous.search();
+      search.nextPass();
+      search.proven(head.belowMs());
+      if (search.provenMs() < head.belowMs()) {
+        partition.log().proveHead(search.endOffset(), search.provenMs());
       }
-      return Optional.of(known);
+      return Optional.of(search);
     }
     return largestMs < 0
         ? Optional.empty()
@@ -113,15 +116,15 @@ public final class HeadProofs {
   }
 
   /**
-   * Returns the timestamp of the replica's first record, or {@code otherMs} if it is unreadable.
+   * Returns the timestamp of the replica's first record, or {@code defaultMs} if it is unreadable.
    */
-  private static long firstMs(LogSnapshot log, long otherMs) {
+  private static long firstMs(LogSnapshot log, long defaultMs) {
     try {
       List<StoredRecord> first =
           log.read(log.firstOffset(), 1, 1, IsolationLevel.READ_UNCOMMITTED, Cancellation.NONE);
-      return first.isEmpty() ? otherMs : first.get(0).stamp().timestampMs();
+      return first.isEmpty() ? defaultMs : first.get(0).stamp().timestampMs();
     } catch (WhenceException e) {
-      return otherMs;
+      return defaultMs;
     }
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class StartsTest {
+class StartOffsetResolverTest {
   private static final TopicPartition A = new TopicPartition("t", 0);
   private static final TopicPartition B = new TopicPartition("t", 1);
   private static final TopicPartition C = new TopicPartition("t", 2);
@@ -49,8 +49,8 @@ class StartsTest {
     return new StartOffsets(leaders, point, clock, TestPartitions.LIMIT);
   }
 
-  private Starts starts(StartPoint point) {
-    return new Starts(leaders, rule(point), new Recorder(), Runnable::run);
+  private StartOffsetResolver starts(StartPoint point) {
+    return new StartOffsetResolver(leaders, rule(point), new Recorder(), Runnable::run);
   }
 
   private FollowedPartition partition(TopicPartition name, StartPoint point) {
@@ -73,7 +73,7 @@ class StartsTest {
     StartPoint point = new StartPoint.Latest();
     leaders.log(A).add(1, 2, 3);
     leaders.log(B).add(1);
-    Starts starts = starts(point);
+    StartOffsetResolver starts = starts(point);
     FollowedPartition a = partition(A, point);
     FollowedPartition b = partition(B, point);
     FollowedPartition c = partition(C, point);
@@ -97,7 +97,7 @@ class StartsTest {
     leaders.log(C).add(89_999);
     FollowedPartition a = partition(A, point);
     FollowedPartition c = partition(C, point);
-    Starts starts = starts(point);
+    StartOffsetResolver starts = starts(point);
     List.of(a, c).forEach(starts::follow);
     starts.lookUpOffsets();
 
@@ -118,7 +118,7 @@ class StartsTest {
     FollowedPartition partition =
         new TestPartitions(directory, rule(point), idle).following(A, log, 1);
     log.add(4, 5);
-    Starts starts = starts(point);
+    StartOffsetResolver starts = starts(point);
     starts.follow(partition);
 
     assertThat(followed).containsExactly(partition);
@@ -134,7 +134,7 @@ class StartsTest {
     leaders.loseLeader(B);
     leaders.fail(C, new TopicAuthorizationException("no right"));
     leaders.hang(d);
-    Starts starts = starts(point);
+    StartOffsetResolver starts = starts(point);
     List<FollowedPartition> all =
         List.of(A, B, C, d).stream().map(p -> partition(p, point)).toList();
     all.forEach(starts::follow);
@@ -171,7 +171,8 @@ class StartsTest {
     leaders.log(A).add(1, 2);
     FollowedPartition partition = partition(A, point);
     List<Runnable> tasks = new ArrayList<>();
-    Starts starts = new Starts(leaders, rule(point), new Recorder(), tasks::add);
+    StartOffsetResolver starts =
+        new StartOffsetResolver(leaders, rule(point), new Recorder(), tasks::add);
     starts.follow(partition);
     starts.lookUpOffsets();
     starts.unfollow(partition);

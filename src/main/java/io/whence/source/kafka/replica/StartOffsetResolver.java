@@ -3,7 +3,7 @@ package io.whence.source.kafka.replica;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.whence.kafka.KafkaFault;
 import io.whence.model.TopicPartition;
-import io.whence.source.kafka.replica.StartOffsets.Begin;
+import io.whence.source.kafka.replica.StartOffsets.StartPosition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: a partition without a leader is not listed, each partition has at most one lookup
  * in flight, and a failed lookup waits for the next {@link #lookUpOffsets}.
  */
-public final class Starts implements Follower {
+public final class StartOffsetResolver implements Follower {
   private final Leaders leaders;
-  private final StartOffsets rule;
+  private final StartOffsets startOffsets;
   private final Follower fetchers;
   private final Executor executor;
 
@@ -40,9 +40,10 @@ public final class Starts implements Follower {
   private final Set<FollowedPartition> inFlight = new HashSet<>();
 
   /** {@code executor} handles the responses, which involves file access. */
-  public Starts(Leaders leaders, StartOffsets rule, Follower fetchers, Executor executor) {
+  public StartOffsetResolver(
+      Leaders leaders, StartOffsets startOffsets, Follower fetchers, Executor executor) {
     this.leaders = leaders;
-    this.rule = rule;
+    this.startOffsets = startOffsets;
     this.fetchers = fetchers;
     this.executor = executor;
   }
@@ -117,28 +118,34 @@ public final class Starts implements Follower {
   }
 
   private void listOffsets(Collection<FollowedPartition> partitions) {
-    Map<TopicPartition, CompletableFuture<Begin>> begins =
-        rule.of(partitions.stream().map(FollowedPartition::partition).toList());
+    Map<TopicPartition, CompletableFuture<StartPosition>> startPositions =
+        startOffsets.of(partitions.stream().map(FollowedPartition::partition).toList());
     for (FollowedPartition partition : partitions) {
-      CompletionStage<Begin> response = Objects.requireNonNull(begins.get(partition.partition()));
-      response.whenComplete((begin, failure) -> complete(partition, begin, failure));
+      CompletionStage<StartPosition> response =
+          Objects.requireNonNull(startPositions.get(partition.partition()));
+      response.whenComplete(
+          (startPosition, failure) -> complete(partition, startPosition, failure));
     }
   }
 
   private void complete(
-      FollowedPartition partition, @Nullable Begin begin, @Nullable Throwable failure) {
-    executor.execute(() -> start(partition, begin, failure));
+      FollowedPartition partition,
+      @Nullable StartPosition startPosition,
+      @Nullable Throwable failure) {
+    executor.execute(() -> start(partition, startPosition, failure));
   }
 
   private synchronized void start(
-      FollowedPartition partition, @Nullable Begin begin, @Nullable Throwable failure) {
+      FollowedPartition partition,
+      @Nullable StartPosition startPosition,
+      @Nullable Throwable failure) {
     inFlight.remove(partition);
     if (!waiting.contains(partition)) {
       return; // Its topic was deleted, or the server is shutting down.
     }
     if (failure != null) {
       partition.failed(fault(failure));
-    } else if (begin != null && partition.beginAt(begin)) {
+    } else if (startPosition != null && partition.beginAt(startPosition)) {
       waiting.remove(partition);
       fetchers.follow(partition);
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HeadProofsTest {
+class HeadBoundProberTest {
   private static final TopicPartition A = new TopicPartition("t", 0);
   private static final TopicPartition B = new TopicPartition("t", 1);
 
@@ -43,8 +43,8 @@ class HeadProofsTest {
     idle.close();
   }
 
-  private HeadProofs proofs(List<FollowedPartition> partitions) {
-    return new HeadProofs(leaders, () -> partitions, tasks::add, TestPartitions.LIMIT);
+  private HeadBoundProber headProber(List<FollowedPartition> partitions) {
+    return new HeadBoundProber(leaders, () -> partitions, tasks::add, TestPartitions.LIMIT);
   }
 
   private void runTasks() {
@@ -69,10 +69,10 @@ class HeadProofsTest {
                   return maker.following(name, log, 10);
                 })
             .toList();
-    HeadProofs proofs = proofs(all);
-    proofs.check();
+    HeadBoundProber headProber = headProber(all);
+    headProber.check();
     assertThat(leaders.requests()).singleElement().satisfies(q -> assertThat(q).hasSize(5));
-    proofs.check();
+    headProber.check();
     assertThat(leaders.requests()).as("one round at a time").hasSize(1);
     tasks.remove().run();
     assertThat(all).allSatisfy(p -> assertThat(belowMs(p)).isBetween(1_009_001L, 1_019_004L));
@@ -82,7 +82,7 @@ class HeadProofsTest {
       assertThat(belowMs(all.get(i))).isEqualTo(1_009_001 + i);
     }
     int before = leaders.requests().size();
-    proofs.check();
+    headProber.check();
     assertThat(leaders.requests()).as("no further probes").hasSize(before);
   }
 
@@ -90,13 +90,13 @@ class HeadProofsTest {
   void partitionWithoutFollowedRecords_waits() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20);
     FollowedPartition partition = maker.following(A, log, 2);
-    HeadProofs proofs = proofs(List.of(partition));
-    proofs.check();
+    HeadBoundProber headProber = headProber(List.of(partition));
+    headProber.check();
     assertThat(leaders.requests()).isEmpty();
 
     log.add(30);
     TestPartitions.catchUp(partition, log);
-    proofs.check();
+    headProber.check();
     runTasks();
     assertThat(belowMs(partition)).isEqualTo(21);
   }
@@ -108,15 +108,15 @@ class HeadProofsTest {
     leaders.log(B).add(10, 20, 30);
     FollowedPartition b = maker.following(B, leaders.log(B), 2);
     leaders.fail(A, new TimeoutException("slow"));
-    HeadProofs proofs = proofs(List.of(a, b));
-    proofs.check();
+    HeadBoundProber headProber = headProber(List.of(a, b));
+    headProber.check();
     runTasks();
     assertThat(belowMs(b)).isEqualTo(21);
     assertThat(belowMs(a)).isEqualTo(Long.MAX_VALUE);
     assertThat(leaders.requests().stream().filter(q -> q.containsKey(A))).hasSize(1);
 
     leaders.heal();
-    proofs.check();
+    headProber.check();
     runTasks();
     assertThat(belowMs(a)).isEqualTo(21);
   }
@@ -125,15 +125,15 @@ class HeadProofsTest {
   void logRestartedDuringAProbe_ignoresTheResult() {
     FakeLeaders.Log log = leaders.log(A).add(10, 20, 30, 40, 50);
     FollowedPartition partition = maker.following(A, log, 2);
-    HeadProofs proofs = proofs(List.of(partition));
-    proofs.check();
+    HeadBoundProber headProber = headProber(List.of(partition));
+    headProber.check();
     log.add(60);
-    partition.beginAt(new StartOffsets.Begin(5, OptionalLong.empty()));
+    partition.beginAt(new StartOffsets.StartPosition(5, OptionalLong.empty()));
     TestPartitions.catchUp(partition, log);
     runTasks();
     assertThat(belowMs(partition)).isEqualTo(Long.MAX_VALUE);
 
-    proofs.check();
+    headProber.check();
     runTasks();
     assertThat(belowMs(partition)).isEqualTo(51);
   }
@@ -143,13 +143,13 @@ class HeadProofsTest {
     FakeLeaders.Log log = leaders.log(A).add(1_000_000, 1_001_000, 1_002_000, 1_003_000);
     FollowedPartition partition = maker.following(A, log, 2);
     leaders.silence(A);
-    HeadProofs proofs = proofs(List.of(partition));
-    int first = passWhileTheLogGrows(proofs, partition, log);
+    HeadBoundProber headProber = headProber(List.of(partition));
+    int first = passWhileTheLogGrows(headProber, partition, log);
     assertThat(first).as("probes in the first pass").isBetween(2, 60);
 
     int probing = 0;
     for (int pass = 1; pass < 1_000; pass++) {
-      probing += passWhileTheLogGrows(proofs, partition, log) > 0 ? 1 : 0;
+      probing += passWhileTheLogGrows(headProber, partition, log) > 0 ? 1 : 0;
     }
     assertThat(probing).as("passes with a probe, out of 999").isBetween(8, 14);
     assertThat(leaders.requests()).hasSizeLessThan(15 * 60);
@@ -157,16 +157,16 @@ class HeadProofsTest {
 
     leaders.heal();
     for (int pass = 0; pass <= 128; pass++) {
-      passWhileTheLogGrows(proofs, partition, log);
+      passWhileTheLogGrows(headProber, partition, log);
     }
     assertThat(belowMs(partition)).isEqualTo(1_001_001);
   }
 
   /** Runs a pass with an append before each response, and returns the number of probes. */
   private int passWhileTheLogGrows(
-      HeadProofs proofs, FollowedPartition partition, FakeLeaders.Log log) {
+      HeadBoundProber headProber, FollowedPartition partition, FakeLeaders.Log log) {
     int before = leaders.requests().size();
-    proofs.check();
+    headProber.check();
     for (int step = 0; step < 1_000 && !tasks.isEmpty(); step++) {
       log.add(log.records.lastEntry().getValue() + 1_000);
       TestPartitions.catchUp(partition, log);
@@ -185,9 +185,9 @@ class HeadProofsTest {
     }
     log.add(1_000_500);
     FollowedPartition partition = maker.following(A, log, 500);
-    HeadProofs proofs = proofs(List.of(partition));
+    HeadBoundProber headProber = headProber(List.of(partition));
     for (int pass = 0; pass < 20; pass++) {
-      assertThat(passWhileTheLogGrows(proofs, partition, log)).isLessThanOrEqualTo(1);
+      assertThat(passWhileTheLogGrows(headProber, partition, log)).isLessThanOrEqualTo(1);
     }
     assertThat(belowMs(partition)).isEqualTo(Long.MAX_VALUE);
   }
