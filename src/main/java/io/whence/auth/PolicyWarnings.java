@@ -86,6 +86,10 @@ final class PolicyWarnings {
             name.text().equals(".*"),
             name,
             "patterns are not regular expressions; write \"*\" to match every name");
+        warnIf(
+            name.text().endsWith("-.*") || name.text().endsWith("_.*"),
+            name,
+            "patterns are not regular expressions; remove the dot before the *");
         warnIf(name.text().contains(", "), name, LIST_SYNTAX);
         warnIf(
             name.text().matches(".*[\u00A0\u2018\u2019\u201C\u201D].*"),

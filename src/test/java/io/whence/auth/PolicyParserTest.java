@@ -86,6 +86,7 @@ class PolicyParserTest {
       groups: [no]           | ''               | line 3, column 19: permissions: 'reset' needs both
       [prod]                 | [Prod]           | line 4, column 15: sources: no source can match
       orders.*               | .*               | line 5, column 14: topics: patterns are not regular
+      orders.*               | orders-.*        | line 5, column 14: topics: patterns are not regular
       [no]                   | a, b             | line 6, column 13: groups: this is one name
       [no]                   | [“billing”]      | line 6, column 14: groups: a curly quote
       '# extra' | trusted-proxies: 0.0.0.0/0    | line 7, column 18: trusted-proxies: every such client

@@ -132,7 +132,7 @@ final class ReplayFile {
       default ->
           throw invalid(
               field.matches("(key|value)(Schema(Id|Guid)|Error)")
-                  ? "the record is decoded; export it again without --decode"
+                  ? "the record is decoded; export it again without --decode. To change an Avro or Protobuf value, serialize it yourself and write it as {\"base64\":\"...\"}"
                   : "unknown field \""
                       + DisplayText.cut(field, 40)
                       + "\"; expected topic, partition, offset, timestamp, time, key, value or headers");

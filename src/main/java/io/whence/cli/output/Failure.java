@@ -177,6 +177,7 @@ public record Failure(
             : !refused && wasClosedByServer(status)
                 ? "Check that this is the gRPC port. If the server requires TLS, add"
                     + " --tls. For mutual TLS, add --tls-cert FILE --tls-key FILE."
+                    + " For a Kafka broker, use --bootstrap-server instead of --server."
                 : local
                     ? "Start a server with 'whence serve', or select one with --server"
                         + " HOST:PORT."
