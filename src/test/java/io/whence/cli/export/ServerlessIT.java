@@ -309,7 +309,7 @@ class ServerlessIT {
             .formatted(jar, work, Path.of("whence").toAbsolutePath(), "export orders" + options);
 
     assertThat(Command.run(List.of("bash", "-c", script), work, Duration.ofMinutes(2)))
-        .matches("whence: window: \\S+ to \\S+\n\\{\"topic\":141\n");
+        .isEqualTo("{\"topic\":141\n");
     assertThat(work).isEmptyDirectory();
   }
 
