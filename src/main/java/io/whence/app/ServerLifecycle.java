@@ -4,7 +4,6 @@ import io.quarkus.runtime.LaunchMode;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
-import io.smallrye.mutiny.infrastructure.Infrastructure;
 import io.whence.app.config.CheckedConfig;
 import io.whence.app.config.EnvironmentChecks;
 import io.whence.app.config.StartupFailure;
@@ -16,8 +15,7 @@ import io.whence.app.threads.Workers;
 import io.whence.grpc.ProtoWarmUp;
 import io.whence.grpc.TimestampStreams;
 import io.whence.model.Durations;
-import io.whence.model.ErrorReason;
-import io.whence.model.WhenceException;
+import io.whence.service.call.CallErrors;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.io.IOException;
@@ -67,7 +65,7 @@ class ServerLifecycle {
 
   void onStart(@Observes StartupEvent event, LookupWarmUp warmUp, HttpApiServer http) {
     health.begin();
-    Infrastructure.setDroppedExceptionHandler(ServerLifecycle::logDropped);
+    CallErrors.onLateFailure(failure -> LOG.error("a call failed after it had ended", failure));
     List<String> problems =
         EnvironmentChecks.problems(
             System.getenv(), config.archive().keySet(), config.kafka().keySet());
@@ -97,14 +95,6 @@ class ServerLifecycle {
     warmUp.register();
     starter = new Thread(this::openSources, "whence-start");
     starter.start();
-  }
-
-  /** A call's own deadline check races with the transport's cancellation, which is not a fault. */
-  private static void logDropped(Throwable failure) {
-    if (!(failure instanceof WhenceException known)
-        || known.reason() != ErrorReason.DEADLINE_EXCEEDED) {
-      LOG.error("a call failed after it had ended", failure);
-    }
   }
 
   /** Quarkus binds the HTTP port next, and its error would not name the Whence setting. */

@@ -176,7 +176,8 @@ final class FollowedTraffic {
     LeaderHistory leader = LeaderHistory.of(history);
     long stable = Math.max(0, Math.min(leader.firstOpenOffset(), leader.endOffset()));
     long told = isStale ? Math.max(0, stable - random.nextInt(20)) : stable;
-    decided |= told >= followedFrom;
+    // Kafka reports its log start while a transaction whose beginning was deleted is open.
+    decided |= told >= followedFrom && (startOffset == 0 || told > startOffset);
     step += " told " + told;
     return new FollowedEnds(startOffset, leader.endOffset(), told);
   }

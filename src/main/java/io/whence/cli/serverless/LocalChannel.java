@@ -12,8 +12,10 @@ import io.whence.commit.reset.PlanLimits;
 import io.whence.commit.reset.ResetPlans;
 import io.whence.decode.RecordDecoder;
 import io.whence.decode.RegistrySettings;
+import io.whence.model.FailureText;
 import io.whence.resolve.LogResolver;
 import io.whence.service.Operations;
+import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallLimits;
 import io.whence.service.call.CallListener;
 import io.whence.service.call.CallThreads;
@@ -59,6 +61,7 @@ public final class LocalChannel extends Channel implements AutoCloseable {
   private LocalChannel(LocalSource source, Map<String, String> clientSettings, Duration timeout) {
     this.clientSettings = clientSettings;
     this.timeout = timeout;
+    CallErrors.onLateFailure(failure -> System.err.println("whence: " + FailureText.of(failure)));
     Clock clock = Clock.systemUTC();
     LogResolver resolver = new LogResolver();
     sources = new SourceOpener(source, threads);

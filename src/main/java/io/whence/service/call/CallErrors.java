@@ -1,10 +1,12 @@
 package io.whence.service.call;
 
+import io.smallrye.mutiny.infrastructure.Infrastructure;
 import io.whence.model.ErrorReason;
 import io.whence.model.Failures;
 import io.whence.model.WhenceException;
 import io.whence.v1.PartitionError;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /** Converts failures into what clients may see, independently of the transport. */
@@ -84,5 +86,19 @@ public final class CallErrors {
       return 2;
     }
     return character < 0x10000 ? 3 : 4;
+  }
+
+  /**
+   * Sets the process-wide handler for failures of calls that have already ended. It omits a call's
+   * own detection of its deadline or cancellation, which races with the transport's.
+   */
+  public static void onLateFailure(Consumer<Throwable> handler) {
+    Infrastructure.setDroppedExceptionHandler(
+        failure -> {
+          if (!(failure instanceof WhenceException known)
+              || known.reason() != ErrorReason.DEADLINE_EXCEEDED) {
+            handler.accept(failure);
+          }
+        });
   }
 }
