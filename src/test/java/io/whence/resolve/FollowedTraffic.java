@@ -285,7 +285,8 @@ final class FollowedTraffic {
 
   /** If a transaction began before the first segment, only the leader can report its end. */
   private void forgetOpenBelow(long firstBase) {
-    if (known().firstOpenOffset() < Math.min(firstBase, endOffset)) {
+    // An empty history reports offset 0, although it has no open transaction.
+    if (endOffset > followedFrom && known().firstOpenOffset() < Math.min(firstBase, endOffset)) {
       followedFrom = Math.max(followedFrom, firstBase);
       decided = false;
     }
