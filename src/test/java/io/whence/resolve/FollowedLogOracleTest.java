@@ -16,27 +16,30 @@ import org.junit.jupiter.api.Test;
  * {@link RandomLogs} describes how to set the seed and the log.
  */
 class FollowedLogOracleTest {
-  private static final long SEED = Long.getLong("whence.oracle.seed", System.nanoTime());
+
   private static final int ONLY_LOG = Integer.getInteger("whence.oracle.log", -1);
   private static final int THREADS = 2;
 
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
   private final AtomicLong questions = new AtomicLong();
+  private long baseSeed;
 
+  /** Checks the same logs in every run. The endurance test draws new ones. */
   @Test
   @Tag(Tags.SLOW)
   void replicas_everyQueryAfterEachStep_equalBruteForce() {
-    check(Integer.getInteger("whence.oracle.followed", 40));
+    check(Integer.getInteger("whence.oracle.followed", 200), 8_144_995_598_278L);
   }
 
   @Test
   @Tag(Tags.ENDURANCE)
   void manyReplicas_everyQueryAfterEachStep_equalBruteForce() {
-    check(200);
+    check(200, System.nanoTime());
   }
 
-  private void check(int logs) {
-    System.out.println("FollowedLogOracleTest seed=" + SEED + " logs=" + logs);
+  private void check(int logs, long defaultSeed) {
+    baseSeed = Long.getLong("whence.oracle.seed", defaultSeed);
+    System.out.println("FollowedLogOracleTest seed=" + baseSeed + " logs=" + logs);
 
     IntStream.range(0, THREADS).parallel().forEach(thread -> followLogs(thread, logs));
 
@@ -53,13 +56,13 @@ class FollowedLogOracleTest {
   }
 
   private void follow(int index) {
-    long seed = SEED * 31 + index;
+    long seed = baseSeed * 31 + index;
     RandomLog made = new RandomLogGenerator(seed).generate();
     Path directory = Directories.temporary("whence-followed");
     try {
       questions.addAndGet(new FollowedTraffic(made, directory, seed).run());
     } catch (AssertionError | RuntimeException e) {
-      failures.add("seed " + SEED + " log " + index + ": " + e + "\n" + made);
+      failures.add("seed " + baseSeed + " log " + index + ": " + e + "\n" + made);
     } finally {
       Directories.delete(directory);
     }
