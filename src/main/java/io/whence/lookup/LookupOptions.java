@@ -5,7 +5,7 @@ import io.whence.remote.ScanLimits;
 import io.whence.source.BrokerWait;
 
 /**
- * What one request allows its lookups to do.
+ * The lookup options of one request.
  *
  * @param localOnly never contacts the brokers
  * @param maxStalenessMs the maximum age of a replica or partition list

@@ -36,7 +36,7 @@ final class ReplayState {
   private static final Gson JSON = new GsonBuilder().setPrettyPrinting().create();
 
   /**
-   * What a resumed replay must have in common with the first run.
+   * The settings that must match for a replay to resume.
    *
    * @param options a hash of the options, which can contain personal data, and of any input file
    * @param clusters the addresses, which matter only if a topic ID cannot identify its cluster

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a reset without named topics includes, and how it reports the rest. */
+/** The scope of a reset without named topics, and the reporting of excluded topics. */
 class ResetScopeTest {
   @TempDir Path directory;
   private ResetCalls calls;

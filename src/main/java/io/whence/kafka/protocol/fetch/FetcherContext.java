@@ -3,7 +3,7 @@ package io.whence.kafka.protocol.fetch;
 import io.whence.kafka.client.Connector;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 
-/** What the parts of a fetcher share. */
+/** The dependencies shared by a fetcher's components. */
 record FetcherContext(
     String name,
     Connector connector,

@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class PartitionErrors {
   private PartitionErrors() {}
 
-  /** What to do besides backing off. */
+  /** The recovery action to take in addition to backing off. */
   enum Step {
     RETRY,
     FIND_LEADER,

@@ -1,7 +1,7 @@
 package io.whence.source.kafka.replica;
 
 /**
- * What was fetched of a partition since startup.
+ * The fetch progress of a partition since startup.
  *
  * @param bytes the batches' size on the leader; those refetched after a truncation count twice
  */
