@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * {@code REGISTRY_UNAVAILABLE} if that request fails. Thread safety: thread-safe.
  */
 public final class RecordDecoder {
+  private static final String KEY_HEADER = "__key_schema_id";
+  private static final String VALUE_HEADER = "__value_schema_id";
   private static final int MAX_DEPTH = 100;
   private static final long MAX_JSON_BYTES =
       Math.max(1 << 20, Math.min(16 << 20, Runtime.getRuntime().maxMemory() >> 5));
@@ -46,12 +48,22 @@ public final class RecordDecoder {
 
   /** Returns nothing if the key is null or names no schema. */
   public Optional<Decoded> key(byte @Nullable [] key, List<SourceRecord.Header> headers) {
-    return decode(key, headers, "__key_schema_id");
+    return decode(key, headers, KEY_HEADER);
   }
 
   /** Returns nothing if the value is null or names no schema. */
   public Optional<Decoded> value(byte @Nullable [] value, List<SourceRecord.Header> headers) {
-    return decode(value, headers, "__value_schema_id");
+    return decode(value, headers, VALUE_HEADER);
+  }
+
+  /** Returns whether decoding a key or value needs a registry. */
+  static boolean namesSchema(byte[] data, List<SourceRecord.Header> headers, boolean isKey) {
+    for (SourceRecord.Header header : headers) {
+      if (header.value() != null && header.key().equals(isKey ? KEY_HEADER : VALUE_HEADER)) {
+        return true;
+      }
+    }
+    return Frame.ofPrefix(data).isPresent();
   }
 
   private Optional<Decoded> decode(

@@ -1,5 +1,6 @@
 /**
- * Turns Schema Registry keys and values (Avro, Protobuf and JSON Schema) into JSON.
+ * Turns Schema Registry keys and values (Avro, Protobuf and JSON Schema) into JSON, and reads the
+ * event time inside a record.
  *
  * <p>Entry point: {@link io.whence.decode.RecordDecoder}.
  */

@@ -1,0 +1,147 @@
+package io.whence.decode;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.whence.decode.EventTime.Unusable;
+import io.whence.decode.EventTimeSpec.Part;
+import io.whence.record.SourceRecord;
+import io.whence.time.EpochUnit;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the event time of records. A JSON Pointer addresses the document that {@link RecordDecoder}
+ * produces, or the bytes themselves if they name no schema. Thread safety: thread-safe.
+ */
+public final class EventTimeExtractor {
+  private static final JsonFactory PARSERS =
+      JsonFactory.builder()
+          .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS) // Python's json module writes NaN.
+          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+          .build();
+
+  private final EventTimeSpec spec;
+  private final Optional<RecordDecoder> decoder;
+  private final JsonPointer pointer;
+  private final TimeValues values;
+
+  public EventTimeExtractor(EventTimeSpec spec, Optional<RecordDecoder> decoder) {
+    this.spec = spec;
+    this.decoder = decoder;
+    pointer = spec.part() == Part.HEADER ? JsonPointer.empty() : JsonPointer.compile(spec.path());
+    values = new TimeValues(spec.unit(), spec.zone());
+  }
+
+  public EventTimeSpec spec() {
+    return spec;
+  }
+
+  /**
+   * Returns a record's event time. This blocks while it fetches a schema that is not cached.
+   *
+   * @throws io.whence.model.WhenceException {@code REGISTRY_UNAVAILABLE} if that request fails
+   */
+  public EventTime extract(
+      byte @Nullable [] key, byte @Nullable [] value, List<SourceRecord.Header> headers) {
+    if (spec.part() == Part.HEADER) {
+      return fromHeaders(headers);
+    }
+    boolean inKey = spec.part() == Part.KEY;
+    byte[] data = inKey ? key : value;
+    if (data == null || data.length == 0) {
+      return Unusable.MISSING;
+    }
+    if (decoder.isEmpty()) {
+      return RecordDecoder.namesSchema(data, headers, inKey)
+          ? Unusable.NEEDS_REGISTRY
+          : fromJson(data);
+    }
+    Optional<Decoded> decoded =
+        inKey ? decoder.get().key(data, headers) : decoder.get().value(data, headers);
+    byte[] json = decoded.isPresent() ? decoded.get().json() : data;
+    return json == null ? Unusable.UNDECODABLE : fromJson(json);
+  }
+
+  /** Uses the last header of the name, like Kafka's {@code Headers.lastHeader}. */
+  private EventTime fromHeaders(List<SourceRecord.Header> headers) {
+    for (int i = headers.size() - 1; i >= 0; i--) {
+      if (headers.get(i).key().equals(spec.path())) {
+        byte[] bytes = headers.get(i).value();
+        return bytes == null ? Unusable.MISSING : fromHeader(bytes);
+      }
+    }
+    return Unusable.MISSING;
+  }
+
+  private EventTime fromHeader(byte[] bytes) {
+    // A big-endian epoch time starts with a control character, except in nanoseconds after 2043.
+    if (bytes.length == Long.BYTES
+        && (bytes[0] < ' ' || spec.unit().equals(Optional.of(EpochUnit.ns)))) {
+      return values.ofNumber(ByteBuffer.wrap(bytes).getLong());
+    } else if (bytes.length > TimeValues.MAX_CHARS) {
+      return Unusable.NOT_A_TIME;
+    }
+    // Spring's header mapper writes values as JSON.
+    boolean quoted = bytes.length > 1 && bytes[0] == '"' && bytes[bytes.length - 1] == '"';
+    int quote = quoted ? 1 : 0;
+    return values.ofText(new String(bytes, quote, bytes.length - 2 * quote, ISO_8859_1));
+  }
+
+  /** Stops at the field, so the rest of the document is not validated. */
+  private EventTime fromJson(byte[] json) {
+    try (JsonParser parser = PARSERS.createParser(json)) {
+      parser.nextToken();
+      for (JsonPointer rest = pointer; !rest.matches(); rest = rest.tail()) {
+        if (!descend(parser, rest)) {
+          return Unusable.MISSING;
+        }
+      }
+      EventTime time = fromToken(parser);
+      parser.nextToken(); // Fails if the document was truncated inside a number.
+      return time;
+    } catch (IOException e) {
+      return Unusable.UNDECODABLE;
+    }
+  }
+
+  /** Moves to the child that the pointer's first segment names, if there is one. */
+  private static boolean descend(JsonParser parser, JsonPointer pointer) throws IOException {
+    if (parser.hasToken(JsonToken.START_OBJECT)) {
+      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        parser.nextToken();
+        if (name.equals(pointer.getMatchingProperty())) {
+          return true;
+        }
+        parser.skipChildren();
+      }
+    } else if (parser.hasToken(JsonToken.START_ARRAY)) {
+      for (int index = 0; parser.nextToken() != JsonToken.END_ARRAY; index++) {
+        if (index == pointer.getMatchingIndex()) {
+          return true;
+        }
+        parser.skipChildren();
+      }
+    }
+    return false;
+  }
+
+  private EventTime fromToken(JsonParser parser) throws IOException {
+    return switch (parser.currentToken()) {
+      case VALUE_NUMBER_INT ->
+          parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+              ? Unusable.OUT_OF_RANGE
+              : values.ofNumber(parser.getLongValue());
+      case VALUE_NUMBER_FLOAT, VALUE_STRING -> values.ofText(parser.getText());
+      case VALUE_NULL -> Unusable.MISSING;
+      default -> Unusable.NOT_A_TIME;
+    };
+  }
+}

@@ -1,0 +1,26 @@
+package io.whence.decode;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The event time that a source indexes in place of the record timestamp. Thread safety: immutable.
+ *
+ * @param spec applies to every topic without an override
+ * @param overrides by exact topic name
+ */
+public record EventTimeSetting(EventTimeSpec spec, Map<String, EventTimeSpec> overrides) {
+  public EventTimeSetting {
+    overrides = Map.copyOf(overrides);
+  }
+
+  public EventTimeSpec of(String topic) {
+    return overrides.getOrDefault(topic, spec);
+  }
+
+  /** Returns text that is equal for equal settings. */
+  @Override
+  public String toString() {
+    return overrides.isEmpty() ? spec.toString() : spec + " " + new TreeMap<>(overrides);
+  }
+}
