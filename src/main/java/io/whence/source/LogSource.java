@@ -2,6 +2,7 @@ package io.whence.source;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
+import io.whence.decode.EventTimeSetting;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.log.StoredRecord;
@@ -29,6 +30,14 @@ public interface LogSource {
   String name();
 
   SourceKind kind();
+
+  /**
+   * Returns what the index holds in place of the record timestamp. Records from {@link #read} and
+   * {@link #scan} keep their record timestamp.
+   */
+  default Optional<EventTimeSetting> eventTime() {
+    return Optional.empty();
+  }
 
   /** Returns whether the logs are loaded. */
   boolean isReady();

@@ -31,7 +31,7 @@ class LayerRules {
       text:
       time:
       record: model
-      decode: record
+      decode: record time
       timeline: model
       log.file: model
       log.index: log.file record timeline
@@ -44,7 +44,7 @@ class LayerRules {
       remote: record
       resolve: log remote
       cluster: model
-      source: cluster log.leader log.preload resolve
+      source: cluster decode log.leader log.preload resolve
       lookup: source
       source.embedded: source
       source.archive: source log.archive

@@ -5,6 +5,7 @@ import io.whence.auth.Permission;
 import io.whence.auth.Resource;
 import io.whence.cluster.Cluster;
 import io.whence.commit.format.OffsetsTopic;
+import io.whence.decode.EventTimeSetting;
 import io.whence.log.LogSnapshot;
 import io.whence.log.LogWatch;
 import io.whence.log.StoredRecord;
@@ -57,6 +58,11 @@ final class SourceView implements LogSource {
   @Override
   public SourceKind kind() {
     return source.kind();
+  }
+
+  @Override
+  public Optional<EventTimeSetting> eventTime() {
+    return source.eventTime();
   }
 
   @Override
