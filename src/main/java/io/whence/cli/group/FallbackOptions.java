@@ -48,8 +48,14 @@ final class FallbackOptions {
       description = "Accept the fallback offsets of these partitions. Repeatable.")
   private List<String> accepted = List.of();
 
-  /** The user's replies at the prompt, by plan ID. */
-  private final Map<String, Map<PlannedReset, Boolean>> replies = new HashMap<>();
+  /** The user's replies at the prompt. They also apply to a new plan with the same fallback. */
+  private final Map<Proposal, Boolean> replies = new HashMap<>();
+
+  private record Proposal(String group, String topic, int partition, long offset) {
+    Proposal(PlanResetResponse plan, PlannedReset reset) {
+      this(plan.getGroup(), reset.getTopic(), reset.getPartition(), reset.getPlannedOffset());
+    }
+  }
 
   /** Validates the partition lists before any request is sent. */
   void check() {
@@ -89,7 +95,7 @@ final class FallbackOptions {
   List<PlannedReset> undecided(PlanResetResponse plan) {
     return fallbacks(plan).stream()
         .filter(reset -> !rest.accept && !rest.leaveOut && !isAccepted(plan, reset))
-        .filter(reset -> !repliesFor(plan).containsKey(reset))
+        .filter(reset -> !replies.containsKey(new Proposal(plan, reset)))
         .toList();
   }
 
@@ -110,7 +116,7 @@ final class FallbackOptions {
                   + reset.getPlannedOffset()
                   + "?",
               output);
-      replies.computeIfAbsent(plan.getPlanId(), id -> new HashMap<>()).put(reset, yes);
+      replies.put(new Proposal(plan, reset), yes);
     }
   }
 
@@ -146,7 +152,7 @@ final class FallbackOptions {
       request.setFallbacks(FallbackChoice.FALLBACK_CHOICE_ACCEPT);
       return;
     }
-    if (rest.leaveOut || repliesFor(plan).containsValue(false)) {
+    if (rest.leaveOut || fallbacks(plan).stream().anyMatch(reset -> isDeclined(plan, reset))) {
       request.setFallbacks(FallbackChoice.FALLBACK_CHOICE_LEAVE_OUT);
     }
     Map<String, TopicPartitions.Builder> topics = new TreeMap<>();
@@ -161,7 +167,7 @@ final class FallbackOptions {
   }
 
   private boolean isAccepted(PlanResetResponse plan, PlannedReset reset) {
-    return repliesFor(plan).getOrDefault(reset, false)
+    return replies.getOrDefault(new Proposal(plan, reset), false)
         || isNamed(reset.getTopic(), reset.getPartition());
   }
 
@@ -204,8 +210,8 @@ final class FallbackOptions {
         || Consent.isGranted(problem + ". Reset to offset " + row.offset() + "?", output);
   }
 
-  private Map<PlannedReset, Boolean> repliesFor(PlanResetResponse plan) {
-    return replies.getOrDefault(plan.getPlanId(), Map.of());
+  private boolean isDeclined(PlanResetResponse plan, PlannedReset reset) {
+    return !replies.getOrDefault(new Proposal(plan, reset), true);
   }
 
   private static List<PlannedReset> fallbacks(PlanResetResponse plan) {

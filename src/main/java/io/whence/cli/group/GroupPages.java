@@ -1,9 +1,11 @@
 package io.whence.cli.group;
 
 import io.whence.cli.options.Client;
+import io.whence.v1.GroupSummary;
 import io.whence.v1.ListGroupsRequest;
 import io.whence.v1.ListGroupsResponse;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 
 /** Joins the pages of ListGroups. */
@@ -11,6 +13,21 @@ final class GroupPages {
   private static final int PAGE_SIZE = 1_000;
 
   private GroupPages() {}
+
+  /** Returns a group with its state and members, or empty if it is not listed. */
+  static Optional<GroupSummary> described(Client client, String source, String name) {
+    // Pages follow name order, so a name precedes all others that start with it.
+    ListGroupsRequest request =
+        ListGroupsRequest.newBuilder()
+            .setSource(source)
+            .setPrefix(name)
+            .setIncludeMembers(true)
+            .setPageSize(1)
+            .build();
+    return client.groups(groups -> groups.listGroups(request)).getGroupsList().stream()
+        .filter(group -> group.getGroup().equals(name))
+        .findFirst();
+  }
 
   static ListGroupsResponse all(Client client, ListGroupsRequest.Builder request) {
     request.setPageSize(PAGE_SIZE);

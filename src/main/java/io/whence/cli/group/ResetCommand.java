@@ -1,10 +1,12 @@
 package io.whence.cli.group;
 
+import com.google.common.base.Ticker;
 import com.google.protobuf.Message;
 import io.whence.cli.csv.GroupCsv;
 import io.whence.cli.csv.OffsetsCsv;
 import io.whence.cli.csv.OffsetsCsv.Row;
 import io.whence.cli.options.Client;
+import io.whence.cli.options.DurationText;
 import io.whence.cli.options.IsolationOption;
 import io.whence.cli.options.ScanBudgetOption;
 import io.whence.cli.options.ServerOptions;
@@ -15,19 +17,20 @@ import io.whence.cli.output.CallFailedException;
 import io.whence.cli.output.Consent;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.ExitCode;
-import io.whence.cli.output.Failure;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.Ink;
 import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.TopicWords;
+import io.whence.cli.output.Watch;
 import io.whence.v1.ApplyResetRequest;
 import io.whence.v1.ApplyResetResponse;
 import io.whence.v1.PlanOutcome;
 import io.whence.v1.PlanResetRequest;
 import io.whence.v1.PlanResetResponse;
 import io.whence.v1.PlannedReset;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -59,6 +62,8 @@ import picocli.CommandLine.Spec;
     })
 @Formats(Format.csv)
 public final class ResetCommand implements Callable<Integer> {
+  private static final Watch.Pause SLEEP = span -> Thread.sleep(span.toMillis());
+
   /** Whether to apply the plan. */
   static final class Mode {
     @Option(
@@ -84,6 +89,14 @@ public final class ResetCommand implements Callable<Integer> {
       description = "Print the plan as CSV for --from-file. Applies it only with --apply.")
   private boolean export;
 
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      description =
+          "Wait up to DURATION for a running group to stop, then plan again and apply. Removes no"
+              + " member.")
+  private @Nullable String wait;
+
   @Option(names = "--reset-offsets", hidden = true)
   private boolean unusedKafkaAction;
 
@@ -99,6 +112,7 @@ public final class ResetCommand implements Callable<Integer> {
   public Integer call() {
     checkFormat();
     fallbacks.check();
+    Optional<Duration> waitLimit = waitLimit();
     PlanTable table = new PlanTable(output, times.display());
     Optional<ResetFile> file = target.file().map(this::read);
     checkUnusedOptions();
@@ -125,7 +139,10 @@ public final class ResetCommand implements Callable<Integer> {
       if (export) {
         export(plans);
       }
-      int exitCode = shouldApply(plans) ? apply(client, requests, plans, table) : ExitCode.ANSWERED;
+      int exitCode =
+          shouldApply(plans)
+              ? new Application(client, table, waitLimit).run(requests, plans)
+              : ExitCode.ANSWERED;
       return exitCode == ExitCode.ANSWERED
           ? GroupWarnings.exitCode(requests, plans, output)
           : exitCode;
@@ -149,6 +166,17 @@ public final class ResetCommand implements Callable<Integer> {
     }
   }
 
+  private Optional<Duration> waitLimit() {
+    if (wait != null && export) {
+      throw new BadInputException(
+          "--wait",
+          "--wait cannot be combined with --export, because the plan can change while it waits;"
+              + " omit one of them");
+    }
+    return Optional.ofNullable(wait)
+        .map(text -> DurationText.within("--wait", text, "1s", "1d", "10m"));
+  }
+
   private void checkUnusedOptions() {
     UnusedOptions unused = new UnusedOptions(output);
     unused.warnIf(
@@ -156,7 +184,7 @@ public final class ResetCommand implements Callable<Integer> {
         "on CSV output, unless --to-time is given",
         "--zone");
 
-    unused.warnIf(isPreview(), "unless the plan is applied", "--writer");
+    unused.warnIf(isPreview(), "unless the plan is applied", "--writer", "--wait");
   }
 
   private boolean printsTable() {
@@ -302,6 +330,9 @@ public final class ResetCommand implements Callable<Integer> {
   }
 
   private String effect(PlanResetResponse plan) {
+    if (wait != null && plan.getMembersCount() > 0) {
+      return "group '" + plan.getGroup() + "' with a new plan once its members have stopped";
+    }
     long moved = plan.getPartitionsList().stream().filter(r -> fallbacks.commits(plan, r)).count();
     return moved == 0
         ? ""
@@ -345,76 +376,94 @@ public final class ResetCommand implements Callable<Integer> {
     new OffsetsCsv(true, rows).print(output, plans.size() > 1);
   }
 
-  private int apply(
-      Client client,
-      List<PlanResetRequest> requests,
-      List<PlanResetResponse> plans,
-      PlanTable table) {
-    int exitCode = ExitCode.ANSWERED;
-    if (plans.size() == 1) {
-      ApplyResetResponse applied = apply(client, plans.get(0), plans.get(0).getPlanId(), table);
-      if (output.json()) {
-        output.document(applied);
-      }
-    } else {
-      exitCode =
-          new ResetRun(plans, output)
-              .apply(plan -> applyOrRenew(client, requests.get(plans.indexOf(plan)), plan, table));
-    }
-    new UnusedOptions(output).checkWriter(client, server.source());
-    return exitCode;
-  }
+  /** Applies the plans after the user has confirmed them. */
+  private final class Application {
+    private final Client client;
+    private final PlanTable table;
+    private final Optional<GroupStopWait> stop;
 
-  /**
-   * The server keeps a limited number of plans, so a run over many groups can displace its own. A
-   * new plan replaces a lost one only if it makes the same changes.
-   */
-  private ApplyResetResponse applyOrRenew(
-      Client client, PlanResetRequest request, PlanResetResponse plan, PlanTable table) {
-    try {
-      return apply(client, plan, plan.getPlanId(), table);
-    } catch (CallFailedException e) {
-      if (!Failure.of(e).reason().equals("UNKNOWN_PLAN")) {
-        throw e;
-      }
-      PlanResetResponse renewed = client.groups(groups -> groups.planReset(request));
-      if (!changes(renewed).equals(changes(plan))) {
-        throw e;
-      }
-      return apply(client, plan, renewed.getPlanId(), table);
+    Application(Client client, PlanTable table, Optional<Duration> waitLimit) {
+      this.client = client;
+      this.table = table;
+      stop =
+          waitLimit.map(
+              limit ->
+                  new GroupStopWait(
+                      client, server.source(), output, limit, Ticker.systemTicker(), SLEEP));
     }
-  }
 
-  private static List<List<?>> changes(PlanResetResponse plan) {
-    return plan.getPartitionsList().stream()
-        .<List<?>>map(
-            row ->
-                List.of(
-                    row.getTopic(),
-                    row.getPartition(),
-                    row.getOutcome(),
-                    row.hasOffsetBefore(),
-                    row.getOffsetBefore(),
-                    row.getPlannedOffset()))
-        .toList();
-  }
-
-  private ApplyResetResponse apply(
-      Client client, PlanResetResponse plan, String planId, PlanTable table) {
-    ApplyResetRequest.Builder request =
-        ApplyResetRequest.newBuilder()
-            .setSource(server.source())
-            .setPlanId(planId)
-            .setWriter(writer.name());
-    fallbacks.decide(plan, request);
-    ApplyResetResponse applied =
-        new PlanApplication(client, span -> Thread.sleep(span.toMillis()))
-            .apply(plan.getGroup(), request.build());
-    GroupWarnings.printNew(plan, applied, output);
-    if (printsTable()) {
-      table.print(applied);
+    int run(List<PlanResetRequest> requests, List<PlanResetResponse> plans) {
+      stop.ifPresent(members -> awaitAll(plans, members));
+      int exitCode = ExitCode.ANSWERED;
+      if (plans.size() == 1) {
+        ApplyResetResponse applied =
+            stop.isEmpty() ? apply(plans.get(0)) : applyOrRenew(requests.get(0), plans.get(0));
+        if (output.json()) {
+          output.document(applied);
+        }
+      } else {
+        exitCode =
+            new ResetRun(plans, output)
+                .apply(plan -> applyOrRenew(requests.get(plans.indexOf(plan)), plan));
+      }
+      new UnusedOptions(output).checkWriter(client, server.source());
+      return exitCode;
     }
-    return applied;
+
+    /** Waits before the first change, so that an interrupt leaves every group as it was. */
+    private void awaitAll(List<PlanResetResponse> plans, GroupStopWait members) {
+      for (PlanResetResponse plan : plans) {
+        if (plan.getMembersCount() > 0 && !members.await(plan.getGroup())) {
+          output.warn("group '" + plan.getGroup() + "' did not stop within --wait " + wait);
+          return;
+        }
+      }
+    }
+
+    private ApplyResetResponse applyOrRenew(PlanResetRequest request, PlanResetResponse plan) {
+      PlanRenewal renewal = new PlanRenewal(client, request, plan);
+      if (stop.isEmpty() || plan.getMembersCount() == 0) {
+        try {
+          return renewal.applyOrRenew(this::apply);
+        } catch (CallFailedException e) {
+          if (stop.isEmpty() || !PlanRenewal.isGroupActive(e)) {
+            throw e;
+          }
+        }
+      }
+      return renewal.applyWhenStopped(stop.orElseThrow(), this::showAndApply);
+    }
+
+    /** The server rejects a new plan that has failed partitions or undecided fallback offsets. */
+    private ApplyResetResponse showAndApply(PlanResetResponse renewed) {
+      if (renewed.getMembersCount() == 0) {
+        if (printsTable()) {
+          table.print(renewed, target.words());
+        }
+        printWarnings(client, List.of(renewed));
+        if (!mode.apply) {
+          output.out().flush();
+          fallbacks.ask(renewed, output);
+        }
+      }
+      return apply(renewed);
+    }
+
+    private ApplyResetResponse apply(PlanResetResponse plan) {
+      ApplyResetRequest.Builder request =
+          ApplyResetRequest.newBuilder()
+              .setSource(server.source())
+              .setPlanId(plan.getPlanId())
+              .setWriter(writer.name());
+      fallbacks.decide(plan, request);
+      ApplyResetResponse applied =
+          new PlanApplication(client, SLEEP).apply(plan.getGroup(), request.build());
+      GroupWarnings.printNew(plan, applied, output);
+      if (printsTable()) {
+        table.print(applied);
+      }
+      return applied;
+    }
   }
 
   /** Prints one document: a response, or with several groups a list of them. */

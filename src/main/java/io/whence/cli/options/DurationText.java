@@ -1,5 +1,6 @@
 package io.whence.cli.options;
 
+import io.whence.cli.output.BadInputException;
 import io.whence.time.DurationParser;
 import io.whence.time.TimeFormatException;
 import java.time.Duration;
@@ -9,6 +10,20 @@ import java.util.Optional;
 /** Parses timeouts and intervals, where M can only mean minutes. */
 public final class DurationText {
   private DurationText() {}
+
+  /** Parses an option's value, which must be from {@code min} to {@code max}. */
+  public static Duration within(
+      String option, String text, String min, String max, String example) {
+    return parse(text)
+        .filter(span -> span.compareTo(parse(min).orElseThrow()) >= 0)
+        .filter(span -> span.compareTo(parse(max).orElseThrow()) <= 0)
+        .orElseThrow(
+            () ->
+                new BadInputException(
+                    option,
+                    "%s '%s': expected a duration from %s to %s, such as %s"
+                        .formatted(option, text, min, max, example)));
+  }
 
   /** Returns a non-negative duration, or empty if the text is not one. */
   public static Optional<Duration> parse(String text) {

@@ -1,0 +1,94 @@
+package io.whence.cli.group;
+
+import com.google.common.base.Ticker;
+import io.whence.cli.options.Client;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.ExitCode;
+import io.whence.cli.output.Failure;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.cli.output.Watch;
+import io.whence.v1.GroupSummary;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Polls ListGroups until a group has no members. All waits share one deadline. It never removes a
+ * member. Not thread-safe.
+ */
+final class GroupStopWait {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private final Client client;
+  private final String source;
+  private final OutputOptions output;
+  private final Ticker ticker;
+  private final Watch.Pause pause;
+  private final long deadlineNanos;
+  private final Set<String> announced = new HashSet<>();
+
+  GroupStopWait(
+      Client client,
+      String source,
+      OutputOptions output,
+      Duration limit,
+      Ticker ticker,
+      Watch.Pause pause) {
+    this.client = client;
+    this.source = source;
+    this.output = output;
+    this.ticker = ticker;
+    this.pause = pause;
+    deadlineNanos = ticker.read() + limit.toNanos();
+  }
+
+  /** Waits for a group that was last seen running. Returns false if the deadline passed first. */
+  boolean await(String group) {
+    if (!isOver() && announced.add(group)) {
+      output.warn(
+          "waiting up to %s for the members of group '%s' to stop"
+              .formatted(TimeDisplay.span(remaining().plusMillis(500).toSeconds() * 1000), group));
+    }
+    try {
+      while (!isOver()) {
+        Duration remaining = remaining();
+        pause.await(remaining.compareTo(INTERVAL) < 0 ? remaining : INTERVAL);
+        if (isStopped(group)) {
+          return true;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
+  }
+
+  boolean isOver() {
+    return remaining().isZero() || Thread.currentThread().isInterrupted();
+  }
+
+  private Duration remaining() {
+    return Duration.ofNanos(Math.max(0, deadlineNanos - ticker.read()));
+  }
+
+  /** A server restart or a coordinator change does not end the wait. */
+  private boolean isStopped(String group) {
+    try {
+      return GroupPages.described(client, source, group).stream().allMatch(GroupStopWait::isEmpty);
+    } catch (CallFailedException e) {
+      if (Failure.of(e).exitCode() == ExitCode.REFUSED) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private static boolean isEmpty(GroupSummary group) {
+    return switch (group.getState()) {
+      case GROUP_STATE_EMPTY, GROUP_STATE_DEAD -> true;
+      case GROUP_STATE_UNSPECIFIED -> !group.hasMembersError() && group.getMembersCount() == 0;
+      default -> false;
+    };
+  }
+}

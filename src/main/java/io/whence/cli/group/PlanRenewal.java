@@ -1,0 +1,93 @@
+package io.whence.cli.group;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.output.CallFailedException;
+import io.whence.cli.output.Failure;
+import io.whence.v1.ApplyResetResponse;
+import io.whence.v1.PlanResetRequest;
+import io.whence.v1.PlanResetResponse;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Applies a confirmed plan, and plans again if the server lost it or the group was still running.
+ * Not thread-safe.
+ *
+ * @param request the request that produced {@code plan}
+ */
+record PlanRenewal(Client client, PlanResetRequest request, PlanResetResponse plan) {
+  /**
+   * The server keeps a limited number of plans, so a run over many groups can displace its own. A
+   * new plan replaces a lost one only if it makes the same changes.
+   */
+  ApplyResetResponse applyOrRenew(Function<PlanResetResponse, ApplyResetResponse> apply) {
+    try {
+      return apply.apply(plan);
+    } catch (CallFailedException e) {
+      if (!Failure.of(e).reason().equals("UNKNOWN_PLAN")) {
+        throw e;
+      }
+      PlanResetResponse renewed = renew();
+      if (!changes(renewed).equals(changes(plan))) {
+        throw e;
+      }
+      return apply.apply(renewed);
+    }
+  }
+
+  /**
+   * Plans again and applies the new plan, waiting whenever the group turns out to have members.
+   * After the deadline, the server rejects the last attempt and names them.
+   */
+  ApplyResetResponse applyWhenStopped(
+      GroupStopWait wait, Function<PlanResetResponse, ApplyResetResponse> apply) {
+    while (true) {
+      PlanResetResponse renewed = renew();
+      if (renewed.getMembersCount() == 0 || wait.isOver()) {
+        try {
+          return apply.apply(renewed);
+        } catch (CallFailedException e) {
+          if (!isGroupActive(e) || wait.isOver()) {
+            throw e;
+          }
+        }
+      }
+      wait.await(plan.getGroup());
+    }
+  }
+
+  /** A partly applied plan is never repeated, because a shift would be applied twice. */
+  static boolean isGroupActive(CallFailedException e) {
+    Failure failure = Failure.of(e);
+    return failure.reason().equals("GROUP_ACTIVE") && !failure.facts().containsKey("applied_count");
+  }
+
+  /**
+   * A relative time keeps the timestamp of the confirmed plan, so that waiting skips no records.
+   */
+  private PlanResetResponse renew() {
+    PlanResetRequest.Builder next = request.toBuilder();
+    if (request.getTarget().hasAtOrAfter() && plan.hasTargetTimestampMs()) {
+      next.setAllowUnusualTime(true)
+          .getTargetBuilder()
+          .getAtOrAfterBuilder()
+          .clear()
+          .setEpochMs(plan.getTargetTimestampMs());
+    }
+    return client.groups(groups -> groups.planReset(next.build()));
+  }
+
+  private static List<List<?>> changes(PlanResetResponse plan) {
+    return plan.getPartitionsList().stream()
+        .<List<?>>map(
+            row ->
+                List.of(
+                    row.getTopic(),
+                    row.getPartition(),
+                    row.getOutcome(),
+                    row.hasOffsetBefore(),
+                    row.getOffsetBefore(),
+                    row.getPlannedOffset()))
+        .toList();
+  }
+}
