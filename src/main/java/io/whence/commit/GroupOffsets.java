@@ -37,9 +37,16 @@ public interface GroupOffsets {
     return Uni.createFrom().item(local);
   }
 
-  /** Reads all groups as {@link #groups()} does, without blocking on a broker. */
-  default Uni<Collection<Group>> fetchAll(BrokerWait wait) {
-    return Uni.createFrom().item(groups());
+  /** Reads the groups whose names start with a prefix, without blocking on a broker. */
+  default Uni<Collection<Group>> fetchAll(String prefix, BrokerWait wait) {
+    return Uni.createFrom()
+        .item(groups().stream().filter(group -> group.name().startsWith(prefix)).toList());
+  }
+
+  /** Reads the start offsets and lag of share groups. Each group fails independently. */
+  default Uni<FetchedShareGroups> fetchShareGroups(Collection<String> groups, BrokerWait wait) {
+    FetchedShareGroups none = name -> List.of();
+    return Uni.createFrom().item(none);
   }
 
   /** Reads the state and members of several groups. Each group fails independently. */

@@ -6,12 +6,9 @@ import static io.whence.cli.csv.CsvTable.optional;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.OutputOptions;
 import io.whence.v1.FetchOffsetResponse;
-import io.whence.v1.GetGroupLagResponse;
-import io.whence.v1.GroupLag;
 import io.whence.v1.GroupOffsetsResult;
 import io.whence.v1.OffsetResult;
 import io.whence.v1.OffsetStatus;
-import io.whence.v1.PartitionLag;
 import io.whence.v1.PlanResetResponse;
 import io.whence.v1.PlannedReset;
 import java.util.List;
@@ -32,29 +29,6 @@ public record GroupCsv(OutputOptions output) {
                 offset.getCommitted().getNextOffset()),
             name(offset.getStatus(), "OFFSET_STATUS_"),
             DisplayText.printable(offset.getCommitted().getMetadata()));
-      }
-    }
-  }
-
-  public void lag(GetGroupLagResponse response) {
-    CsvTable csv =
-        CsvTable.start(
-            output,
-            "group,topic,partition,committed_offset,end_offset,offset_lag,record_lag,"
-                + "staleness_ms,span_ms,status");
-    for (GroupLag group : response.getResultsList()) {
-      for (PartitionLag lag : group.getPartitionsList()) {
-        csv.row(
-            group.getGroup(),
-            lag.getTopic(),
-            lag.getPartition(),
-            optional(lag.hasCommittedOffset(), lag.getCommittedOffset()),
-            optional(lag.hasBounds(), lag.getBounds().getEndOffset()),
-            optional(lag.hasOffsetLag(), lag.getOffsetLag()),
-            optional(lag.hasRecordLag(), lag.getRecordLag()),
-            optional(lag.hasStalenessMs(), lag.getStalenessMs()),
-            optional(lag.hasSpanMs(), lag.getSpanMs()),
-            name(lag.getStatus(), "LAG_STATUS_"));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.whence.cli.group;
 
+import io.whence.cli.options.NamePattern;
 import io.whence.cli.output.BadInputException;
 import io.whence.cli.output.Cells;
 import io.whence.v1.GroupKind;
@@ -32,19 +33,34 @@ final class GroupFilter {
       description = "List only these kinds: simple, classic, consumer, streams or share.")
   private @Nullable String types;
 
+  @Option(
+      names = "--match",
+      paramLabel = "PATTERN",
+      description = "List only group IDs that match a glob or a regular expression.")
+  private @Nullable String pattern;
+
   boolean needsMembers() {
     return states != null || types != null;
   }
 
-  /** Keeps groups whose state could not be read, so that their errors are reported. */
   Predicate<GroupSummary> predicate() {
-    Set<GroupState> wantedStates = parse("--state", states, GroupState.class, "GROUP_STATE_");
     Set<GroupKind> wantedKinds = parse("--type", types, GroupKind.class, "GROUP_KIND_");
     if (wantedKinds.contains(GroupKind.GROUP_KIND_CLASSIC)) {
       wantedKinds.add(GroupKind.GROUP_KIND_SIMPLE); // Kafka lists simple groups as classic.
     }
+    return of(states, pattern).and(group -> wantedKinds.contains(group.getKind()));
+  }
+
+  /**
+   * Filters by the values of --state and --match. Keeps groups whose state could not be read, so
+   * that their errors are reported.
+   */
+  static Predicate<GroupSummary> of(@Nullable String states, @Nullable String pattern) {
+    Set<GroupState> wantedStates = parse("--state", states, GroupState.class, "GROUP_STATE_");
+    Predicate<String> names =
+        pattern == null ? name -> true : NamePattern.of("--match", pattern).asMatchPredicate();
     return group ->
-        wantedKinds.contains(group.getKind())
+        names.test(group.getGroup())
             && (wantedStates.contains(group.getState()) || group.hasMembersError());
   }
 

@@ -1,6 +1,6 @@
 package io.whence.cli.group;
 
-import io.whence.cli.csv.GroupCsv;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.whence.cli.options.AttachedValue;
 import io.whence.cli.options.Client;
 import io.whence.cli.options.DurationText;
@@ -14,17 +14,19 @@ import io.whence.cli.output.ExitCode;
 import io.whence.cli.output.Format;
 import io.whence.cli.output.Formats;
 import io.whence.cli.output.OutputOptions;
-import io.whence.cli.output.StalenessNotes;
 import io.whence.cli.output.Tally;
 import io.whence.cli.output.Watch;
 import io.whence.v1.GetGroupLagRequest;
 import io.whence.v1.GetGroupLagResponse;
-import io.whence.v1.PartitionLag;
+import io.whence.v1.GroupSummary;
 import io.whence.v1.TopicPartitions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,15 +45,13 @@ import picocli.CommandLine.Parameters;
       "",
       "'offset lag' includes gaps and transaction markers; 'records' counts only consumable"
           + " records.",
-      "'staleness' is the age of the next unread record; 'span' is the time range of unread"
-          + " records.",
+      "'time lag' (staleness in JSON and CSV) is the age of the next unread record; 'span' is the"
+          + " time range of unread records.",
+      "'retention margin' is the time until retention can delete the next unread record.",
       "The exit code does not depend on the lag."
     })
 @Formats(Format.csv)
 public final class LagCommand implements Callable<Integer> {
-  private static final Duration SHORTEST = Duration.ofMillis(100);
-  private static final Duration LONGEST = Duration.ofDays(1);
-
   @Mixin private ServerOptions server = new ServerOptions();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private ZoneOption zone = new ZoneOption();
@@ -72,9 +72,15 @@ public final class LagCommand implements Callable<Integer> {
   private boolean allGroups;
 
   @Option(
+      names = "--match",
+      paramLabel = "PATTERN",
+      description = "Like --all-groups, for the IDs that match a glob or a regular expression.")
+  private @Nullable String pattern;
+
+  @Option(
       names = "--sort",
       paramLabel = "LAG",
-      description = "Rank --all-groups by time (staleness, the default) or offsets.")
+      description = "Rank --all-groups by time (the default) or offsets.")
   private LagReport.Order order = LagReport.Order.time;
 
   @Option(names = "--offsets", description = "Print each partition, also with --all-groups.")
@@ -82,8 +88,28 @@ public final class LagCommand implements Callable<Integer> {
 
   @Option(
       names = "--state",
-      description = "Like --sum, with state, member count and unsubscribed topics.")
-  private boolean state;
+      arity = "0..1",
+      preprocessor = AttachedValue.class,
+      paramLabel = "STATES",
+      description =
+          "Like --sum, with state, member count and unsubscribed topics. --state=stable,empty also"
+              + " filters.")
+  private @Nullable String states;
+
+  @Option(
+      names = "--wide",
+      description =
+          "Show each partition's consumer and host. In JSON and CSV, also add the trend, catch-up"
+              + " time, retention margin and assigned topics without a commit.")
+  private boolean wide;
+
+  @Option(
+      names = "--sample",
+      paramLabel = "DURATION",
+      description =
+          "Measure the trend over DURATION, which should exceed the group's commit interval."
+              + " Implies --wide in JSON and CSV.")
+  private @Nullable String sample;
 
   @Option(
       names = "--members",
@@ -118,11 +144,15 @@ public final class LagCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    LagTable table = new LagTable(output, zone.display());
+    LagTable table = new LagTable(output, zone.display(), wide || members);
     Function<Client, LagReport> query = query();
     Watch rounds = watch();
+    Optional<Duration> interval =
+        Optional.ofNullable(sample)
+            .map(text -> DurationText.within("--sample", text, "1s", "5m", "10s"));
     checkUnusedOptions();
     try (Client client = server.connect()) {
+      interval.ifPresent(span -> takeFirstSample(() -> query.apply(client), span));
       return rounds.run(
           output,
           () -> {
@@ -139,42 +169,76 @@ public final class LagCommand implements Callable<Integer> {
     }
   }
 
+  /** The service derives the trend from the offsets that it saw in earlier GetGroupLag calls. */
+  private void takeFirstSample(Supplier<LagReport> query, Duration interval) {
+    if (!isFound(query.get().lag())) {
+      return;
+    }
+    output.progress("sampling for " + sample);
+    Uninterruptibles.sleepUninterruptibly(interval);
+    output.progress("");
+  }
+
+  private boolean listsAllGroups() {
+    return allGroups || pattern != null;
+  }
+
+  private boolean filtersByState() {
+    return states != null && !states.isBlank();
+  }
+
+  private boolean showsAllFields() {
+    return output.isTable() || wide || sample != null;
+  }
+
+  private boolean isSummary() {
+    return (sum || listsAllGroups() || states != null || members) && !offsets;
+  }
+
   private void checkUnusedOptions() {
     UnusedOptions unused = new UnusedOptions(output);
 
     unused.checkZone();
-    unused.warnIf(!allGroups, "without --all-groups", "--sort");
+    unused.warnIf(!listsAllGroups(), "without --all-groups", "--sort");
     unused.warnIf(watch == null, "without --watch", "--rounds");
     unused.warnIf(true, "in Whence; whence offsets shows leader epochs", "--verbose");
+    unused.warnIf(output.isTable() && isSummary(), "on a summary; add --offsets", "--wide");
     if (output.json()) {
       unused.warnIf(true, "with --format json, which has both sums and partitions", "--sum");
     } else if (members && output.format() == Format.csv) {
-      unused.warnIf(
-          true,
-          "with --members --format csv, which lists only the members",
-          "--sum",
-          "--state",
-          "--offsets");
+      String context = "with --members --format csv, which lists only the members";
+      unused.warnIf(true, context, "--sum", "--offsets", "--wide", "--sample");
+      unused.warnIf(!filtersByState(), context, "--state");
     } else {
-      unused.warnIf(offsets, "with --offsets", "--sum", "--state");
+      unused.warnIf(offsets, "with --offsets", "--sum");
+      unused.warnIf(offsets && !filtersByState(), "with --offsets", "--state");
     }
   }
 
   private Function<Client, LagReport> query() {
     List<TopicPartitions> scopes = topics.scopes(List.of());
     List<String> named = Stream.concat(groups.stream(), moreGroups.stream()).toList();
-    if (named.isEmpty() != allGroups) {
-      throw new BadInputException("GROUP", "specify either GROUP or --all-groups");
+    if (named.isEmpty() != listsAllGroups()) {
+      throw new BadInputException(
+          "GROUP",
+          "specify either GROUP or "
+              + (pattern == null ? "--all-groups" : "--match")
+              + (states == null || named.isEmpty() ? "" : "; to filter, write --state=STATES"));
     }
+    Predicate<GroupSummary> filter = GroupFilter.of(states, pattern);
     GetGroupLagRequest base =
         GetGroupLagRequest.newBuilder()
             .setSource(server.source())
             .setScan(budget.options(!output.json() || allowBounded))
             .setIsolationLevel(isolation.level())
+            .setIncludeMembers(showsAllFields())
             .build();
-    return allGroups
-        ? client -> LagReport.ofAll(client, base, scopes, order)
-        : client -> LagReport.ofNamed(client, base, named, scopes, state || members);
+    if (listsAllGroups()) {
+      return client -> LagReport.ofAll(client, base, scopes, filter, order);
+    }
+    return states != null || members
+        ? client -> LagReport.ofDescribed(client, base, named, scopes, filter)
+        : client -> LagReport.ofNamed(client, base, named, scopes);
   }
 
   private Watch watch() {
@@ -191,16 +255,7 @@ public final class LagCommand implements Callable<Integer> {
               + output.format()
               + "; run the command once per document");
     }
-    Duration interval =
-        DurationText.parse(watch)
-            .filter(span -> span.compareTo(SHORTEST) >= 0 && span.compareTo(LONGEST) <= 0)
-            .orElseThrow(
-                () ->
-                    new BadInputException(
-                        "--watch",
-                        "--watch '"
-                            + watch
-                            + "': expected a duration from 100ms to 1d, such as 5s"));
+    Duration interval = DurationText.within("--watch", watch, "100ms", "1d", "5s");
     return new Watch(interval, rounds, span -> Thread.sleep(span.toMillis()));
   }
 
@@ -210,57 +265,56 @@ public final class LagCommand implements Callable<Integer> {
     response.getResultsList().forEach(group -> LagTable.count(group, tally));
     Membership.countFailures(report.listing(), tally);
     printResults(report, table);
+    LagNotes notes = new LagNotes(output, response);
+    // A listing reports the same errors as failures.
+    if (report.listing().getGroupsCount() == 0) {
+      notes.printMemberErrors();
+    }
     Membership.checkStateOption(report.listing(), output);
     report.listing().getWarningsList().forEach(output::note);
-    if (response.getResultsList().stream()
-        .anyMatch(group -> group.getSum().getPartitionsUncounted() > 0)) {
-      output.note(ScanBudgetOption.UNKNOWN_NOTE);
+    notes.print();
+    if (sample != null) {
+      notes.printIfTrendIsMissing();
     }
-    warnOfCompaction(response);
     tally.printFailures(output);
-    boolean found =
-        response.getResultsList().stream()
-            .anyMatch(group -> group.getExists() || group.getPartitionsCount() > 0);
-    return found || tally.hasFailures() ? tally.exitCodeOfDoing() : ExitCode.NOTHING_FOUND;
+    return isFound(response) || tally.hasFailures()
+        ? tally.exitCodeOfDoing()
+        : ExitCode.NOTHING_FOUND;
   }
 
-  private void warnOfCompaction(GetGroupLagResponse response) {
-    StalenessNotes notes = new StalenessNotes();
-    response.getResultsList().stream()
-        .flatMap(group -> group.getPartitionsList().stream())
-        .filter(PartitionLag::hasCompactionCheckAgeMs)
-        .forEach(
-            lag ->
-                notes.addCompacted(
-                    lag.getTopic(), lag.getPartition(), lag.getCompactionCheckAgeMs()));
-    notes.print(output);
+  private static boolean isFound(GetGroupLagResponse response) {
+    return response.getResultsList().stream()
+        .anyMatch(group -> group.getExists() || group.getPartitionsCount() > 0);
   }
 
   private void printResults(LagReport report, LagTable table) {
-    GetGroupLagResponse response = report.lag();
-    boolean listed = allGroups || state || members;
-    boolean summary = (sum || listed) && !offsets;
-    if (output.json() && listed) {
-      output.mergedDocument(response, report.listing());
-    } else if (output.json()) {
-      output.document(response);
+    if (output.json()) {
+      String lag = LagJson.of(report.lag(), showsAllFields());
+      boolean listed = listsAllGroups() || states != null || members;
+      output.line(listed ? LagJson.withListing(lag, report.listing()) : lag);
     } else if (output.isTable()) {
-      if (response.getResultsCount() == 0) {
-        output.line("no group has committed offsets");
-      } else if (summary) {
-        table.printSums(report, isolation.words());
-      } else {
-        response.getResultsList().forEach(group -> table.print(response, group, isolation.words()));
-      }
-      if (members) {
-        Membership.printMembers(report.listing(), output);
-      }
+      printTables(report, table);
     } else if (members) {
       Membership.printMembers(report.listing(), output);
-    } else if (summary) {
-      table.printSumsAsCsv(report);
+    } else if (isSummary()) {
+      new LagCsv(output, showsAllFields()).printSums(report);
     } else {
-      new GroupCsv(output).lag(response);
+      new LagCsv(output, showsAllFields()).printPartitions(report.lag());
+    }
+  }
+
+  private void printTables(LagReport report, LagTable table) {
+    GetGroupLagResponse response = report.lag();
+    if (response.getResultsCount() == 0) {
+      boolean filtered = pattern != null || filtersByState();
+      output.line(filtered ? "no group matches" : "no group has committed offsets");
+    } else if (isSummary()) {
+      table.printSums(report, isolation.words());
+    } else {
+      response.getResultsList().forEach(group -> table.print(response, group, isolation.words()));
+    }
+    if (members) {
+      Membership.printMembers(report.listing(), output);
     }
   }
 }

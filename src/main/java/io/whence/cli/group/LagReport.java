@@ -22,8 +22,10 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -44,62 +46,99 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     offsets
   }
 
-  /** Returns the named groups in the given order. */
+  /** Returns the named groups in the given order, without their state and members. */
   static LagReport ofNamed(
+      Client client, GetGroupLagRequest base, List<String> groups, List<TopicPartitions> topics) {
+    return new LagReport(
+        fetch(client, base, groups, topics), ListGroupsResponse.getDefaultInstance());
+  }
+
+  /** Returns the named groups that pass the filter, with their state and members. */
+  static LagReport ofDescribed(
       Client client,
       GetGroupLagRequest base,
       List<String> groups,
       List<TopicPartitions> topics,
-      boolean withMembers) {
+      Predicate<GroupSummary> filter) {
     ListGroupsResponse.Builder listing = ListGroupsResponse.newBuilder();
-    if (withMembers) {
-      for (String name : new LinkedHashSet<>(groups)) {
-        list(client, base, name).getGroupsList().stream()
-            .filter(group -> group.getGroup().equals(name))
-            .forEach(listing::addGroups);
+    List<String> selected = new ArrayList<>(groups);
+    for (String name : new LinkedHashSet<>(groups)) {
+      Optional<GroupSummary> group = GroupPages.described(client, base.getSource(), name);
+      if (filter.test(group.orElse(GroupSummary.getDefaultInstance()))) {
+        group.ifPresent(listing::addGroups);
+      } else {
+        selected.removeIf(name::equals);
       }
     }
-    return new LagReport(fetch(client, base, groups, topics), listing.build());
+    return new LagReport(
+        selected.isEmpty()
+            ? GetGroupLagResponse.getDefaultInstance()
+            : fetch(client, base, selected, topics),
+        listing.build());
   }
 
   /**
-   * Returns every group that has offsets in the topics. Groups with failures come first, then the
-   * largest lag.
+   * Returns every group that passes the filter and consumes the topics. Groups with failures come
+   * first, then those with a backlog but no commit, then the largest lag.
    */
   static LagReport ofAll(
-      Client client, GetGroupLagRequest base, List<TopicPartitions> topics, Order order) {
-    ListGroupsResponse listing = list(client, base, "");
+      Client client,
+      GetGroupLagRequest base,
+      List<TopicPartitions> topics,
+      Predicate<GroupSummary> filter,
+      Order order) {
+    ListGroupsResponse listing =
+        GroupPages.all(
+            client,
+            ListGroupsRequest.newBuilder().setSource(base.getSource()).setIncludeMembers(true));
+    List<GroupSummary> matching = listing.getGroupsList().stream().filter(filter).toList();
     List<GroupSummary> candidates =
-        listing.getGroupsList().stream()
-            .filter(group -> group.getKind() != GroupKind.GROUP_KIND_SHARE)
+        matching.stream()
+            .filter(
+                group -> base.getIncludeMembers() || group.getKind() != GroupKind.GROUP_KIND_SHARE)
             .toList();
     GetGroupLagResponse.Builder all =
         GetGroupLagResponse.newBuilder().setSource(listing.getSource());
     all.mergeFrom(fetchBatches(client, base, batches(candidates), topics));
-    List<GroupLag> ranked =
-        all.getResultsList().stream()
-            .filter(
-                group ->
-                    topics.isEmpty()
-                        || group.hasError()
-                        || group.getPartitionsList().stream()
-                            .anyMatch(
-                                partition ->
-                                    partition.hasCommittedOffset() || partition.hasError()))
-            .sorted(worstFirst(order))
-            .toList();
+    List<GroupLag> ranked = new ArrayList<>();
+    new LagReport(all.build(), listing)
+        .forEach(
+            (group, summary) -> {
+              if (topics.isEmpty() || consumes(group, summary)) {
+                ranked.add(group);
+              }
+            });
+    ranked.sort(worstFirst(order));
     Set<String> names = ranked.stream().map(GroupLag::getGroup).collect(Collectors.toSet());
     ListGroupsResponse.Builder shown = listing.toBuilder().clearGroups();
     candidates.stream().filter(group -> names.contains(group.getGroup())).forEach(shown::addGroups);
-    if (candidates.size() < listing.getGroupsCount()) {
-      shown.addWarnings("share groups are omitted; use kafka-share-groups for their lag");
+    if (candidates.size() < matching.size()) {
+      shown.addWarnings("share groups are omitted; add --wide for their lag");
     }
     return new LagReport(all.clearResults().addAllResults(ranked).build(), shown.build());
+  }
+
+  /** Returns whether the group has or may have an offset or a member in a reported partition. */
+  private static boolean consumes(GroupLag group, GroupSummary summary) {
+    List<TopicPartitions> assigned =
+        summary.getMembersList().stream()
+            .flatMap(member -> member.getAssignmentList().stream())
+            .toList();
+    return group.hasError()
+        || group.getPartitionsList().stream()
+            .anyMatch(lag -> lag.hasCommittedOffset() || lag.hasError() || isIn(assigned, lag));
+  }
+
+  private static boolean isIn(List<TopicPartitions> assigned, PartitionLag lag) {
+    return assigned.stream()
+        .filter(topic -> topic.getTopic().equals(lag.getTopic()))
+        .anyMatch(topic -> topic.getPartitionsList().contains(lag.getPartition()));
   }
 
   List<String> missingGroups() {
     return lag.getResultsList().stream()
         .filter(group -> !group.getExists() && !group.hasError())
+        .filter(group -> group.getMemberCount() == 0 && !LagCells.isShareGroup(group))
         .map(GroupLag::getGroup)
         .toList();
   }
@@ -121,6 +160,7 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
             (GroupLag group) ->
                 group.hasError()
                     || group.getPartitionsList().stream().anyMatch(PartitionLag::hasError))
+        .thenComparing(group -> group.getSum().getUncommittedBacklogOffsets() > 0)
         .thenComparingLong(group -> order == Order.time ? group.getSum().getMaxStalenessMs() : 0)
         .thenComparingLong(group -> group.getSum().getOffsetLag())
         .reversed();
@@ -207,14 +247,5 @@ record LagReport(GetGroupLagResponse lag, ListGroupsResponse listing) {
     GetGroupLagRequest.Builder request = base.toBuilder();
     groups.forEach(group -> request.addQueriesBuilder().setGroup(group).addAllTopics(topics));
     return client.groups(service -> service.getGroupLag(request.build()));
-  }
-
-  private static ListGroupsResponse list(Client client, GetGroupLagRequest base, String prefix) {
-    return GroupPages.all(
-        client,
-        ListGroupsRequest.newBuilder()
-            .setSource(base.getSource())
-            .setPrefix(prefix)
-            .setIncludeMembers(true));
   }
 }

@@ -1,6 +1,5 @@
 package io.whence.cli.group;
 
-import io.whence.cli.csv.CsvTable;
 import io.whence.cli.output.Cells;
 import io.whence.cli.output.DisplayText;
 import io.whence.cli.output.Ink;
@@ -12,14 +11,20 @@ import io.whence.cli.output.TimeDisplay;
 import io.whence.cli.output.TopicWords;
 import io.whence.v1.GetGroupLagResponse;
 import io.whence.v1.GroupLag;
+import io.whence.v1.GroupSummary;
 import io.whence.v1.LagStatus;
 import io.whence.v1.LagSum;
 import io.whence.v1.PartitionLag;
-import java.util.ArrayList;
-import java.util.List;
 
-/** Prints consumer group lag in records and in time. Immutable. */
-public record LagTable(OutputOptions output, TimeDisplay times) {
+/**
+ * Prints consumer group lag in records and in time. Immutable.
+ *
+ * @param consumers whether to show each partition's consumer and host
+ */
+public record LagTable(OutputOptions output, TimeDisplay times, boolean consumers) {
+  public LagTable(OutputOptions output, TimeDisplay times) {
+    this(output, times, false);
+  }
 
   static void count(GroupLag group, Tally tally) {
     if (group.hasError()) {
@@ -34,16 +39,31 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
 
   /** Prints one group: each partition, and the sums. */
   public void print(GetGroupLagResponse response, GroupLag group, String isolation) {
-    output.line(
-        "group "
-            + DisplayText.printable(group.getGroup())
-            + (group.getExists() || group.hasError() ? "" : ": no committed offsets"),
-        Ink.BOLD);
+    output.line(heading(group), Ink.BOLD);
     printSource(response, isolation);
     if (group.getPartitionsCount() > 0) {
-      output.table(partitions(group));
+      TextTable table = partitionTable();
+      group.getPartitionsList().forEach(lag -> addPartition(table, lag));
+      addSum(table, group);
+      output.table(table);
       output.line("");
     }
+  }
+
+  private static String heading(GroupLag group) {
+    String members =
+        group.getMemberCount() == 0
+            ? ""
+            : " (%s, %s)"
+                .formatted(
+                    Cells.words(group.getState(), "GROUP_STATE_"),
+                    TopicWords.count(group.getMemberCount(), "member"));
+    boolean share = LagCells.isShareGroup(group);
+    String missing = share ? ": no start offsets" : ": no committed offsets";
+    return (share ? "share group " : "group ")
+        + DisplayText.printable(group.getGroup())
+        + members
+        + (group.getExists() || group.hasError() ? "" : missing);
   }
 
   /** Prints one line for each group. */
@@ -57,54 +77,34 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
             TextTable.right("partitions"),
             TextTable.right("offset lag"),
             TextTable.right("records"),
-            TextTable.right("max staleness"),
+            TextTable.right("max time lag"),
             TextTable.right("max span"),
+            TextTable.left("trend"),
+            TextTable.right("catch-up"),
+            TextTable.right("retention margin"),
             TextTable.left("unsubscribed"),
             TextTable.left("notes"));
-    report.forEach(
-        (group, summary) -> {
-          LagSum sum = group.getSum();
-          table.add(
-              group.getGroup(),
-              Membership.state(summary),
-              Membership.memberCount(summary),
-              sum.getPartitionCount(),
-              Cells.number(isKnown(sum), sum.getOffsetLag()),
-              records(sum),
-              Cells.span(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
-              isSpanUnknown(group)
-                  ? Cells.unknown()
-                  : Cells.span(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
-              new Cell(String.join(", ", summary.getUnsubscribedTopicsList()), Ink.YELLOW),
-              notes(group));
-        });
+    report.forEach((group, summary) -> addGroup(table, group, summary));
     output.table(table);
     output.line("");
   }
 
-  void printSumsAsCsv(LagReport report) {
-    CsvTable csv =
-        CsvTable.start(
-            output,
-            "group,state,members,partitions,offset_lag,record_lag,max_staleness_ms,max_span_ms,"
-                + "unsubscribed_topics,notes");
-    report.forEach(
-        (group, summary) -> {
-          LagSum sum = group.getSum();
-          boolean counted = isKnown(sum) && sum.getPartitionsUncounted() == 0;
-          csv.row(
-              group.getGroup(),
-              Membership.state(summary).replace(' ', '_'),
-              Membership.memberCount(summary),
-              CsvTable.optional(group.hasSum(), sum.getPartitionCount()),
-              CsvTable.optional(isKnown(sum), sum.getOffsetLag()),
-              CsvTable.optional(counted, sum.getRecordLag()),
-              CsvTable.optional(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
-              CsvTable.optional(
-                  isKnown(sum) && !isSpanUnknown(group) && sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
-              String.join(" ", summary.getUnsubscribedTopicsList()),
-              notes(group).text());
-        });
+  private static void addGroup(TextTable table, GroupLag group, GroupSummary summary) {
+    LagSum sum = group.getSum();
+    table.add(
+        group.getGroup(),
+        Membership.state(summary),
+        Membership.memberCount(summary),
+        sum.getPartitionCount(),
+        Cells.number(LagCells.isKnown(sum), sum.getOffsetLag()),
+        LagCells.records(sum),
+        LagCells.timeLag(group, ""),
+        LagCells.span(group, ""),
+        LagCells.trend(sum.getTrend()),
+        LagCells.catchUp(sum.getCatchUpMs()),
+        LagCells.retentionMargin(sum.hasRetentionMarginMs(), sum.getRetentionMarginMs()),
+        new Cell(String.join(", ", summary.getUnsubscribedTopicsList()), Ink.YELLOW),
+        LagCells.notes(group));
   }
 
   private void printSource(GetGroupLagResponse response, String isolation) {
@@ -119,36 +119,49 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
     output.line("");
   }
 
-  private static TextTable partitions(GroupLag group) {
-    TextTable table =
-        new TextTable(
-            TextTable.left("topic"),
-            TextTable.right("partition"),
-            TextTable.right("committed"),
-            TextTable.right("end"),
-            TextTable.right("offset lag"),
-            TextTable.right("records"),
-            TextTable.right("staleness"),
-            TextTable.right("span"),
-            TextTable.left("status"),
-            TextTable.left("notes"));
-    for (PartitionLag lag : group.getPartitionsList()) {
-      table.add(
-          lag.getTopic(),
-          lag.getPartition(),
-          Cells.number(lag.hasCommittedOffset(), lag.getCommittedOffset()),
-          Cells.number(lag.hasBounds(), lag.getBounds().getEndOffset()),
-          Cells.number(lag.hasOffsetLag(), lag.getOffsetLag()),
-          isUncounted(lag) ? Cells.unknown() : Cells.number(lag.hasRecordLag(), lag.getRecordLag()),
-          Cells.span(lag.hasStalenessMs(), lag.getStalenessMs()),
-          isUncounted(lag) && !lag.hasSpanMs()
-              ? Cells.unknown()
-              : Cells.span(lag.hasSpanMs(), lag.getSpanMs()),
-          status(lag.getStatus()),
-          notes(lag));
+  private static TextTable partitionTable() {
+    return new TextTable(
+        TextTable.left("topic"),
+        TextTable.right("partition"),
+        TextTable.right("committed"),
+        TextTable.right("end"),
+        TextTable.right("offset lag"),
+        TextTable.right("records"),
+        TextTable.right("time lag"),
+        TextTable.right("span"),
+        TextTable.left("status"),
+        TextTable.left("trend"),
+        TextTable.right("catch-up"),
+        TextTable.right("retention margin"),
+        TextTable.left("consumer"),
+        TextTable.left("host"),
+        TextTable.left("notes"));
+  }
+
+  private void addPartition(TextTable table, PartitionLag lag) {
+    table.add(
+        lag.getTopic(),
+        lag.getPartition(),
+        Cells.number(lag.hasCommittedOffset(), lag.getCommittedOffset()),
+        Cells.number(lag.hasBounds(), lag.getBounds().getEndOffset()),
+        Cells.number(lag.hasOffsetLag(), lag.getOffsetLag()),
+        LagCells.records(lag),
+        LagCells.timeLag(lag),
+        LagCells.span(lag),
+        LagCells.status(lag),
+        LagCells.trend(lag.getTrend()),
+        LagCells.catchUp(lag.getCatchUpMs()),
+        LagCells.retentionMargin(lag.hasRetentionMarginMs(), lag.getRetentionMarginMs()),
+        memberCell(lag.getClientId().isEmpty() ? lag.getMemberId() : lag.getClientId()),
+        memberCell(lag.getHost()),
+        LagCells.notes(lag));
+  }
+
+  private Cell memberCell(String text) {
+    if (!consumers) {
+      return Cell.of("");
     }
-    addSum(table, group);
-    return table;
+    return text.isEmpty() ? Cells.none() : Cell.of(text);
   }
 
   private static void addSum(TextTable table, GroupLag group) {
@@ -158,87 +171,16 @@ public record LagTable(OutputOptions output, TimeDisplay times) {
         sum.getPartitionCount(),
         "",
         "",
-        Cells.number(isKnown(sum), sum.getOffsetLag()),
-        records(sum),
-        max(sum.hasMaxStalenessMs(), sum.getMaxStalenessMs()),
-        isSpanUnknown(group) ? Cells.unknown() : max(sum.hasMaxSpanMs(), sum.getMaxSpanMs()),
+        Cells.number(LagCells.isKnown(sum), sum.getOffsetLag()),
+        LagCells.records(sum),
+        LagCells.timeLag(group, "max "),
+        LagCells.span(group, "max "),
         "",
-        notes(sum));
-  }
-
-  /** The sum is unknown, not 0, if no partition has a known lag. */
-  private static boolean isKnown(LagSum sum) {
-    return sum.getPartitionCount()
-        > sum.getPartitionsWithoutOffset() + sum.getPartitionsStale() + sum.getPartitionsFailed();
-  }
-
-  private static boolean isUncounted(PartitionLag lag) {
-    return lag.hasOffsetLag() && !lag.hasRecordLag();
-  }
-
-  /** A partition can have a span although its records were not counted. */
-  private static boolean isSpanUnknown(GroupLag group) {
-    return group.getPartitionsList().stream()
-            .filter(lag -> isUncounted(lag) && lag.hasSpanMs())
-            .count()
-        < group.getSum().getPartitionsUncounted();
-  }
-
-  private static Cell records(LagSum sum) {
-    return sum.getPartitionsUncounted() > 0
-        ? Cells.unknown()
-        : Cells.number(isKnown(sum), sum.getRecordLag());
-  }
-
-  private static Cell max(boolean present, long ms) {
-    return present ? Cell.of("max " + TimeDisplay.span(ms)) : Cells.none();
-  }
-
-  private static Cell status(LagStatus status) {
-    Ink ink =
-        switch (status) {
-          case LAG_STATUS_CAUGHT_UP -> Ink.GREEN;
-          case LAG_STATUS_BEHIND -> Ink.PLAIN;
-          case LAG_STATUS_FAILED -> Ink.RED;
-          default -> Ink.YELLOW;
-        };
-    return new Cell(Cells.words(status, "LAG_STATUS_"), ink);
-  }
-
-  private static Cell notes(PartitionLag lag) {
-    List<String> notes = new ArrayList<>();
-    if (lag.hasLostOffsets()) {
-      notes.add(TopicWords.count(lag.getLostOffsets(), "offset") + " lost");
-    }
-    if (lag.hasAheadBy()) {
-      notes.add(lag.getAheadBy() + " past the log end");
-    }
-    if (lag.getFutureTimestamp()) {
-      notes.add("future");
-    }
-    return new Cell(String.join(", ", notes), Ink.YELLOW);
-  }
-
-  private static Cell notes(GroupLag group) {
-    if (group.hasError()) {
-      return new Cell("failed", Ink.RED);
-    }
-    return group.getExists() ? notes(group.getSum()) : new Cell("no committed offsets", Ink.YELLOW);
-  }
-
-  private static Cell notes(LagSum sum) {
-    List<String> notes = new ArrayList<>();
-    note(notes, sum.getPartitionsWithoutOffset(), "no offset");
-    note(notes, sum.getPartitionsStale(), "stale topic");
-    note(notes, sum.getPartitionsBelowStart(), "below start");
-    note(notes, sum.getPartitionsAheadOfEnd(), "ahead of end");
-    note(notes, sum.getPartitionsFailed(), "failed");
-    return new Cell(String.join(", ", notes), Ink.YELLOW);
-  }
-
-  private static void note(List<String> notes, int count, String what) {
-    if (count > 0) {
-      notes.add(count + " " + what);
-    }
+        LagCells.trend(sum.getTrend()),
+        LagCells.catchUp(sum.getCatchUpMs()),
+        LagCells.retentionMargin(sum.hasRetentionMarginMs(), sum.getRetentionMarginMs()),
+        "",
+        "",
+        LagCells.notes(sum));
   }
 }

@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import java.util.stream.IntStream;
 
 /**
@@ -28,18 +27,12 @@ record TopicPattern(
     return topic.chars().anyMatch(c -> "*?+|^$[({\\".indexOf(c) >= 0);
   }
 
-  /**
-   * Reads {@code orders-*} as a glob, and {@code orders-.*} or other syntax as a regular
-   * expression.
-   */
   static TopicPattern of(String field, String text, List<Integer> partitions) {
-    boolean glob = text.matches("[\\w.*?-]+") && !text.contains(".*");
-    String regex = glob ? text.replace(".", "\\.").replace('?', '.').replace("*", ".*") : text;
     Set<Integer> selected = Set.copyOf(partitions);
     return new TopicPattern(
         field,
         text,
-        compile(field, regex),
+        NamePattern.of(field, text),
         partition -> selected.isEmpty() || selected.contains(partition),
         selected.isEmpty());
   }
@@ -63,7 +56,7 @@ record TopicPattern(
     return new TopicPattern(
         field,
         text,
-        compile(field, spec.group(1).isEmpty() ? ".*" : spec.group(1)),
+        NamePattern.regex(field, spec.group(1).isEmpty() ? ".*" : spec.group(1)),
         partition -> partition >= start && partition < end,
         start == 0 && end == Integer.MAX_VALUE);
   }
@@ -96,15 +89,5 @@ record TopicPattern(
 
   private static Optional<Integer> number(Matcher spec, int group) {
     return Optional.ofNullable(spec.group(group)).map(Integer::valueOf);
-  }
-
-  private static Pattern compile(String field, String regex) {
-    try {
-      return Pattern.compile(regex);
-    } catch (PatternSyntaxException e) {
-      throw new BadInputException(
-          field,
-          field + " '" + regex + "' is not a valid regular expression: " + e.getDescription());
-    }
   }
 }

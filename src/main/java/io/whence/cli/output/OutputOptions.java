@@ -1,8 +1,5 @@
 package io.whence.cli.output;
 
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
@@ -168,18 +165,6 @@ public final class OutputOptions {
   /** Prints a JSON document that includes default values and omits unset optional fields. */
   public void document(MessageOrBuilder message) {
     out().println(json(message));
-  }
-
-  /**
-   * Prints the fields of two messages as one JSON document. The first wins if both have a field.
-   */
-  public void mergedDocument(MessageOrBuilder first, MessageOrBuilder second) {
-    JsonObject merged = JsonParser.parseString(json(first)).getAsJsonObject();
-    JsonParser.parseString(json(second))
-        .getAsJsonObject()
-        .asMap()
-        .forEach(merged.asMap()::putIfAbsent);
-    out().println(new GsonBuilder().setPrettyPrinting().create().toJson(merged));
   }
 
   /** Prints one event of a stream as a line of JSON. */

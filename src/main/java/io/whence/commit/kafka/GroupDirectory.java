@@ -50,11 +50,12 @@ final class GroupDirectory {
   }
 
   /**
-   * Emits all groups, including share groups and others without offsets. Fails if any cannot be
-   * read.
+   * Emits the groups with a prefix, including share groups and others without offsets. Fails if any
+   * cannot be read.
    */
-  Uni<Collection<Group>> groups(Deadline deadline, BrokerWait wait) {
-    return matching(group -> keepsOffsets(group) || kind(group) == GroupKind.SHARE, deadline, wait)
+  Uni<Collection<Group>> groups(String prefix, Deadline deadline, BrokerWait wait) {
+    Predicate<GroupListing> listed = group -> keepsOffsets(group) || kind(group) == GroupKind.SHARE;
+    return matching(listed.and(group -> group.groupId().startsWith(prefix)), deadline, wait)
         .map(
             read -> {
               if (!read.failures().isEmpty()) {

@@ -8,6 +8,7 @@ import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
 import io.whence.commit.DescribedGroups;
 import io.whence.commit.FetchedGroups;
+import io.whence.commit.FetchedShareGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.GroupsRead;
@@ -231,8 +232,13 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
   }
 
   @Override
-  public Uni<Collection<Group>> fetchAll(BrokerWait wait) {
-    return directory.groups(deadline(), wait);
+  public Uni<Collection<Group>> fetchAll(String prefix, BrokerWait wait) {
+    return directory.groups(prefix, deadline(), wait);
+  }
+
+  @Override
+  public Uni<FetchedShareGroups> fetchShareGroups(Collection<String> groups, BrokerWait wait) {
+    return new ShareGroupFetch(readAdmin, failures).run(groups, deadline(), wait);
   }
 
   @Override
@@ -257,7 +263,7 @@ public final class KafkaGroupOffsets implements GroupOffsets, AutoCloseable {
    */
   @Override
   public Collection<Group> groups() {
-    return BrokerWait.block(Cancellation.NONE, this::fetchAll);
+    return BrokerWait.block(Cancellation.NONE, wait -> fetchAll("", wait));
   }
 
   /**

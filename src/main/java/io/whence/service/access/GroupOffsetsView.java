@@ -12,6 +12,7 @@ import io.whence.commit.CommittedOffset;
 import io.whence.commit.DeletedOffset;
 import io.whence.commit.DescribedGroups;
 import io.whence.commit.FetchedGroups;
+import io.whence.commit.FetchedShareGroups;
 import io.whence.commit.Group;
 import io.whence.commit.GroupOffsets;
 import io.whence.commit.GroupsRead;
@@ -103,9 +104,23 @@ final class GroupOffsetsView implements GroupOffsets {
   }
 
   @Override
-  public Uni<Collection<Group>> fetchAll(BrokerWait wait) {
+  public Uni<FetchedShareGroups> fetchShareGroups(Collection<String> groups, BrokerWait wait) {
     return offsets
-        .fetchAll(wait)
+        .fetchShareGroups(groups.stream().filter(this::showsGroup).toList(), wait)
+        .map(
+            fetched ->
+                name -> {
+                  access.require(Permission.LOOKUP, Resource.group(source, name));
+                  return fetched.offsets(name).stream()
+                      .filter(offset -> showsTopic(offset.partition().topic()))
+                      .toList();
+                });
+  }
+
+  @Override
+  public Uni<Collection<Group>> fetchAll(String prefix, BrokerWait wait) {
+    return offsets
+        .fetchAll(prefix, wait)
         .map(this::visible)
         .onFailure(WhenceException.class)
         .transform(errors::redact);

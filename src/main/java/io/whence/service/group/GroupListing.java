@@ -40,9 +40,9 @@ public final class GroupListing {
     LogSource source = scope.source(request.getSource());
     return scope
         .groupOffsets(source)
-        .fetchAll(scope.brokerWait())
+        .fetchAll(request.getPrefix(), scope.brokerWait())
         .map(all -> request.getIncludeMembers() ? all : withoutShareGroups(all))
-        .map(all -> page(all, request.getPrefix(), after, size + 1))
+        .map(all -> page(all, after, size + 1))
         .chain(
             page -> {
               ListGroupsResponse response = response(page, size, source, scope);
@@ -99,12 +99,10 @@ public final class GroupListing {
   }
 
   /** Returns the first groups by name, without sorting those that are on later pages. */
-  private static List<Group> page(
-      Collection<Group> groups, String prefix, @Nullable PageToken after, int size) {
+  private static List<Group> page(Collection<Group> groups, @Nullable PageToken after, int size) {
     PriorityQueue<Group> first = new PriorityQueue<>(BY_NAME.reversed());
     for (Group group : groups) {
-      if (group.name().startsWith(prefix)
-          && (after == null || group.name().compareTo(after.lastName()) > 0)) {
+      if (after == null || group.name().compareTo(after.lastName()) > 0) {
         first.add(group);
         if (first.size() > size) {
           first.remove();

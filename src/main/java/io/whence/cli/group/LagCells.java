@@ -1,0 +1,190 @@
+package io.whence.cli.group;
+
+import io.whence.cli.output.Cells;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.TextTable.Cell;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.cli.output.TopicWords;
+import io.whence.v1.GroupKind;
+import io.whence.v1.GroupLag;
+import io.whence.v1.LagStatus;
+import io.whence.v1.LagSum;
+import io.whence.v1.LagTrend;
+import io.whence.v1.PartitionLag;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Decides which lag values are known, and formats them for tables and CSV. */
+final class LagCells {
+  private static final Cell BLANK = Cell.of("");
+
+  private LagCells() {}
+
+  /** The sum is unknown, not 0, if no partition has a known lag. */
+  static boolean isKnown(LagSum sum) {
+    return sum.getPartitionCount()
+        > sum.getPartitionsWithoutOffset() + sum.getPartitionsStale() + sum.getPartitionsFailed();
+  }
+
+  static boolean isUncounted(PartitionLag lag) {
+    return lag.hasOffsetLag() && !lag.hasRecordLag();
+  }
+
+  /** A partition can have a span although its records were not counted. */
+  static boolean isSpanUnknown(GroupLag group) {
+    return group.getPartitionsList().stream()
+            .filter(lag -> isUncounted(lag) && lag.hasSpanMs())
+            .count()
+        < group.getSum().getPartitionsUncounted();
+  }
+
+  static boolean isTimeLagUnknown(GroupLag group) {
+    return group.getPartitionsList().stream().anyMatch(LagCells::isTimeLagUnknown);
+  }
+
+  /** A next record without a timestamp has no time lag, which differs from an unknown one. */
+  private static boolean isTimeLagUnknown(PartitionLag lag) {
+    return isUncounted(lag) && !lag.hasStalenessMs() && !lag.hasNextUnread();
+  }
+
+  static boolean isShareGroup(GroupLag group) {
+    return group.getKind() == GroupKind.GROUP_KIND_SHARE;
+  }
+
+  static boolean isUncommitted(PartitionLag lag) {
+    return lag.getStatus() == LagStatus.LAG_STATUS_NO_OFFSET && !lag.getMemberId().isEmpty();
+  }
+
+  static Cell records(PartitionLag lag) {
+    return isUncounted(lag)
+        ? Cells.unknown()
+        : Cells.number(lag.hasRecordLag(), lag.getRecordLag());
+  }
+
+  static Cell records(LagSum sum) {
+    return sum.getPartitionsUncounted() > 0
+        ? Cells.unknown()
+        : Cells.number(isKnown(sum), sum.getRecordLag());
+  }
+
+  static Cell timeLag(PartitionLag lag) {
+    return isTimeLagUnknown(lag)
+        ? Cells.unknown()
+        : Cells.span(lag.hasStalenessMs(), lag.getStalenessMs());
+  }
+
+  static Cell timeLag(GroupLag group, String prefix) {
+    LagSum sum = group.getSum();
+    if (!isTimeLagUnknown(group)) {
+      return maximum(prefix, sum.hasMaxStalenessMs(), sum.getMaxStalenessMs());
+    }
+    return sum.getMaxStalenessMs() == 0
+        ? Cells.unknown()
+        : new Cell("at least " + TimeDisplay.span(sum.getMaxStalenessMs()), Ink.YELLOW);
+  }
+
+  static Cell span(PartitionLag lag) {
+    return isUncounted(lag) && !lag.hasSpanMs()
+        ? Cells.unknown()
+        : Cells.span(lag.hasSpanMs(), lag.getSpanMs());
+  }
+
+  static Cell span(GroupLag group, String prefix) {
+    return isSpanUnknown(group)
+        ? Cells.unknown()
+        : maximum(prefix, group.getSum().hasMaxSpanMs(), group.getSum().getMaxSpanMs());
+  }
+
+  private static Cell maximum(String prefix, boolean present, long ms) {
+    return present ? Cell.of(prefix + TimeDisplay.span(ms)) : Cells.none();
+  }
+
+  static Cell status(PartitionLag lag) {
+    if (isUncommitted(lag)) {
+      return new Cell("no commit", Ink.YELLOW);
+    }
+    Ink ink =
+        switch (lag.getStatus()) {
+          case LAG_STATUS_CAUGHT_UP -> Ink.GREEN;
+          case LAG_STATUS_BEHIND -> Ink.PLAIN;
+          case LAG_STATUS_FAILED -> Ink.RED;
+          default -> Ink.YELLOW;
+        };
+    return new Cell(Cells.words(lag.getStatus(), "LAG_STATUS_"), ink);
+  }
+
+  /** Like the two estimates, this is blank until known, so that a table omits the column. */
+  static Cell trend(LagTrend trend) {
+    String words = Cells.words(trend, "LAG_TREND_");
+    return switch (trend) {
+      case LAG_TREND_CATCHING_UP -> new Cell(words, Ink.GREEN);
+      case LAG_TREND_STEADY -> Cell.of(words);
+      case LAG_TREND_FALLING_BEHIND -> new Cell(words, Ink.YELLOW);
+      case LAG_TREND_STALLED -> new Cell(words, Ink.RED);
+      default -> BLANK;
+    };
+  }
+
+  /** Rounds up to seconds, because it is an estimate. */
+  static Cell catchUp(long ms) {
+    long seconds = ms / 1000 + (ms % 1000 == 0 ? 0 : 1);
+    return ms == 0 ? BLANK : Cell.of(seconds < 120 ? seconds + " s" : TimeDisplay.span(ms));
+  }
+
+  static Cell retentionMargin(boolean present, long ms) {
+    if (!present) {
+      return BLANK;
+    }
+    return ms == 0 ? new Cell("none left", Ink.RED) : Cell.of(TimeDisplay.span(ms));
+  }
+
+  static Cell notes(PartitionLag lag) {
+    List<String> notes = new ArrayList<>();
+    if (isUncommitted(lag) && lag.hasBacklogOffsets()) {
+      notes.add("backlog " + lag.getBacklogOffsets());
+    }
+    if (lag.hasLostOffsets()) {
+      notes.add(TopicWords.count(lag.getLostOffsets(), "offset") + " lost");
+    }
+    if (lag.hasAheadBy()) {
+      notes.add(lag.getAheadBy() + " past the log end");
+    }
+    if (lag.getFutureTimestamp()) {
+      notes.add("future");
+    }
+    return new Cell(String.join(", ", notes), Ink.YELLOW);
+  }
+
+  static Cell notes(GroupLag group) {
+    if (group.hasError()) {
+      return new Cell("failed", Ink.RED);
+    }
+    String notes = notes(group.getSum()).text();
+    if (isShareGroup(group)) {
+      return new Cell(notes.isEmpty() ? "share group" : "share group, " + notes, Ink.YELLOW);
+    }
+    boolean consumes = group.getExists() || group.getSum().getPartitionsUncommitted() > 0;
+    return new Cell(consumes ? notes : "no committed offsets", Ink.YELLOW);
+  }
+
+  static Cell notes(LagSum sum) {
+    List<String> notes = new ArrayList<>();
+    note(
+        notes,
+        sum.getPartitionsUncommitted(),
+        "no commit (backlog " + sum.getUncommittedBacklogOffsets() + ")");
+    note(notes, sum.getPartitionsWithoutOffset() - sum.getPartitionsUncommitted(), "no offset");
+    note(notes, sum.getPartitionsStale(), "stale topic");
+    note(notes, sum.getPartitionsBelowStart(), "below start");
+    note(notes, sum.getPartitionsAheadOfEnd(), "ahead of end");
+    note(notes, sum.getPartitionsUnreadable(), "unreadable");
+    note(notes, sum.getPartitionsFailed(), "failed");
+    return new Cell(String.join(", ", notes), Ink.YELLOW);
+  }
+
+  private static void note(List<String> notes, int count, String what) {
+    if (count > 0) {
+      notes.add(count + " " + what);
+    }
+  }
+}

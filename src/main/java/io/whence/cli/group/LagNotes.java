@@ -1,0 +1,88 @@
+package io.whence.cli.group;
+
+import io.whence.cli.options.ScanBudgetOption;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.StalenessNotes;
+import io.whence.v1.GetGroupLagResponse;
+import io.whence.v1.GroupLag;
+import io.whence.v1.LagTrend;
+import io.whence.v1.PartitionLag;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Explains the values of a lag response that are unknown or may be outdated. Immutable. */
+record LagNotes(OutputOptions output, GetGroupLagResponse response) {
+  private static final int SHOWN_TOPICS = 3;
+
+  void print() {
+    if (anyGroup(LagNotes::exceedsScanBudget)) {
+      output.note(ScanBudgetOption.UNKNOWN_NOTE);
+    }
+    if (anyGroup(group -> LagCells.isShareGroup(group) && LagCells.isTimeLagUnknown(group))) {
+      output.note("unknown: Kafka reports only the offset lag of share groups");
+    }
+    printUnreadableTopics();
+    if (output.isTable() && partitions().anyMatch(LagCells::isUncommitted)) {
+      output.note(
+          "no commit: assigned to a member that has not committed an offset; the backlog counts"
+              + " from the log start");
+    }
+    StalenessNotes notes = new StalenessNotes();
+    partitions()
+        .filter(PartitionLag::hasCompactionCheckAgeMs)
+        .forEach(
+            lag ->
+                notes.addCompacted(
+                    lag.getTopic(), lag.getPartition(), lag.getCompactionCheckAgeMs()));
+    notes.print(output);
+  }
+
+  /** Prints why consumers and partitions without a commit may be missing. */
+  void printMemberErrors() {
+    response.getResultsList().stream()
+        .filter(GroupLag::hasMembersError)
+        .forEach(
+            group ->
+                output.note(
+                    "the members of group '%s' are unknown: %s"
+                        .formatted(group.getGroup(), group.getMembersError().getMessage())));
+  }
+
+  void printIfTrendIsMissing() {
+    if (partitions().anyMatch(PartitionLag::hasOffsetLag)
+        && partitions().allMatch(lag -> lag.getTrend() == LagTrend.LAG_TREND_UNSPECIFIED)) {
+      output.note(
+          "no trend: the offsets were rewound, the group is a share group, or the server is too"
+              + " old to measure one");
+    }
+  }
+
+  private static boolean exceedsScanBudget(GroupLag group) {
+    return !LagCells.isShareGroup(group)
+        && group.getSum().getPartitionsUncounted() > group.getSum().getPartitionsUnreadable();
+  }
+
+  /** The server's message names the missing ACL. */
+  private void printUnreadableTopics() {
+    Map<String, String> byTopic = new LinkedHashMap<>();
+    partitions()
+        .filter(PartitionLag::hasRecordsError)
+        .forEach(lag -> byTopic.putIfAbsent(lag.getTopic(), lag.getRecordsError().getMessage()));
+    List<String> messages = byTopic.values().stream().distinct().toList();
+    messages.stream().limit(SHOWN_TOPICS).forEach(message -> output.note("unknown: " + message));
+    if (messages.size() > SHOWN_TOPICS) {
+      output.note(byTopic.size() + " topics are unreadable in total; --format json lists all");
+    }
+  }
+
+  private boolean anyGroup(Predicate<GroupLag> condition) {
+    return response.getResultsList().stream().anyMatch(condition);
+  }
+
+  private Stream<PartitionLag> partitions() {
+    return response.getResultsList().stream().flatMap(group -> group.getPartitionsList().stream());
+  }
+}

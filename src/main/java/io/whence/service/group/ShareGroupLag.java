@@ -1,0 +1,180 @@
+package io.whence.service.group;
+
+import io.smallrye.mutiny.Uni;
+import io.whence.commit.DescribedGroups;
+import io.whence.commit.FetchedShareGroups;
+import io.whence.commit.GroupKind;
+import io.whence.commit.GroupOffsets;
+import io.whence.commit.ShareOffset;
+import io.whence.model.ErrorReason;
+import io.whence.model.TopicPartition;
+import io.whence.model.WhenceException;
+import io.whence.service.call.CallErrors;
+import io.whence.service.call.CallScope;
+import io.whence.service.request.FieldPath;
+import io.whence.service.request.PartitionBudget;
+import io.whence.service.request.PartitionGuard;
+import io.whence.v1.GetGroupLagRequest;
+import io.whence.v1.GetGroupLagResponse;
+import io.whence.v1.GroupLag;
+import io.whence.v1.LagStatus;
+import io.whence.v1.LagSum;
+import io.whence.v1.PartitionLag;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Adds the lag of share groups to a GetGroupLag response. OffsetFetch returns nothing for them, so
+ * only groups without committed offsets cost further requests. A share group acknowledges records
+ * in any order, so its lag comes from the broker and not from the log. Thread safety: immutable.
+ */
+public final class ShareGroupLag {
+  private final GetGroupLagRequest request;
+  private final CallScope scope;
+
+  public ShareGroupLag(GetGroupLagRequest request, CallScope scope) {
+    this.request = request;
+    this.scope = scope;
+  }
+
+  public Uni<GetGroupLagResponse> addTo(GetGroupLagResponse response) {
+    Set<String> candidates =
+        response.getResultsList().stream()
+            .filter(ShareGroupLag::mayBeShareGroup)
+            .map(GroupLag::getGroup)
+            .collect(Collectors.toSet());
+    if (candidates.isEmpty()) {
+      return Uni.createFrom().item(response);
+    }
+    GroupOffsets offsets = scope.groupOffsets(scope.source(request.getSource()));
+    return offsets
+        .describe(candidates, scope.brokerWait())
+        .map(
+            described ->
+                candidates.stream()
+                    .filter(name -> isShareGroup(name, described))
+                    .collect(Collectors.toSet()))
+        .chain(
+            names ->
+                names.isEmpty()
+                    ? Uni.createFrom().item(response)
+                    : offsets
+                        .fetchShareGroups(names, scope.brokerWait())
+                        .map(fetched -> replace(response, names, fetched)));
+  }
+
+  private static boolean mayBeShareGroup(GroupLag group) {
+    return switch (group.getKind()) {
+      case GROUP_KIND_UNSPECIFIED, GROUP_KIND_SHARE -> !group.getExists() && !group.hasError();
+      default -> false;
+    };
+  }
+
+  private static boolean isShareGroup(String name, DescribedGroups described) {
+    try {
+      return described.membership(name).filter(it -> it.kind() == GroupKind.SHARE).isPresent();
+    } catch (WhenceException e) {
+      return false; // The result still holds: the group has no committed offsets.
+    }
+  }
+
+  private GetGroupLagResponse replace(
+      GetGroupLagResponse response, Set<String> names, FetchedShareGroups fetched) {
+    GetGroupLagResponse.Builder replaced = response.toBuilder();
+    PartitionBudget budget = new PartitionBudget(scope.limits().partitions(), "partitions");
+    for (int i = 0; i < response.getResultsCount(); i++) {
+      GroupLag group = response.getResults(i);
+      String name = group.getGroup();
+      if (names.contains(name)) {
+        boolean allTopics = request.getQueries(i).getTopicsCount() == 0;
+        replaced.setResults(
+            i,
+            PartitionGuard.group(
+                scope,
+                name,
+                () -> result(group, fetched.offsets(name), allTopics),
+                error -> GroupLag.newBuilder().setGroup(name).setError(error).build()));
+      }
+      budget.take(replaced.getResults(i).getPartitionsCount(), FieldPath.of("queries", i));
+    }
+    return replaced.build();
+  }
+
+  private GroupLag result(GroupLag group, List<ShareOffset> offsets, boolean allTopics) {
+    Map<TopicPartition, PartitionLag> known = new LinkedHashMap<>();
+    offsets.forEach(offset -> known.put(offset.partition(), row(offset)));
+    List<PartitionLag> rows =
+        allTopics
+            ? List.copyOf(known.values())
+            : group.getPartitionsList().stream()
+                .map(row -> known.getOrDefault(partition(row), withoutMember(row)))
+                .toList();
+    return group.toBuilder()
+        .setKind(io.whence.v1.GroupKind.GROUP_KIND_SHARE)
+        .setExists(!offsets.isEmpty())
+        .clearPartitions()
+        .addAllPartitions(rows)
+        .setSum(sum(rows))
+        .build();
+  }
+
+  private static TopicPartition partition(PartitionLag row) {
+    return new TopicPartition(row.getTopic(), row.getPartition());
+  }
+
+  /** Several members of a share group can consume one partition. */
+  private static PartitionLag withoutMember(PartitionLag row) {
+    return row.toBuilder().clearMemberId().clearClientId().clearHost().build();
+  }
+
+  private static PartitionLag row(ShareOffset offset) {
+    PartitionLag.Builder row =
+        PartitionLag.newBuilder()
+            .setTopic(offset.partition().topic())
+            .setPartition(offset.partition().partition())
+            .setCommittedOffset(offset.startOffset());
+    if (offset.lag().isEmpty()) {
+      WhenceException failure =
+          WhenceException.of(
+              ErrorReason.UNSUPPORTED,
+              "the broker reported no lag for this share group; it needs Kafka 4.2 or later and"
+                  + " an available partition leader");
+      return row.setStatus(LagStatus.LAG_STATUS_FAILED)
+          .setError(CallErrors.partitionError(failure))
+          .build();
+    }
+    long lag = Math.max(0, offset.lag().getAsLong());
+    if (lag == 0) {
+      row.setRecordLag(0).setStalenessMs(0).setSpanMs(0);
+    }
+    return row.setOffsetLag(lag)
+        .setStatus(lag == 0 ? LagStatus.LAG_STATUS_CAUGHT_UP : LagStatus.LAG_STATUS_BEHIND)
+        .build();
+  }
+
+  /** A partition that is behind counts as uncounted, so that no client trusts record_lag. */
+  private LagSum sum(List<PartitionLag> requested) {
+    List<PartitionLag> rows = requested.stream().distinct().toList();
+    int behind = count(rows, LagStatus.LAG_STATUS_BEHIND);
+    int caughtUp = count(rows, LagStatus.LAG_STATUS_CAUGHT_UP);
+    int failed = count(rows, LagStatus.LAG_STATUS_FAILED);
+    LagSum.Builder sum =
+        LagSum.newBuilder()
+            .setPartitionCount(rows.size())
+            .setOffsetLag(rows.stream().mapToLong(PartitionLag::getOffsetLag).sum())
+            .setPartitionsWithoutOffset(rows.size() - behind - caughtUp - failed)
+            .setPartitionsUncounted(behind)
+            .setPartitionsFailed(failed + (request.getScan().getAllowBounded() ? 0 : behind));
+    if (behind == 0 && caughtUp > 0) {
+      sum.setMaxStalenessMs(0).setMaxSpanMs(0);
+    }
+    return sum.build();
+  }
+
+  private static int count(List<PartitionLag> rows, LagStatus status) {
+    return (int) rows.stream().filter(row -> row.getStatus() == status).count();
+  }
+}
