@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Node;
@@ -24,21 +26,25 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class BrokerRequests implements Session, Caller {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final TopicPartition PARTITION = new TopicPartition(KafkaPeer.TOPIC, 0);
-  private static final List<TopicPartition> PARTITIONS = List.of(PARTITION);
 
   private final String group;
+  private final List<TopicPartition> partitions;
   private final boolean guarded;
   private final Node leader;
   private final ProtocolClient client;
   private final OffsetRequests requests;
   private final GroupProducer producer;
+  private Map<TopicPartition, OffsetAndMetadata> offsets = Map.of();
   private long offset;
 
-  BrokerRequests(KafkaBroker broker, String group, boolean guarded)
+  BrokerRequests(KafkaBroker broker, String group, int partitionCount, boolean guarded)
       throws ExecutionException, InterruptedException {
     this.group = group;
     this.guarded = guarded;
+    partitions =
+        IntStream.range(0, partitionCount)
+            .mapToObj(i -> new TopicPartition(KafkaPeer.TOPIC, i))
+            .toList();
     try (Admin admin = broker.admin()) {
       leader = admin.describeCluster().nodes().get().iterator().next();
     }
@@ -58,25 +64,25 @@ final class BrokerRequests implements Session, Caller {
 
   @Override
   public void prepare() {
-    offset++;
+    OffsetAndMetadata next = new OffsetAndMetadata(++offset);
+    offsets =
+        partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> next));
   }
 
   @Override
   public void call() {
     Deadline deadline = Deadline.in(TIMEOUT);
-    Map<TopicPartition, OffsetAndMetadata> offsets =
-        Map.of(PARTITION, new OffsetAndMetadata(offset));
     require(
-        requests.trySnapshot(group, PARTITIONS, Map.of(leader, PARTITIONS), deadline).isPresent());
+        requests.trySnapshot(group, partitions, Map.of(leader, partitions), deadline).isPresent());
     if (!guarded) {
       require(requests.commit(group, offsets, deadline).isEmpty());
       return;
     }
     require(producer.sendOffsets(List.of(offsets), deadline).isEmpty());
-    require(requests.fetch(group, PARTITIONS, false, deadline).containsKey(PARTITION));
+    require(requests.fetch(group, partitions, false, deadline).size() == partitions.size());
     producer.commit(deadline);
     Backoff markers = Backoff.forMarkers();
-    while (requests.fetch(group, PARTITIONS, true, deadline).isEmpty()) {
+    while (requests.fetch(group, partitions.subList(0, 1), true, deadline).isEmpty()) {
       markers.pause(deadline);
     }
   }
@@ -88,9 +94,7 @@ final class BrokerRequests implements Session, Caller {
 
   @Override
   public void verify() {
-    require(
-        requests.fetch(group, PARTITIONS, true, Deadline.in(TIMEOUT)).get(PARTITION).offset()
-            == offset);
+    require(requests.fetch(group, partitions, true, Deadline.in(TIMEOUT)).equals(offsets));
   }
 
   private void require(boolean succeeded) {

@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
@@ -65,11 +66,12 @@ final class Headlines {
       single.put("guarded, rotating over " + many + " groups", session(port, 1, false, many, true));
       single.put(
           "guarded: its broker requests alone",
-          new BrokerRequests(kafka.broker(), "direct-guarded", true));
+          new BrokerRequests(kafka.broker(), "direct-guarded", 1, true));
       single.put(
           "unguarded: its broker requests alone",
-          new BrokerRequests(kafka.broker(), "direct-unguarded", false));
+          new BrokerRequests(kafka.broker(), "direct-unguarded", 1, false));
       compare(new Cell(1, 1), single, 12);
+      compare(new Cell(BULK.partitions(), 1), batched(port), 12);
       compare(new Cell(1, 16), concurrent, 2);
       traffic.start();
       compare(new Cell(1, 1), singleCaller(port, ", live traffic"), 4);
@@ -80,7 +82,7 @@ final class Headlines {
     compare(
         BULK,
         Map.of(
-            "embedded with fsync, 16 callers of 1,000 entries (target: calls/s at least 1x)",
+            "embedded with fsync, 16 callers of 1,000 entries",
             new WhencePeer(server, WhencePeer.Kind.BULK).open(BULK)),
         // The callers leave the JIT compiler little CPU time.
         60);
@@ -98,12 +100,30 @@ final class Headlines {
     }
   }
 
-  private Map<String, Session> singleCaller(int port, String suffix) {
+  private Map<String, Session> batched(int port) throws Exception {
+    Channels channels = Channels.open(port, 1);
+    CommitCaller caller =
+        new CommitCaller(
+            channels.of(0),
+            "batched",
+            IntStream.range(0, BULK.partitions())
+                .mapToObj(i -> new TopicPartition(KafkaPeer.TOPIC, i))
+                .toList());
+    caller.stayWithin(TopicTraffic.MIN_RECORDS, true);
     Map<String, Session> sessions = new LinkedHashMap<>();
     sessions.put(
-        "guarded" + suffix + " (target: p50 at most 10x)", session(port, 1, false, 1, true));
+        "guarded, 1,000 partitions",
+        new SourceSession(channels, List.of(new Rotation(new ArrayDeque<>(List.of(caller))))));
     sessions.put(
-        "unguarded" + suffix + " (target: p50 at most 3x)", session(port, 1, false, 1, false));
+        "guarded, 1,000 partitions: its broker requests alone",
+        new BrokerRequests(kafka.broker(), "direct-batched", BULK.partitions(), true));
+    return sessions;
+  }
+
+  private Map<String, Session> singleCaller(int port, String suffix) {
+    Map<String, Session> sessions = new LinkedHashMap<>();
+    sessions.put("guarded" + suffix, session(port, 1, false, 1, true));
+    sessions.put("unguarded" + suffix, session(port, 1, false, 1, false));
     return sessions;
   }
 

@@ -16,6 +16,9 @@ final class TopicTraffic implements AutoCloseable {
   static final int PARTITIONS = 16;
   static final int RECORDS = 10_000;
 
+  /** The records in each partition after the first {@value #PARTITIONS}. */
+  static final int MIN_RECORDS = 1_000;
+
   private final KafkaProducer<String, String> producer;
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final AtomicReference<Exception> failure = new AtomicReference<>();
@@ -28,6 +31,11 @@ final class TopicTraffic implements AutoCloseable {
             new StringSerializer(),
             new StringSerializer());
     send(PARTITIONS * RECORDS, "");
+    for (int partition = PARTITIONS; partition < Headlines.BULK.partitions(); partition++) {
+      for (int i = 0; i < MIN_RECORDS; i++) {
+        sendTo(partition, "");
+      }
+    }
     producer.flush();
   }
 
@@ -39,10 +47,14 @@ final class TopicTraffic implements AutoCloseable {
 
   private void send(int count, String value) {
     for (int i = 0; i < count; i++) {
-      producer.send(
-          new ProducerRecord<>(KafkaPeer.TOPIC, sent++ % PARTITIONS, null, value),
-          (metadata, e) -> failure.compareAndSet(null, e));
+      sendTo(sent++ % PARTITIONS, value);
     }
+  }
+
+  private void sendTo(int partition, String value) {
+    producer.send(
+        new ProducerRecord<>(KafkaPeer.TOPIC, partition, null, value),
+        (metadata, e) -> failure.compareAndSet(null, e));
   }
 
   @Override
