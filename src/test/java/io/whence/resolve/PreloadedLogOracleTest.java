@@ -30,6 +30,7 @@ import io.whence.model.WindowResolution;
 import io.whence.testkit.BatchBuilder;
 import io.whence.testkit.BruteForce;
 import io.whence.testkit.Directories;
+import io.whence.testkit.KillHarness;
 import io.whence.testkit.LeaderHistory;
 import io.whence.testkit.ManualClock;
 import io.whence.testkit.OracleRecord;
@@ -39,10 +40,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +55,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Preloaded replicas must equal brute force without reading a log or loading a block index. */
 class PreloadedLogOracleTest {
+  private static final int SMALL_SEGMENT_BYTES = 4_096;
+
   private final LogResolver resolver = new LogResolver();
   private final Random random = Seeds.random(this);
   private final List<byte[]> batches = new ArrayList<>();
@@ -92,11 +97,64 @@ class PreloadedLogOracleTest {
     checkVariants(shape, Restart.values());
   }
 
+  @Test
+  @Tag(Tags.SLOW)
+  void sigkillDuringIndexUpgrade_everyShapeStillEqualsBruteForce() throws IOException {
+    List<LeaderHistory> leaders = new ArrayList<>();
+    List<FollowedEnds> ends = new ArrayList<>();
+    List<String> replicas = new ArrayList<>();
+    for (int i = 0; i < 24; i++) {
+      generate(Shape.values()[i % 4], (i & 4) != 0, (i & 8) != 0);
+      leaders.add(LeaderHistory.of(batches));
+      ends.add(
+          new FollowedEnds(0, nextOffset, Math.min(leaders.get(i).firstOpenOffset(), nextOffset)));
+      Path replica = Files.createDirectories(directory.resolve(i + "/t-0"));
+      FollowedLog log = open(replica, SMALL_SEGMENT_BYTES);
+      for (byte[] batch : batches) {
+        log.append(ByteBuffer.wrap(batch), ends.get(i));
+      }
+      log.close();
+      FirstVersionFiles.downgrade(replica);
+      replicas.add(replica.toString());
+    }
+    KillHarness upgrader = new KillHarness(Upgrader.class, replicas, directory.resolve("errors"));
+    for (int opened = 1; opened < replicas.size(); opened += 4) {
+      Duration delay = Duration.ofNanos(random.nextLong(5_000_000));
+      assertThat(upgrader.killAfterLines(opened, delay).killed()).isTrue();
+    }
+
+    for (int i = 0; i < replicas.size(); i++) {
+      FollowedLog log = open(Path.of(replicas.get(i)), SMALL_SEGMENT_BYTES);
+      log.confirm(ends.get(i));
+      preload(log);
+      BruteForce oracle = leaders.get(i).oracle(0, ends.get(i).lastStableOffset());
+      assertThat(log.snapshot().highWatermark()).isEqualTo(ends.get(i).highWatermark());
+      for (int query = 0; query < 60; query++) {
+        checkTimes(log.snapshot(), oracle, IsolationLevel.values()[query % 2]);
+        checkOffsets(log.snapshot(), oracle, IsolationLevel.values()[query % 2]);
+      }
+      log.close();
+    }
+  }
+
+  /** Upgrades replicas, printing a line before each one, and then waits to be killed. */
+  static final class Upgrader {
+    private Upgrader() {}
+
+    public static void main(String[] replicas) throws IOException, InterruptedException {
+      for (String replica : replicas) {
+        System.out.println(replica);
+        preload(open(Path.of(replica), SMALL_SEGMENT_BYTES));
+      }
+      new CountDownLatch(1).await();
+    }
+  }
+
   private void checkVariants(Shape shape, Restart... restarts) throws IOException {
     for (Restart restart : restarts) {
       for (int variant = 0; variant < 16; variant++) {
         generate(shape, (variant & 1) != 0, (variant & 2) != 0);
-        check((variant & 4) != 0, restart, (variant & 8) != 0 ? 4_096 : 1 << 20);
+        check((variant & 4) != 0, restart, (variant & 8) != 0 ? SMALL_SEGMENT_BYTES : 1 << 20);
       }
     }
   }
