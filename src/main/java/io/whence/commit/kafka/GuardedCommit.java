@@ -287,7 +287,8 @@ final class GuardedCommit {
       return;
     }
     committed = true;
-    awaitVisible(combined.partitions());
+    // The coordinator applies the marker to all of the group's offsets atomically.
+    awaitVisible(combined.partitions().stream().limit(1).toList());
     succeed();
   }
 

@@ -15,10 +15,12 @@ import io.whence.kafka.TopicIds;
 import io.whence.kafka.protocol.commit.OffsetRequests;
 import io.whence.model.ErrorReason;
 import io.whence.model.LogBounds;
+import io.whence.model.TopicId;
 import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -81,8 +83,12 @@ final class TopicChecks {
   private Optional<Checked> fromCache(String group, List<CommitEntry> entries, Deadline deadline) {
     List<EntryFacts> facts = new ArrayList<>(entries.size());
     Map<Node, List<org.apache.kafka.common.TopicPartition>> leaders = new HashMap<>();
+    Set<org.apache.kafka.common.TopicPartition> distinct = new LinkedHashSet<>(2 * entries.size());
+    TopicDescription topic = null;
     for (CommitEntry entry : entries) {
-      TopicDescription topic = cache.getIfPresent(entry.partition().topic());
+      if (topic == null || !topic.name().equals(entry.partition().topic())) {
+        topic = cache.getIfPresent(entry.partition().topic());
+      }
       if (topic == null || needsFreshDescription(entry)) {
         return Optional.empty();
       }
@@ -91,15 +97,14 @@ final class TopicChecks {
         return Optional.empty();
       }
       facts.add(known);
+      var partition = KafkaTypes.kafka(entry.partition());
+      distinct.add(partition);
       if (!entry.allowOutOfRange()) {
-        Node leader = topic.partitions().get(entry.partition().partition()).leader();
-        leaders
-            .computeIfAbsent(leader, node -> new ArrayList<>())
-            .add(KafkaTypes.kafka(entry.partition()));
+        Node leader = topic.partitions().get(partition.partition()).leader();
+        leaders.computeIfAbsent(leader, node -> new ArrayList<>()).add(partition);
       }
     }
-    var partitions =
-        entries.stream().map(entry -> KafkaTypes.kafka(entry.partition())).distinct().toList();
+    var partitions = List.copyOf(distinct);
     return requests
         .trySnapshot(group, partitions, leaders, deadline)
         .filter(snapshot -> snapshot.committed().size() == partitions.size())
@@ -228,10 +233,10 @@ final class TopicChecks {
     TopicPartition partition = entry.partition();
     try {
       requirePartition(entry, topic);
-      CommitRules.check(entry, TopicIds.of(topic), Integer.MAX_VALUE);
+      TopicId id = TopicIds.of(topic);
+      CommitRules.check(entry, id, Integer.MAX_VALUE);
       requireMetadataLength(entry);
-
-      return new EntryFacts(partition, TopicIds.of(topic), UNBOUNDED, null);
+      return new EntryFacts(partition, id, UNBOUNDED, null);
     } catch (WhenceException e) {
       return EntryFacts.rejected(partition, e);
     }
