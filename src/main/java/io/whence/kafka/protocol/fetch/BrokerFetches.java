@@ -18,6 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * One broker's Fetch session, for the partitions that it leads or serves as a {@link ReadReplica}.
  * At most one request is in flight, and none is sent while two responses await delivery. Confined
  * to the I/O thread.
+ *
+ * <p>The session pauses between small responses. Partitions that a request waits for are fetched
+ * during that pause by an <i>expedited</i> request, which has no session and lists only them.
  */
 final class BrokerFetches {
   private static final long FOREVER = Long.MAX_VALUE;
@@ -34,6 +39,7 @@ final class BrokerFetches {
 
   private final FetcherContext context;
   private final BrokerClient client;
+  private final LogContext logContext;
   private final FetchSessionHandler session;
   private final FetchBudget budget;
   private final FetchPacer pacer = new FetchPacer();
@@ -46,12 +52,16 @@ final class BrokerFetches {
   private int pendingDeliveries;
   private int rotation;
   private long notBeforeMs;
+  private long pausedUntilMs;
+  private boolean expediteRequested;
   private int failures;
   private int loginFailures;
   private boolean connectionFailureHandled;
   private boolean sessionClosed;
 
-  private record Sent(Map<TopicPartition, Ticket> tickets, long nanos) {}
+  /** {@code handler} is the session's, except for an expedited request. */
+  private record Sent(
+      FetchSessionHandler handler, Map<TopicPartition, Ticket> tickets, long nanos) {}
 
   BrokerFetches(
       FetcherContext context,
@@ -63,9 +73,8 @@ final class BrokerFetches {
     this.client = client;
     this.node = node;
     budget = new FetchBudget(context.limits());
-    session =
-        new FetchSessionHandler(
-            new LogContext("[" + context.name() + ", broker " + node.id() + "] "), node.id());
+    logContext = new LogContext("[" + context.name() + ", broker " + node.id() + "] ");
+    session = new FetchSessionHandler(logContext, node.id());
   }
 
   void add(PartitionFetchState state) {
@@ -88,6 +97,12 @@ final class BrokerFetches {
     }
     if (nowMs < notBeforeMs) {
       return notBeforeMs - nowMs;
+    }
+    if (nowMs < pausedUntilMs) {
+      if (expediteRequested) {
+        expedite(nowMs);
+      }
+      return pausedUntilMs - nowMs;
     }
     long wait = nextDueMs(nowMs);
     if (wait > 0) {
@@ -181,33 +196,55 @@ final class BrokerFetches {
   }
 
   private void send(long nowMs) {
-    var builder = session.newBuilder(partitions.size(), false);
     Map<TopicPartition, Ticket> tickets = new LinkedHashMap<>();
     // Without a session, the first partition could otherwise fill every response.
     rotation = (rotation + 1) % partitions.size();
     for (int i = 0; i < partitions.size(); i++) {
       PartitionFetchState state = partitions.get((rotation + i) % partitions.size());
       if (dueInMs(state, nowMs) == 0) {
-        Ticket ticket = state.ticket(this);
-        tickets.put(state.partition(), ticket);
-        builder.add(state.partition(), state.request(ticket, context.limits().partitionMaxBytes()));
+        tickets.put(state.partition(), state.ticket(this));
       }
     }
     // Partitions that are not requested leave the session.
     sessionBounds.keySet().retainAll(tickets.keySet());
+    send(session, tickets, waitMs(tickets), nowMs);
+  }
 
-    Sent sent = new Sent(tickets, context.nanos());
+  private void send(
+      FetchSessionHandler handler, Map<TopicPartition, Ticket> tickets, int waitMs, long nowMs) {
+    var builder = handler.newBuilder(tickets.size(), false);
+    int partitionBytes = context.limits().partitionMaxBytes();
+    tickets.forEach(
+        (partition, ticket) ->
+            builder.add(partition, ticket.state().request(ticket, partitionBytes)));
+    int maxBytes = FetchPacer.maxBytes(tickets.values(), budget.maxBytes());
+    FetchRequest.Builder request =
+        FetchRequests.of(builder.build(), maxBytes, waitMs)
+            .rackId(nowMs < rackSuspendedUntilMs ? "" : context.rack());
+    if (handler != session) {
+      request.metadata(FetchMetadata.LEGACY); // The broker must not create a second session.
+    }
+    Sent sent = new Sent(handler, tickets, context.nanos());
     inFlight = sent;
     context.events().fetchSent(context.name(), node.id());
-    client.send(
-        node,
-        FetchRequests.of(
-                builder.build(),
-                FetchPacer.maxBytes(tickets.values(), budget.maxBytes()),
-                waitMs(tickets))
-            .rackId(nowMs < rackSuspendedUntilMs ? "" : context.rack()),
-        budget.timeoutMs(),
-        response -> onResponse(response, sent));
+    client.send(node, request, budget.timeoutMs(), response -> onResponse(response, sent));
+  }
+
+  void requestExpedite() {
+    expediteRequested = true;
+  }
+
+  private void expedite(long nowMs) {
+    expediteRequested = false;
+    Map<TopicPartition, Ticket> tickets = new LinkedHashMap<>();
+    for (PartitionFetchState state : partitions) {
+      if (state.takeExpedite() && dueInMs(state, nowMs) == 0) {
+        tickets.put(state.partition(), state.ticket(this));
+      }
+    }
+    if (!tickets.isEmpty() && connect(nowMs)) {
+      send(new FetchSessionHandler(logContext, node.id()), tickets, 0, nowMs);
+    }
   }
 
   private int waitMs(Map<TopicPartition, Ticket> tickets) {
@@ -226,15 +263,16 @@ final class BrokerFetches {
     // Do not count this disconnect again as a failed connection.
     connectionFailureHandled = response.wasDisconnected();
     if (response.authenticationException() != null) {
-      session.handleError(response.authenticationException());
+      sent.handler().handleError(response.authenticationException());
       loginRejected(response.authenticationException(), nowMs);
     } else if (response.versionMismatch() != null) {
-      session.handleError(response.versionMismatch());
+      sent.handler().handleError(response.versionMismatch());
       notBeforeMs = nowMs + context.limits().backoff().access().toMillis();
       fail(
           ErrorReason.UNSUPPORTED,
           name() + " is too old: Whence requires Fetch v12; upgrade to Kafka 2.8 or later");
     } else if (response.wasDisconnected()) {
+      sent.handler().handleError(new DisconnectException());
       disconnected(response, nowMs);
     } else {
       read((FetchResponse) response.responseBody(), response, sent, nowMs);
@@ -242,7 +280,6 @@ final class BrokerFetches {
   }
 
   private void disconnected(ClientResponse response, long nowMs) {
-    session.handleError(new DisconnectException());
     retryLater(nowMs);
     // A single disconnect is normal for a restart, after which the partitions have new leaders.
     if (response.wasTimedOut()) {
@@ -275,16 +312,19 @@ final class BrokerFetches {
     // Over a byte or request quota, the broker omits all partitions, changed or not. It keeps the
     // session and its cached bounds, so the next unthrottled response reports the changes.
     boolean withheld = body.throttleTimeMs() > 0 && body.data().responses().isEmpty();
-    if (!session.handleResponse(body, version) && !(withheld && body.error() == Errors.NONE)) {
+    if (!sent.handler().handleResponse(body, version)
+        && !(withheld && body.error() == Errors.NONE)) {
       // The session expired or is invalid. The next request starts a new one.
       retryLater(nowMs);
       return;
     }
     failures = 0;
     loginFailures = 0;
+    boolean expedited = sent.handler() != session;
     FetchResponseReader reader =
-        new FetchResponseReader(name(), sessionBounds, sent.nanos(), nowMs);
-    body.responseData(session.sessionTopicNames(), version)
+        new FetchResponseReader(
+            name(), expedited ? new HashMap<>() : sessionBounds, sent.nanos(), nowMs);
+    body.responseData(sent.handler().sessionTopicNames(), version)
         .forEach(
             (partition, data) -> {
               Ticket ticket = sent.tickets().remove(partition);
@@ -295,13 +335,14 @@ final class BrokerFetches {
             });
     sent.tickets().values().forEach(withheld ? reader::throttled : reader::unchanged);
     budget.received(reader.bytes(), response.requestLatencyMs());
+    long resumeMs = nowMs + context.limits().pauseMillis(reader.bytes(), partitions.size());
+    pausedUntilMs = expedited ? Math.min(pausedUntilMs, resumeMs) : resumeMs;
     publish(reader, body, receivedNanos - sent.nanos(), nowMs);
   }
 
   private void publish(
       FetchResponseReader reader, FetchResponse body, long latencyNanos, long nowMs) {
     deliver(reader.deliveries()); // First, because the positions have already advanced.
-    notBeforeMs = nowMs + context.limits().pauseMillis(reader.bytes());
     context
         .events()
         .fetchCompleted(context.name(), node.id(), reader.records(), reader.bytes(), latencyNanos);
@@ -333,8 +374,7 @@ final class BrokerFetches {
     }
     sessionClosed = true;
     session.notifyClose();
-    Sent sent = new Sent(Map.of(), context.nanos());
-    inFlight = sent;
+    inFlight = new Sent(session, Map.of(), context.nanos());
     client.send(
         node,
         FetchRequests.of(session.newBuilder().build(), budget.maxBytes(), 0),

@@ -61,6 +61,10 @@ final class FeedHandle {
     return feed.bandwidth();
   }
 
+  long awaitedOffset() {
+    return feed.awaitedOffset();
+  }
+
   boolean isFinished() {
     return feed.isFinished();
   }

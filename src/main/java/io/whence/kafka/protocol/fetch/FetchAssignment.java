@@ -135,6 +135,10 @@ final class FetchAssignment {
     return broker;
   }
 
+  void requestExpedite() {
+    brokers.values().forEach(BrokerFetches::requestExpedite);
+  }
+
   /** Sends the fetches that are due, and returns the milliseconds until the next check. */
   long fetch(long nowMs) {
     long wait = Long.MAX_VALUE;

@@ -14,7 +14,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param maxBytes the record bytes per response; a single larger batch is still returned
  * @param partitionMaxBytes the same limit per partition
  * @param maxWait how long a broker may wait for new records
- * @param pause the pause after a response of less than 64 KiB
+ * @param pause the shortest pause after a response of less than 64 KiB
  * @param timeout how long to wait for a response beyond {@code maxWait}
  */
 public record FetchLimits(
@@ -36,6 +36,8 @@ public record FetchLimits(
           FetchBackoff.DEFAULT);
 
   private static final int SMALL_BYTES = 64 << 10;
+  private static final int PARTITIONS_PER_PAUSE = 125;
+  private static final int MAX_PAUSE_FACTOR = 8;
   private static final long MAX_METADATA_AGE_MS = 30_000;
   private static final int MAX_STALLED_WAIT_MS = 5_000;
 
@@ -50,9 +52,13 @@ public record FetchLimits(
     }
   }
 
-  /** Returns the pause before the next fetch. */
-  long pauseMillis(long responseBytes) {
-    return responseBytes < SMALL_BYTES ? pause.toMillis() : 0;
+  /**
+   * Returns the pause before the next fetch. It grows with the session, because the broker reads
+   * every partition of a session for each Fetch request, even if only one has changed.
+   */
+  long pauseMillis(long responseBytes, int partitions) {
+    long factor = Math.max(1, Math.min(partitions / PARTITIONS_PER_PAUSE, MAX_PAUSE_FACTOR));
+    return responseBytes < SMALL_BYTES ? factor * pause.toMillis() : 0;
   }
 
   int maxWaitMillis() {

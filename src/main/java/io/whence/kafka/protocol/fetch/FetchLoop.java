@@ -6,6 +6,7 @@ import io.whence.kafka.client.ProtocolVersions;
 import io.whence.model.ErrorReason;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -14,12 +15,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The I/O thread of a fetcher: it assigns partitions to leaders, sends Fetch requests and passes
  * the responses to the worker. An unexpected failure replaces the whole client after a backoff.
- * Other threads may call only {@link #stop} and {@link #fetchesByName}.
+ * Other threads may call only {@link #stop}, {@link #expedite} and {@link #fetchesByName}.
  */
 final class FetchLoop implements Runnable {
   private final FetcherContext context;
   private final FetchAssignment assignment;
   private final Object signal = new Object();
+  private final AtomicBoolean expediteRequested = new AtomicBoolean();
   private volatile boolean stopped;
   private volatile boolean signalled;
   private volatile @Nullable BrokerClient client;
@@ -51,6 +53,12 @@ final class FetchLoop implements Runnable {
 
   void stop() {
     stopped = true;
+    wakeup();
+  }
+
+  /** Makes the I/O thread look for partitions that a request waits for. */
+  void expedite() {
+    expediteRequested.set(true);
     wakeup();
   }
 
@@ -112,6 +120,9 @@ final class FetchLoop implements Runnable {
   private void fetch(BrokerClient current) {
     long nowMs = context.nowMs();
     assignment.assign(current, nowMs);
+    if (expediteRequested.getAndSet(false)) {
+      assignment.requestExpedite();
+    }
     current.poll(assignment.fetch(nowMs));
     Optional<AuthenticationException> rejection = current.takeLoginFailure();
     if (assignment.isWorking()) {

@@ -71,6 +71,20 @@ public interface PartitionFeed {
     return Bandwidth.UNLIMITED;
   }
 
+  /**
+   * Returns the end offset that a request most recently waited for, or -1. If it is beyond the
+   * fetch position, the fetcher skips its pause for this partition. Called like {@link #bandwidth}.
+   */
+  default long awaitedOffset() {
+    return -1;
+  }
+
+  /**
+   * Passes the action that makes the fetcher check {@link #awaitedOffset} again. Called before the
+   * first fetch, from any thread.
+   */
+  default void setFetcherWakeup(Runnable wakeup) {}
+
   /** Returns whether the feed will never need another fetch. Called like {@link #bandwidth}. */
   default boolean isFinished() {
     return false;

@@ -37,6 +37,7 @@ final class PartitionFetchState {
   private @Nullable KafkaFault fault;
   private @Nullable ReadReplica replica;
   private boolean stalled;
+  private long expeditedOffset = -1;
 
   /** This partition's part of a Fetch request; {@code replica} is null if it went to the leader. */
   record Ticket(
@@ -198,6 +199,19 @@ final class PartitionFetchState {
       requestPosition();
     }
     return positionRequested ? Long.MAX_VALUE : wait;
+  }
+
+  /**
+   * Returns whether a request waits for records that the leader should serve now. It is true only
+   * once for each awaited offset, so a leader that returns nothing is not polled in a loop.
+   */
+  boolean takeExpedite() {
+    long awaited = feed.awaitedOffset();
+    if (awaited == expeditedOffset) {
+      return false;
+    }
+    expeditedOffset = awaited;
+    return replica == null && position != null && position.nextOffset() < awaited;
   }
 
   /** Returns the ticket for a request to the leader. */

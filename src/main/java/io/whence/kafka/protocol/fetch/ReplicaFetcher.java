@@ -73,6 +73,7 @@ public final class ReplicaFetcher implements AutoCloseable {
     if (feeds.putIfAbsent(feed.partition(), handle) != null) {
       throw new IllegalStateException(feed.partition() + " is already followed");
     }
+    feed.setFetcherWakeup(loop::expedite);
     context.inbox().post(() -> loop.assignment().follow(handle));
   }
 

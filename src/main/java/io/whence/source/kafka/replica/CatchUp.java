@@ -203,6 +203,8 @@ public final class CatchUp {
     }
     List<CompletableFuture<?>> fetches = new ArrayList<>();
     behind.forEach((partition, end) -> fetches.add(partition.whenReached(end)));
+    // A separate loop, so that one Fetch request covers all of them.
+    behind.keySet().forEach(FollowedPartition::wakeFetcher);
     return wait.await(deadline.remaining(), () -> fetches, futures -> futures)
         // Without a permit, only the partitions that are still behind fail.
         .onFailure(BrokerWait::isOverloaded)

@@ -49,6 +49,8 @@ public final class FollowedPartition implements PartitionFeed {
 
   private volatile long failingSinceNanos;
   private volatile boolean throttled;
+  private volatile long awaitedOffset = -1;
+  private volatile Runnable fetcherWakeup = () -> {};
 
   /** The first high watermark seen since startup. */
   private volatile long backlogEnd = Long.MAX_VALUE;
@@ -295,10 +297,26 @@ public final class FollowedPartition implements PartitionFeed {
         && state.hasReached(known.highWatermark(), known.leaderEpoch());
   }
 
+  @Override
+  public long awaitedOffset() {
+    return awaitedOffset;
+  }
+
+  @Override
+  public void setFetcherWakeup(Runnable wakeup) {
+    fetcherWakeup = wakeup;
+  }
+
+  /** Makes the fetcher request the records that {@link #whenReached} waits for without a pause. */
+  void wakeFetcher() {
+    fetcherWakeup.run();
+  }
+
   /** Completes when the log reaches a leader's end. The caller completes it to stop waiting. */
   CompletableFuture<Void> whenReached(LeaderOffset end) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     awaitedEnds.put(reached, end);
+    awaitedOffset = end.offset();
     var unused = reached.thenRun(() -> awaitedEnds.remove(reached));
     completeIfReached(reached, end);
     return reached;

@@ -1,0 +1,137 @@
+package io.whence.kafka.protocol.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whence.kafka.client.ScriptedCluster;
+import io.whence.kafka.client.ScriptedPartition;
+import io.whence.model.TopicId;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Each test starts at the beginning of a pause of a Fetch session with 500 partitions. */
+class ExpeditedFetchTest {
+  private static final int PARTITIONS = 500;
+  private static final Duration PAUSE =
+      Duration.ofMillis(FetchLimits.DEFAULT.pauseMillis(0, PARTITIONS));
+
+  private final ScriptedCluster cluster = new ScriptedCluster(1);
+  private final TopicId id = cluster.createTopic("t", PARTITIONS);
+  private final ScriptedPartition log = cluster.partition("t", 0);
+  private final AwaitedFeed feed = new AwaitedFeed(id);
+  private final RecordingEvents events = new RecordingEvents();
+  private ReplicaFetcher fetcher;
+
+  private static final class AwaitedFeed extends RecordingFeed {
+    private volatile long awaited = -1;
+    private volatile Runnable wakeup;
+
+    AwaitedFeed(TopicId id) {
+      super("t", 0, id);
+    }
+
+    void await(long offset) {
+      awaited = offset;
+      wakeup.run();
+    }
+
+    @Override
+    public long awaitedOffset() {
+      return awaited;
+    }
+
+    @Override
+    public void setFetcherWakeup(Runnable action) {
+      wakeup = action;
+    }
+  }
+
+  @BeforeEach
+  void startAndPause() {
+    Iterator<ThreadFactory> threads =
+        List.<ThreadFactory>of(cluster.threads(), Thread::new).iterator();
+    fetcher =
+        ReplicaFetcher.start(
+            "test",
+            cluster.clients(),
+            FetchLimits.DEFAULT,
+            task -> threads.next().newThread(task),
+            events);
+    cluster.addBarrier(() -> fetcher.delivered().toCompletableFuture().join());
+    fetcher.follow(feed);
+    IntStream.range(1, PARTITIONS)
+        .forEach(number -> fetcher.follow(new RecordingFeed("t", number, id)));
+    cluster.runUntil(() -> feed.unchangedCount() > 2);
+    log.append(1);
+    cluster.runUntil(() -> feed.nextOffset() == 1);
+  }
+
+  @AfterEach
+  void stop() {
+    fetcher.stop();
+    cluster.runUntil(() -> cluster.runningThreads() == 0);
+    fetcher.close();
+    assertThat(events.fetcherFailures).isEmpty();
+    assertThat(events.feedFailures).isEmpty();
+  }
+
+  private List<FetchRequestData> requestsWithoutSession() {
+    return cluster.broker(1).requests(ApiKeys.FETCH).stream()
+        .map(request -> (FetchRequestData) request.body())
+        .filter(fetch -> fetch.sessionEpoch() == FetchMetadata.FINAL_EPOCH)
+        .toList();
+  }
+
+  @Test
+  void recordsThatNoRequestAwaits_areFetchedAfterThePause() {
+    log.append(2);
+
+    assertThat(cluster.runUntil(() -> feed.nextOffset() == 3)).isGreaterThanOrEqualTo(PAUSE);
+    assertThat(requestsWithoutSession()).isEmpty();
+  }
+
+  @Test
+  void awaitedPartition_isFetchedAloneDuringThePause() {
+    log.append(2);
+    cluster.partition("t", 1).append(1);
+    feed.await(3);
+
+    assertThat(cluster.runUntil(() -> feed.nextOffset() == 3)).isLessThan(PAUSE);
+    assertThat(requestsWithoutSession())
+        .singleElement()
+        .satisfies(fetch -> assertThat(fetch.topics().get(0).partitions()).hasSize(1));
+  }
+
+  @Test
+  void afterAnExpeditedFetch_sessionNeitherRepeatsRecordsNorReportsOldBounds() {
+    log.append(2);
+    feed.await(3);
+    cluster.runUntil(() -> feed.nextOffset() == 3);
+    int confirmations = feed.unchangedCount();
+
+    cluster.runUntil(() -> feed.unchangedCount() > confirmations);
+    assertThat(feed.bounds().highWatermark()).isEqualTo(3);
+    log.append(4);
+    cluster.runUntil(() -> feed.nextOffset() == 7);
+
+    assertThat(feed.bytes()).isEqualTo(log.read(0).array());
+    assertThat(feed.faults()).isEmpty();
+  }
+
+  @Test
+  void awaitedOffsetThatTheLeaderLacks_isExpeditedOnlyOnce() {
+    feed.await(100);
+
+    cluster.advance(Duration.ofSeconds(3));
+
+    assertThat(requestsWithoutSession()).hasSize(1);
+  }
+}
