@@ -2,6 +2,7 @@ package io.whence.app;
 
 import io.quarkus.arc.DefaultBean;
 import io.whence.app.config.ClusterSettings;
+import io.whence.app.config.EventTimeSettings;
 import io.whence.app.config.KafkaConfig;
 import io.whence.app.config.WhenceConfig;
 import io.whence.log.file.LogEvents;
@@ -64,12 +65,13 @@ class ConfiguredSources implements SourcePlan {
     Following shared =
         new Following(clock, events, memory, kafkaMetrics, peers, config.access().readOnly());
     return new KafkaLifecycle(
-        name,
-        kafka,
-        directory,
-        config.groups(),
-        shared,
-        ClusterSettings.options(config, name, kafka));
+            name,
+            kafka,
+            directory,
+            config.groups(),
+            shared,
+            ClusterSettings.options(config, name, kafka))
+        .committingAs(EventTimeSettings.commitName(config.kafka(), name));
   }
 
   private Path besideData(String suffix) {

@@ -1,6 +1,7 @@
 package io.whence.app;
 
 import io.quarkus.runtime.configuration.MemorySize;
+import io.whence.app.config.EventTimeSettings;
 import io.whence.app.config.GroupsConfig;
 import io.whence.app.config.KafkaConfig;
 import io.whence.app.config.StartSetting;
@@ -12,6 +13,7 @@ import io.whence.commit.kafka.KafkaGroupOptions;
 import io.whence.commit.kafka.cluster.SharingOptions;
 import io.whence.commit.lag.LagReader;
 import io.whence.commit.lag.LagSurvey;
+import io.whence.decode.EventTimeSetting;
 import io.whence.decode.RecordDecoder;
 import io.whence.decode.RegistrySettings;
 import io.whence.kafka.ClientProperties;
@@ -21,6 +23,7 @@ import io.whence.service.group.PeerCommits;
 import io.whence.service.peer.Peers;
 import io.whence.service.routing.PeerReplicas;
 import io.whence.source.LogSource;
+import io.whence.source.kafka.EventTimeIndex;
 import io.whence.source.kafka.KafkaOptions;
 import io.whence.source.kafka.KafkaSource;
 import io.whence.source.kafka.index.IndexLimits;
@@ -62,6 +65,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   private final ScheduledExecutorService scheduler;
   private final ExecutorService committer;
   private Map<String, Object> configuredClient = Map.of();
+  private String commitName;
   private @Nullable KafkaSource source;
   private @Nullable KafkaGroupOffsets groups;
   private @Nullable LagPoller lagPoller;
@@ -83,7 +87,8 @@ final class KafkaLifecycle implements SourceLifecycle {
     this.membership = membership;
     this.name = name;
     this.config = config;
-    this.directory = directory;
+    this.commitName = name;
+    this.directory = config.eventTime().isEmpty() ? directory : EventTimeIndex.directory(directory);
     this.groupsConfig = groupsConfig;
     this.metrics = shared.metrics();
     this.peers = shared.peers();
@@ -101,6 +106,12 @@ final class KafkaLifecycle implements SourceLifecycle {
             shared.memory());
   }
 
+  /** Uses the transactional IDs of another source on the same cluster, to fence its commits. */
+  KafkaLifecycle committingAs(String otherSource) {
+    commitName = otherSource;
+    return this;
+  }
+
   @Override
   public String name() {
     return name;
@@ -112,7 +123,7 @@ final class KafkaLifecycle implements SourceLifecycle {
   }
 
   @Override
-  public LogSource open() throws IOException {
+  public LogSource open() throws Exception {
     Map<String, Object> client = client();
     KafkaOptions options =
         new KafkaOptions(
@@ -134,7 +145,7 @@ final class KafkaLifecycle implements SourceLifecycle {
                 config.bandwidth().map(MemorySize::asLongValue),
                 config.scanBudget().asLongValue()),
             config.writable());
-    KafkaSource opened = KafkaSource.open(name, options, membership);
+    KafkaSource opened = KafkaSource.open(name, options, membership, eventIndex());
     source = opened;
     unwatch = metrics.watch(name, opened::hasMetadata, opened::health);
     opened
@@ -167,6 +178,13 @@ final class KafkaLifecycle implements SourceLifecycle {
         name, survey, metrics.lags(name, config.lagMaxSeries()), config.lagInterval());
   }
 
+  private Optional<EventTimeIndex> eventIndex() throws Exception {
+    Optional<EventTimeSetting> setting = EventTimeSettings.of(config);
+    return setting.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new EventTimeIndex(setting.get(), decoder()));
+  }
+
   private Optional<SharingOptions> sharing(KafkaSource opened) {
     if (readOnly) {
       return Optional.empty();
@@ -189,7 +207,7 @@ final class KafkaLifecycle implements SourceLifecycle {
         config.requestTimeout(),
         resources.clock(),
         committer,
-        config.transactions() ? KafkaGroupOptions.usualTransactionPrefix(name) : "",
+        config.transactions() ? KafkaGroupOptions.usualTransactionPrefix(commitName) : "",
         new KafkaGroupOptions.RequestMemory(
             groupsConfig.requestWindow(), groupsConfig.maxRequests()));
   }

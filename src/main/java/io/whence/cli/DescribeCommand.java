@@ -10,7 +10,9 @@ import io.whence.cli.output.OutputOptions;
 import io.whence.cli.output.TimeDisplay;
 import io.whence.v1.DescribeTopicRequest;
 import io.whence.v1.DescribeTopicResponse;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,6 +40,14 @@ final class DescribeCommand implements Callable<Integer> {
               + " affected parts of the log.")
   private boolean timestamps;
 
+  @Option(
+      names = "--event-time",
+      paramLabel = "SPEC",
+      description =
+          "Sample records and compare their timestamps with this time: header:NAME, value:/pointer"
+              + " or key:/pointer, optionally followed by ,unit=s|ms|us|ns and ,zone=ZONE.")
+  private @Nullable String eventTime;
+
   @Override
   public Integer call() {
     TimeDisplay times = zone.display();
@@ -51,10 +61,14 @@ final class DescribeCommand implements Callable<Integer> {
             .build();
     try (Client client = server.connect()) {
       DescribeTopicResponse response = client.log(log -> log.describeTopic(request));
+      Optional<ClockReport> clocks =
+          Optional.ofNullable(eventTime).map(spec -> ClockReport.of(client, response, spec));
       if (output.json()) {
-        output.document(response);
+        clocks.ifPresentOrElse(
+            report -> report.printJson(output, response), () -> output.document(response));
       } else {
         new DescribeTables(output, times).print(response);
+        clocks.ifPresent(report -> report.print(output));
       }
       boolean failed =
           response.getPartitionsList().stream()

@@ -88,7 +88,10 @@ final class TopicsCommand implements Callable<Integer> {
             + state.ink().paint(state.text(), output.colour())
             + ", "
             + topics
-            + (topics == 1 ? " topic" : " topics"));
+            + (topics == 1 ? " topic" : " topics")
+            + (source.getEventTime().isEmpty()
+                ? ""
+                : ", by event time " + DisplayText.printable(source.getEventTime())));
     source
         .getWarningsList()
         .forEach(w -> output.line("    warning: " + DisplayText.printable(w), Ink.YELLOW));

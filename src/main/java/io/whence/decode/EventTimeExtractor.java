@@ -9,6 +9,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.whence.decode.EventTime.Unusable;
 import io.whence.decode.EventTimeSpec.Part;
+import io.whence.record.InvalidBatchException;
+import io.whence.record.RecordCursor;
 import io.whence.record.SourceRecord;
 import io.whence.time.EpochUnit;
 import java.io.IOException;
@@ -68,6 +70,18 @@ public final class EventTimeExtractor {
         inKey ? decoder.get().key(data, headers) : decoder.get().value(data, headers);
     byte[] json = decoded.isPresent() ? decoded.get().json() : data;
     return json == null ? Unusable.UNDECODABLE : fromJson(json);
+  }
+
+  /** Returns the event time of a cursor's record, and copies only the part that holds it. */
+  public EventTime extract(RecordCursor record) {
+    try {
+      return extract(
+          spec.part() == Part.KEY ? record.key() : null,
+          spec.part() == Part.VALUE ? record.value() : null,
+          record.headers());
+    } catch (InvalidBatchException e) {
+      return Unusable.UNDECODABLE;
+    }
   }
 
   /** Uses the last header of the name, like Kafka's {@code Headers.lastHeader}. */

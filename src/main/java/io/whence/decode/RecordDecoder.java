@@ -46,6 +46,14 @@ public final class RecordDecoder {
     this.schemas = schemas;
   }
 
+  /**
+   * Returns a decoder with its own cache that pauses its requests after a registry failure, for a
+   * thread that has other work.
+   */
+  public RecordDecoder withBackoff() {
+    return new RecordDecoder(schemas.withBackoff());
+  }
+
   /** Returns nothing if the key is null or names no schema. */
   public Optional<Decoded> key(byte @Nullable [] key, List<SourceRecord.Header> headers) {
     return decode(key, headers, KEY_HEADER);

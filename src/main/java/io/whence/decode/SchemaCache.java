@@ -53,6 +53,11 @@ final class SchemaCache {
     this.registry = registry;
   }
 
+  /** Returns an empty cache whose requests pass through a {@link RegistryBackoff}. */
+  SchemaCache withBackoff() {
+    return new SchemaCache(new RegistryBackoff(registry, System::nanoTime));
+  }
+
   /**
    * Returns the reader of a schema. On a miss, this waits for the registry.
    *

@@ -3,6 +3,7 @@ package io.whence.record;
 import io.whence.model.TimestampType;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -97,13 +98,59 @@ public final class BatchStripper {
           batch.isControl()
               ? copyWithPayload(batch, baseOffset, lastOffset, sink)
               : copyTimes(batch, baseOffset, lastOffset, sink);
-      finish(batch, start, baseOffset, lastOffset, count);
+      writeHeader(batch, start, baseOffset, lastOffset, count);
+      writeCrc(start);
     } catch (InvalidBatchException e) {
       size = start;
       throw e;
     } finally {
       records.release();
     }
+  }
+
+  /**
+   * Appends a stripped {@code CreateTime} copy of a data batch whose records have new timestamps.
+   *
+   * @param timestampMs returns the timestamp of the cursor's record, or -1 for none
+   * @throws InvalidBatchException if the records contradict the header; after any exception, the
+   *     output is unchanged
+   */
+  public void restamp(RecordBatch batch, ToLongFunction<RecordCursor> timestampMs) {
+    int start = size;
+    try {
+      records.reset(batch);
+      reserve(BatchFormat.RECORDS);
+      size += BatchFormat.RECORDS;
+      long baseMs = -1;
+      long maxMs = -1;
+      int count = 0;
+      while (records.next()) {
+        long ms = timestampMs.applyAsLong(records);
+        baseMs = count++ == 0 ? ms : baseMs;
+        maxMs = Math.max(maxMs, ms);
+        addRecord((int) (records.offset() - batch.baseOffset()), ms - baseMs);
+      }
+      ByteBuffer out = writeHeader(batch, start, batch.baseOffset(), batch.lastOffset(), count);
+      // A delete horizon is stored in place of the base timestamp.
+      int cleared = BatchFormat.LOG_APPEND_TIME_BIT | BatchFormat.DELETE_HORIZON_BIT;
+      int attributes = out.getShort(start + BatchFormat.ATTRIBUTES) & ~cleared;
+      out.putShort(start + BatchFormat.ATTRIBUTES, (short) attributes);
+      out.putLong(start + BatchFormat.BASE_TIMESTAMP, baseMs);
+      out.putLong(start + BatchFormat.MAX_TIMESTAMP, maxMs);
+      writeCrc(start);
+    } catch (RuntimeException e) {
+      size = start;
+      throw e;
+    } finally {
+      records.release();
+    }
+  }
+
+  /** Appends a buffer's remaining bytes unchanged. */
+  public void copy(ByteBuffer source) {
+    reserve(source.remaining());
+    source.get(source.position(), bytes, size, source.remaining());
+    size += source.remaining();
   }
 
   private int copyTimes(RecordBatch batch, long baseOffset, long lastOffset, RecordSink sink) {
@@ -199,7 +246,7 @@ public final class BatchStripper {
     return at;
   }
 
-  private void finish(
+  private ByteBuffer writeHeader(
       RecordBatch batch, int start, long baseOffset, long lastOffset, int recordCount) {
     ByteBuffer out = view.clear();
     out.put(start, batch.buffer(), batch.position(), BatchFormat.RECORDS);
@@ -215,9 +262,13 @@ public final class BatchStripper {
       out.putInt(
           start + BatchFormat.BASE_SEQUENCE, (batch.baseSequence() + shift) & Integer.MAX_VALUE);
     }
+    return out;
+  }
+
+  private void writeCrc(int start) {
     crc.reset();
     crc.update(bytes, start + BatchFormat.ATTRIBUTES, size - start - BatchFormat.ATTRIBUTES);
-    out.putInt(start + BatchFormat.CRC, (int) crc.getValue());
+    view.putInt(start + BatchFormat.CRC, (int) crc.getValue());
   }
 
   private void reserve(int count) {

@@ -42,7 +42,8 @@ public final class ClusterSettings {
             key + ".exclude",
             kafka.exclude().orElse(""),
             key + ".start",
-            start instanceof StartPoint.Ago ago ? Durations.format(ago.span()) : kafka.start(),
+            (start instanceof StartPoint.Ago ago ? Durations.format(ago.span()) : kafka.start())
+                + EventTimeSettings.sharedText(config, source, kafka),
             key + ".transactions",
             String.valueOf(kafka.transactions()),
             "whence.grpc.tls.certificate",

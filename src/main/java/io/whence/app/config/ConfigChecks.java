@@ -26,7 +26,7 @@ final class ConfigChecks {
 
   private static final int MIN_SEGMENT_BYTES = 1 << 20;
   private static final Duration LONGEST_REQUEST = Duration.ofHours(1);
-  private static final Pattern SOURCE_NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,62}");
+  static final Pattern SOURCE_NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,62}");
 
   private final List<String> problems = new ArrayList<>();
 
@@ -44,6 +44,7 @@ final class ConfigChecks {
     config.archive().forEach(checks::archive);
     config.kafka().forEach(checks::kafka);
     checks.problems.addAll(ClusterSettings.problems(config));
+    checks.problems.addAll(EventTimeSettings.problems(config.kafka()));
     checks.distinctNames(config);
     checks.anySource(config);
     return List.copyOf(checks.problems);

@@ -21,6 +21,21 @@ public interface KafkaConfig {
 
   RegistryConfig schemaRegistry();
 
+  /**
+   * Indexes this time instead of the record timestamp: {@code header:NAME}, {@code value:/pointer}
+   * or {@code key:/pointer}, optionally followed by {@code ,unit=UNIT} and {@code ,zone=ZONE}.
+   */
+  Optional<String> eventTime();
+
+  /** Overrides {@code event-time} for the named topic. */
+  Map<String, String> eventTimeTopics();
+
+  /**
+   * With {@code event-time}, the source whose transactional IDs guarded commits use. Default: the
+   * source that shares a bootstrap address.
+   */
+  Optional<String> commitAs();
+
   /** Regex of topics to follow. Default: all except internal topics. */
   Optional<String> topics();
 

@@ -45,6 +45,7 @@ public final class Client implements AutoCloseable {
   private final Duration timeout;
   private final Channel channel;
   private final Runnable onClose;
+  private volatile Consumer<Object> observer = response -> {};
 
   Client(String server, Duration timeout, Channel channel, Runnable onClose) {
     this.server = server;
@@ -84,6 +85,12 @@ public final class Client implements AutoCloseable {
   /** Escapes the brackets and the zone of an IPv6 address for use in a URI. */
   private static String escaped(String server) {
     return server.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
+  }
+
+  /** Passes every unary response and watch event to an observer before the caller gets it. */
+  Client observedBy(Consumer<Object> newObserver) {
+    observer = newObserver;
+    return this;
   }
 
   /** Returns the server as HOST:PORT. */
@@ -128,7 +135,9 @@ public final class Client implements AutoCloseable {
               Iterator<WatchTimestampResponse> events = resolver.watchTimestamp(request);
               boolean wanted = true;
               while (wanted && events.hasNext()) {
-                wanted = onEvent.test(events.next());
+                WatchTimestampResponse event = events.next();
+                observer.accept(event);
+                wanted = onEvent.test(event);
               }
               return wanted;
             },
@@ -184,7 +193,9 @@ public final class Client implements AutoCloseable {
 
   private <S, R> R invoke(Function<S, R> call, S stub) {
     try {
-      return call.apply(stub);
+      R response = call.apply(stub);
+      observer.accept(response);
+      return response;
     } catch (StatusRuntimeException e) {
       throw new CallFailedException(server, e);
     }

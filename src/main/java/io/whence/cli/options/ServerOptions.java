@@ -2,6 +2,7 @@ package io.whence.cli.options;
 
 import com.google.common.net.HostAndPort;
 import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.ClockNotes;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -50,9 +51,11 @@ public final class ServerOptions {
 
   /** Opens a connection; nothing is sent before the first call. */
   public Client connect() {
-    return serverless
-        .connect(source, timeout(), command)
-        .orElseGet(() -> Client.open(address(), timeout(), token.addTo(tls.transport())));
+    Client client =
+        serverless
+            .connect(source, timeout(), command)
+            .orElseGet(() -> Client.open(address(), timeout(), token.addTo(tls.transport())));
+    return command == null ? client : client.observedBy(new ClockNotes(command)::observe);
   }
 
   private String address() {

@@ -88,6 +88,7 @@ final class SourceGroupFinder {
     if (committed.isEmpty()) {
       return TargetOffset.none(name() + " has no committed offset for this partition");
     }
+    requireSameClock(mirror.topic(), partition.topic());
     PartitionAccess original = logs.apply(partition);
     LogView other;
     try {
@@ -125,6 +126,26 @@ final class SourceGroupFinder {
 
   private String name() {
     return "group '" + group.name() + "' of source '" + origin.name() + "'";
+  }
+
+  private void requireSameClock(String topic, String original) {
+    String originClock = clock(origin, original);
+    String mirrorClock = clock(destination, topic);
+    if (!originClock.equals(mirrorClock)) {
+      throw WhenceException.of(
+          ErrorReason.UNSUPPORTED,
+          "source '%s' indexes %s, but '%s' indexes %s; translate offsets between sources with the same clock"
+              .formatted(origin.name(), originClock, destination.name(), mirrorClock),
+          "topic",
+          topic);
+    }
+  }
+
+  private static String clock(LogSource source, String topic) {
+    return source
+        .eventTime()
+        .map(setting -> "the event time " + setting.of(topic))
+        .orElse("record timestamps");
   }
 
   private void requireSamePartitions(String topic, String original) {

@@ -19,6 +19,7 @@ import io.whence.model.TopicPartition;
 import io.whence.model.WhenceException;
 import io.whence.resolve.LogView;
 import io.whence.service.call.CallScope;
+import io.whence.service.request.EventTimes;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionBudget;
 import io.whence.service.request.PartitionGuard;
@@ -147,6 +148,12 @@ public final class LagHandler {
               .setSource(logs.source().name())
               .setServerTimeMs(scope.serverTimeMs());
       selected.forEach(query -> response.addResults(result(query, lags)));
+      response.putAllEventTimes(
+          EventTimes.of(
+              logs.source(),
+              response.getResultsList().stream()
+                  .flatMap(group -> group.getPartitionsList().stream())
+                  .map(row -> row.getTopic())));
       report();
       return response.build();
     }

@@ -17,6 +17,7 @@ import io.whence.model.WhenceException;
 import io.whence.remote.ScanLimits;
 import io.whence.service.call.CallErrors;
 import io.whence.service.call.CallScope;
+import io.whence.service.request.EventTimes;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.PartitionGuard;
 import io.whence.service.request.Protos;
@@ -128,7 +129,7 @@ public final class PlanResetHandler {
         .call(
             new SharedPlans(plans, scope.groupOffsets(source).sharedState(), scope.brokerWait())
                 ::publish)
-        .map(plan -> response(plan, reset.target(), scope));
+        .map(plan -> response(plan, reset.target(), source, scope));
   }
 
   private static WhenceException internal(
@@ -148,7 +149,8 @@ public final class PlanResetHandler {
                 .onResults(scope.rpc(), "none", outcome.name().toLowerCase(Locale.ROOT), count));
   }
 
-  private static PlanResetResponse response(ResetPlan plan, ResetTarget target, CallScope scope) {
+  private static PlanResetResponse response(
+      ResetPlan plan, ResetTarget target, LogSource source, CallScope scope) {
     PlanResetResponse.Builder response =
         PlanResetResponse.newBuilder()
             .setSource(plan.source())
@@ -161,6 +163,8 @@ public final class PlanResetHandler {
       response.setTargetTimestampMs(time.targetTimestampMs());
     }
     plan.partitions().forEach(reset -> response.addPartitions(PlanProtos.planned(reset)));
+    response.putAllEventTimes(
+        EventTimes.of(source, response.getPartitionsList().stream().map(row -> row.getTopic())));
     return response.build();
   }
 }

@@ -20,6 +20,7 @@ import io.whence.v1.StreamResolveTimestampResponse;
 import io.whence.v1.TimestampAnswer;
 import io.whence.v1.TimestampColumns;
 import io.whence.v1.TimestampQueryResult;
+import java.util.Map;
 
 /**
  * Encodes a {@link ResolveTimestampResponse} into a reusable buffer without allocating per
@@ -220,6 +221,11 @@ public final class TimestampEncoder {
       System.arraycopy(bytes, header, bytes, gap, end - header);
       out.moveTo(end - slack);
     }
+  }
+
+  /** Call it after the last result. */
+  void eventTimes(Map<String, String> specs) {
+    out.fields(ResolveTimestampResponse.newBuilder().putAllEventTimes(specs).build());
   }
 
   /** The returned bytes are valid until the next {@link #begin}. */

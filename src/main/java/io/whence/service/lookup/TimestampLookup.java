@@ -15,6 +15,7 @@ import io.whence.service.call.SlicedTask;
 import io.whence.service.call.TimeSlice;
 import io.whence.service.encoding.EncodedMessage;
 import io.whence.service.request.BadRequests;
+import io.whence.service.request.EventTimes;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.Protos;
 import io.whence.service.request.QueryChecks;
@@ -243,6 +244,11 @@ public final class TimestampLookup implements SlicedTask<EncodedMessage> {
   public EncodedMessage result() {
     space().tally().report(scope, queries.partitionCount());
     TimestampEncoder encoder = space().encoder();
+    if (reads().source().eventTime().isPresent()) {
+      encoder.eventTimes(
+          EventTimes.of(
+              reads().source(), request.getQueriesList().stream().map(query -> query.getTopic())));
+    }
     EncodedMessage message =
         streamTag.isPresent() ? encoder.streamResponse(streamTag.getAsLong()) : encoder.response();
     return message.onClose(this::releaseWorkspace);

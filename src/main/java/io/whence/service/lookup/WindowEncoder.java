@@ -20,6 +20,7 @@ import io.whence.v1.PartitionError;
 import io.whence.v1.ResolveWindowResponse;
 import io.whence.v1.WindowAnswer;
 import io.whence.v1.WindowQueryResult;
+import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -147,6 +148,13 @@ final class WindowEncoder {
 
   void endResult() {
     out.endLong(result);
+  }
+
+  /** Call it after the last result. */
+  void eventTimes(Map<String, String> specs) {
+    if (!specs.isEmpty()) {
+      out.fields(ResolveWindowResponse.newBuilder().putAllEventTimes(specs).build());
+    }
   }
 
   EncodedMessage response() {

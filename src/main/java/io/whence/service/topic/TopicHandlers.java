@@ -8,6 +8,7 @@ import io.whence.model.TopicName;
 import io.whence.model.WhenceException;
 import io.whence.service.call.CallScope;
 import io.whence.service.request.BadRequests;
+import io.whence.service.request.EventTimes;
 import io.whence.service.request.FieldPath;
 import io.whence.service.request.QueryChecks;
 import io.whence.source.LogSource;
@@ -127,6 +128,7 @@ public final class TopicHandlers {
         .setTopic(topic.name())
         .setTopicId(topic.topicId().map(TopicId::toString).orElse(""))
         .setPartitionCount(topic.partitionCount())
+        .setEventTime(EventTimes.of(source, topic.name()))
         .build();
   }
 
@@ -135,6 +137,7 @@ public final class TopicHandlers {
         .setName(source.name())
         .setKind(kind(source.kind()))
         .setReady(ready)
+        .setEventTime(source.eventTime().map(setting -> setting.spec().toString()).orElse(""))
         .setHasSchemaRegistry(scope.decoder(source).isPresent())
         .addAllWarnings(source.warnings())
         .addAllWarnings(scope.groupWarnings(source))

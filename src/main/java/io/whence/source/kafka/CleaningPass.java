@@ -61,7 +61,9 @@ final class CleaningPass implements LeaderRecords {
   @Override
   public boolean has(long offset, long timestampMs) {
     Optional<RecordStamp> record = recordsAt(offset).at(offset, cursor, reads.cancellation());
-    if (record.isPresent() && record.get().timestampMs() != timestampMs) {
+    if (record.isPresent()
+        && replica.hasRecordTimestamps()
+        && record.get().timestampMs() != timestampMs) {
       throw new CancellationException(
           "the timestamp at offset " + offset + " changed: the log diverged from the leader");
     }

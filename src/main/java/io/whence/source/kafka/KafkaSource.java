@@ -2,6 +2,7 @@ package io.whence.source.kafka;
 
 import io.smallrye.mutiny.Uni;
 import io.whence.cluster.Cluster;
+import io.whence.decode.EventTimeSetting;
 import io.whence.kafka.Bandwidth;
 import io.whence.kafka.Deadline;
 import io.whence.kafka.client.ClientFactory;
@@ -94,6 +95,8 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   private final String name;
   private final KafkaOptions options;
+  private final Optional<EventTimeIndex> eventIndex;
+  private final Optional<EventTimeSetting> eventTime;
   private final ClientFactory clients;
   private final KafkaMetadataClient admin;
   private final KafkaRecordReader reader;
@@ -129,8 +132,11 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
       String name,
       KafkaOptions options,
       Optional<ClusterOptions> membership,
+      Optional<EventTimeIndex> eventIndex,
       @Nullable DirectoryLock processLock) {
     this.name = name;
+    this.eventIndex = eventIndex;
+    this.eventTime = eventIndex.map(EventTimeIndex::setting);
     this.processLock = processLock;
     this.options = options;
     this.clients = new ClientFactory(options.client());
@@ -264,6 +270,7 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
             options.timing().maxStaleness(),
             hasRateLimit || !options.start().isEager() ? bandwidth : Bandwidth.UNLIMITED,
             !hasRateLimit);
+    eventIndex.ifPresent(index -> partition.storeEventTime(index.batches(log.partition().topic())));
     partition.compaction().restore();
     return partition;
   }
@@ -281,8 +288,18 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
   /** Opens a source that, with {@code membership}, hosts only its share of the partitions. */
   public static KafkaSource open(
       String name, KafkaOptions options, Optional<ClusterOptions> membership) throws IOException {
+    return open(name, options, membership, Optional.empty());
+  }
+
+  /** Opens a source that, with {@code eventIndex}, must index whole partitions. */
+  public static KafkaSource open(
+      String name,
+      KafkaOptions options,
+      Optional<ClusterOptions> membership,
+      Optional<EventTimeIndex> eventIndex)
+      throws IOException {
     if (options.start() instanceof StartPoint.Never) {
-      KafkaSource source = new KafkaSource(name, options, membership, null);
+      KafkaSource source = new KafkaSource(name, options, membership, eventIndex, null);
       source.rebalancer.ifPresent(Rebalancer::start);
       source.refresh.start();
       source.checks.start();
@@ -291,10 +308,13 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     Files.createDirectories(options.directory());
     DirectoryLock processLock = DirectoryLock.take(options.directory());
     try {
-      KafkaSource source = new KafkaSource(name, options, membership, processLock);
+      if (eventIndex.isPresent()) {
+        eventIndex.get().deleteOutdated(options.directory());
+      }
+      KafkaSource source = new KafkaSource(name, options, membership, eventIndex, processLock);
       source.start();
       return source;
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       processLock.close();
       throw e;
     }
@@ -311,7 +331,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     checks.start();
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, progress::report);
     tasks.every(START_LOOKUP_INTERVAL, START_LOOKUP_INTERVAL, resolver::lookUpOffsets);
-    tasks.every(HEAD_PROBE_INTERVAL, HEAD_PROBE_INTERVAL, headProber::check);
+    if (eventTime.isEmpty()) { // ListOffsets cannot bound event times.
+      tasks.every(HEAD_PROBE_INTERVAL, HEAD_PROBE_INTERVAL, headProber::check);
+    }
     tasks.every(REPAIR_INTERVAL, REPAIR_INTERVAL, repair::check);
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, this::notifyOfPermanentFaults);
     tasks.every(REPORT_INTERVAL, REPORT_INTERVAL, topicIds::log);
@@ -389,6 +411,9 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
     List<String> warnings = new ArrayList<>(refresh.warnings());
     rebalancer.flatMap(Rebalancer::warning).ifPresent(warnings::add);
     topicIds.warning().ifPresent(warnings::add);
+    if (eventIndex.isPresent() && refresh.isListed()) {
+      warnings.addAll(eventIndex.get().warnings(topics.all().keySet()));
+    }
     for (FollowedPartition partition : topics.partitions()) {
       FollowingProgress.failing(partition).ifPresent(warnings::add);
     }
@@ -606,7 +631,12 @@ public final class KafkaSource implements LogSource, PreloadSource, AutoCloseabl
 
   @Override
   public Optional<Brokers> brokers() {
-    return Optional.of(leaders);
+    return eventTime.isEmpty() ? Optional.of(leaders) : Optional.empty();
+  }
+
+  @Override
+  public Optional<EventTimeSetting> eventTime() {
+    return eventTime;
   }
 
   @Override

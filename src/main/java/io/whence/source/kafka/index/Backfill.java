@@ -110,7 +110,7 @@ final class Backfill implements PartitionFeed {
     }
     try {
       log.append(
-          batches,
+          replica.withStoredTimestamps(batches),
           new FollowedEnds(
               bounds.logStartOffset(), bounds.highWatermark(), bounds.lastStableOffset()));
     } catch (IOException e) {

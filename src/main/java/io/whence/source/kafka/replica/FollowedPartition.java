@@ -47,6 +47,9 @@ public final class FollowedPartition implements PartitionFeed {
   /** A change that the fetcher applies before it next reads the position. */
   private final AtomicReference<@Nullable LogChange> pendingChange = new AtomicReference<>();
 
+  /** Null if the replica stores record timestamps. */
+  private volatile @Nullable EventTimeBatches eventTime;
+
   private volatile long failingSinceNanos;
   private volatile boolean throttled;
   private volatile long awaitedOffset = -1;
@@ -116,6 +119,22 @@ public final class FollowedPartition implements PartitionFeed {
     return log;
   }
 
+  /** Stores event times in place of record timestamps. Call it before the first fetch. */
+  public void storeEventTime(EventTimeBatches batches) {
+    eventTime = batches;
+  }
+
+  /** Returns whether the log's timestamps can be compared with the leader's. */
+  public boolean hasRecordTimestamps() {
+    return eventTime == null;
+  }
+
+  /** Returns fetched batches with the timestamps that this replica stores. */
+  public ByteBuffer withStoredTimestamps(ByteBuffer batches) {
+    EventTimeBatches converter = eventTime;
+    return converter == null ? batches : converter.convert(batches);
+  }
+
   /** Returns whether it has reached the leader's end since startup. */
   public boolean isCaughtUp() {
     return state.isCaughtUp();
@@ -180,7 +199,11 @@ public final class FollowedPartition implements PartitionFeed {
     if (!state.isCaughtUp()) {
       throw failure(
           now == null || now.reason().isRetriable() ? ErrorReason.NOT_READY : now.reason(),
-          "has not caught up with the leader since startup" + progress());
+          "has not caught up with the leader since startup"
+              + progress()
+              + (hasRecordTimestamps()
+                  ? ""
+                  : "; the brokers cannot search by event time, so wait for the index to load"));
     }
     long stalenessMs = state.stalenessMs(nowNanos);
     if (stalenessMs > state.maxStalenessMs()) {
@@ -260,7 +283,7 @@ public final class FollowedPartition implements PartitionFeed {
     run(
         () -> {
           log.raiseStart(Math.min(fetched.logStartOffset(), log.position().nextOffset()));
-          log.append(batches, ends(fetched));
+          log.append(withStoredTimestamps(batches), ends(fetched));
         });
     fetchedSoFar =
         new Fetched(log.position().nextOffset(), fetchedSoFar.bytes() + batches.remaining());

@@ -1,0 +1,140 @@
+package io.whence.app.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import io.whence.decode.EventTimeSetting;
+import io.whence.decode.EventTimeSpec;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Validates the event-time settings of Kafka sources and applies their defaults. */
+public final class EventTimeSettings {
+  /** Longer settings are compared by hash, to keep the JoinGroup metadata small. */
+  private static final int MAX_SHARED_CHARS = 500;
+
+  private EventTimeSettings() {}
+
+  /** Returns nothing for a source that indexes record timestamps. */
+  public static Optional<EventTimeSetting> of(KafkaConfig kafka) {
+    Map<String, EventTimeSpec> overrides = new HashMap<>();
+    kafka
+        .eventTimeTopics()
+        .forEach((topic, spec) -> overrides.put(topic, EventTimeSpec.parse(spec)));
+    return kafka
+        .eventTime()
+        .map(spec -> new EventTimeSetting(EventTimeSpec.parse(spec), overrides));
+  }
+
+  /**
+   * Returns the name in a source's transactional IDs. Guarded commits fence each other only if all
+   * sources of a Kafka cluster use the same one.
+   */
+  public static String commitName(Map<String, KafkaConfig> sources, String name) {
+    return findCommitName(sources, name).orElseThrow();
+  }
+
+  /** Returns nothing if the bootstrap addresses do not identify the cluster's other source. */
+  private static Optional<String> findCommitName(Map<String, KafkaConfig> sources, String name) {
+    KafkaConfig source = Optional.ofNullable(sources.get(name)).orElseThrow();
+    if (source.eventTime().isEmpty() || source.commitAs().isPresent()) {
+      return source.commitAs().or(() -> Optional.of(name));
+    }
+    TreeMap<String, KafkaConfig> sameCluster = new TreeMap<>(sources);
+    sameCluster
+        .values()
+        .removeIf(other -> Collections.disjoint(other.bootstrap(), source.bootstrap()));
+    List<String> names =
+        sameCluster.entrySet().stream()
+            .flatMap(
+                other ->
+                    other.getValue().eventTime().isEmpty()
+                        ? Optional.of(other.getKey()).stream()
+                        : other.getValue().commitAs().stream())
+            .distinct()
+            .toList();
+    if (names.size() == 1) {
+      return Optional.of(names.get(0));
+    }
+    return names.isEmpty() && sameCluster.size() == sources.size()
+        ? Optional.of(sameCluster.firstKey())
+        : Optional.empty();
+  }
+
+  /**
+   * Returns text to append to the {@code start} value that cluster nodes compare. Nodes ignore a
+   * setting that only one of them knows, so a separate key would admit a node of an older release.
+   */
+  static String sharedText(WhenceConfig config, String name, KafkaConfig kafka) {
+    return of(kafka)
+        .map(EventTimeSetting::toString)
+        .map(
+            text ->
+                text.length() > MAX_SHARED_CHARS
+                    ? "sha256:" + Hashing.sha256().hashString(text, UTF_8)
+                    : text)
+        .map(
+            text ->
+                " with event-time %s and commit-as %s"
+                    .formatted(text, commitName(config.kafka(), name)))
+        .orElse("");
+  }
+
+  /** Returns the invalid settings, each starting with its key. */
+  static List<String> problems(Map<String, KafkaConfig> sources) {
+    List<String> problems = new ArrayList<>();
+    sources.forEach(
+        (name, kafka) -> {
+          List<String> own =
+              kafka.eventTime().isPresent() ? problems(sources, name, kafka) : unused(kafka);
+          own.forEach(problem -> problems.add("whence.kafka." + name + "." + problem));
+        });
+    return problems;
+  }
+
+  private static List<String> unused(KafkaConfig kafka) {
+    if (!kafka.eventTimeTopics().isEmpty()) {
+      return List.of("event-time-topics: requires event-time, which applies to the other topics");
+    }
+    return kafka.commitAs().isPresent() ? List.of("commit-as: requires event-time") : List.of();
+  }
+
+  private static List<String> problems(
+      Map<String, KafkaConfig> sources, String name, KafkaConfig kafka) {
+    List<String> problems = new ArrayList<>();
+    Map<String, String> specs =
+        new TreeMap<>(Map.of("event-time", kafka.eventTime().orElseThrow()));
+    kafka.eventTimeTopics().forEach((topic, spec) -> specs.put("event-time-topics." + topic, spec));
+    specs.forEach(
+        (key, spec) -> {
+          try {
+            EventTimeSpec.parse(spec);
+          } catch (IllegalArgumentException e) {
+            problems.add(key + ": " + e.getMessage());
+          }
+        });
+    String cause = " with event-time, because the brokers cannot search unindexed records by it";
+    if (!kafka.start().equals(StartSetting.EARLIEST)) {
+      problems.add("start: must be earliest" + cause + "; limit the download with topics");
+    }
+    if (kafka.indexRetention().isPresent()) {
+      problems.add("index-retention: cannot be used" + cause + "; remove it");
+    }
+    if (findCommitName(sources, name).isEmpty()) {
+      problems.add(
+          "commit-as: required, because the bootstrap addresses do not show which source serves the"
+              + " same Kafka cluster; set it to that source's name, or to "
+              + name
+              + " if there is none");
+    }
+    if (kafka.commitAs().filter(ConfigChecks.SOURCE_NAME.asMatchPredicate().negate()).isPresent()) {
+      problems.add("commit-as: must be a source name, of a-z, 0-9 and -");
+    }
+    return problems;
+  }
+}

@@ -1,0 +1,177 @@
+package io.whence.cli;
+
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.whence.cli.ClockSample.Difference;
+import io.whence.cli.options.Client;
+import io.whence.cli.output.BadInputException;
+import io.whence.cli.output.Cells;
+import io.whence.cli.output.DisplayText;
+import io.whence.cli.output.Ink;
+import io.whence.cli.output.OutputOptions;
+import io.whence.cli.output.TextTable;
+import io.whence.cli.output.TextTable.Cell;
+import io.whence.cli.output.TimeDisplay;
+import io.whence.v1.DescribeTopicResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Shows how far record timestamps are from event times. The distribution across ranges reveals a
+ * single producer with a wrong clock, which a median would hide. Immutable.
+ */
+record ClockReport(String spec, List<ClockSample> samples) {
+  private static final long MINUTE_MS = Duration.ofMinutes(1).toMillis();
+  private static final long HOUR_MS = Duration.ofHours(1).toMillis();
+
+  /** The lower bounds of the ranges. None is near one day, so such a shift stays in one range. */
+  private static final List<Long> BOUNDS_MS =
+      List.of(
+          Long.MIN_VALUE,
+          -12 * HOUR_MS,
+          -30 * MINUTE_MS,
+          -MINUTE_MS,
+          MINUTE_MS,
+          30 * MINUTE_MS,
+          12 * HOUR_MS,
+          72 * HOUR_MS);
+
+  /** A sampled record, for the reader to inspect. */
+  private record Example(int partition, Difference difference) {}
+
+  /** Samples a topic. */
+  static ClockReport of(Client client, DescribeTopicResponse topic, String spec) {
+    if (spec.isBlank()) {
+      throw new BadInputException(
+          "--event-time", "--event-time is empty; use header:NAME, value:/pointer or key:/pointer");
+    }
+    return new ClockReport(spec, ClockSample.take(client, topic, spec));
+  }
+
+  void print(OutputOptions output) {
+    int total = samples.stream().mapToInt(ClockSample::recordCount).sum();
+    output.line("");
+    output.line("record timestamp minus event time " + DisplayText.printable(spec), Ink.BOLD);
+    output.line("a sample of " + total + " records in " + samples.size() + " partitions");
+    if (total > 0) {
+      output.table(partitions());
+    }
+    Map<Integer, List<Example>> ranges = ranges();
+    if (!ranges.isEmpty()) {
+      output.line("");
+      output.table(distribution(ranges, total));
+    }
+    Map<String, Integer> unusable = new TreeMap<>();
+    samples.forEach(each -> each.unusable().forEach((k, n) -> unusable.merge(k, n, Integer::sum)));
+    unusable.forEach((cause, count) -> output.note(count + " without a usable time: " + cause));
+  }
+
+  private TextTable partitions() {
+    TextTable table =
+        new TextTable(
+            TextTable.right("partition"),
+            TextTable.right("sampled"),
+            TextTable.right("unusable"),
+            TextTable.right("min"),
+            TextTable.right("median"),
+            TextTable.right("max"));
+    for (ClockSample sample : samples) {
+      List<Difference> sorted = sample.differences();
+      table.add(
+          sample.partition(),
+          sample.recordCount(),
+          sample.recordCount() - sorted.size(),
+          cell(sorted, 0),
+          cell(sorted, sorted.size() / 2),
+          cell(sorted, sorted.size() - 1));
+    }
+    return table;
+  }
+
+  private static Cell cell(List<Difference> sorted, int index) {
+    return sorted.isEmpty() ? Cells.none() : cell(sorted.get(index).ms());
+  }
+
+  private static Cell cell(long ms) {
+    String text = TimeDisplay.distance(ms);
+    return ms >= -MINUTE_MS && ms < MINUTE_MS ? Cell.of(text) : new Cell(text, Ink.YELLOW);
+  }
+
+  /** Groups the records by the index of their range, each group in ascending order. */
+  private Map<Integer, List<Example>> ranges() {
+    Map<Integer, List<Example>> ranges = new TreeMap<>();
+    for (ClockSample sample : samples) {
+      for (Difference difference : sample.differences()) {
+        int found = Collections.binarySearch(BOUNDS_MS, difference.ms());
+        ranges
+            .computeIfAbsent(found >= 0 ? found : -found - 2, key -> new ArrayList<>())
+            .add(new Example(sample.partition(), difference));
+      }
+    }
+    ranges.values().forEach(all -> all.sort(Comparator.comparingLong(e -> e.difference().ms())));
+    return ranges;
+  }
+
+  private static TextTable distribution(Map<Integer, List<Example>> ranges, int total) {
+    TextTable table =
+        new TextTable(
+            TextTable.right("from"),
+            TextTable.right("to"),
+            TextTable.right("records"),
+            TextTable.right("share"),
+            TextTable.left("example"));
+    for (List<Example> range : ranges.values()) {
+      Example median = range.get(range.size() / 2);
+      long percent = Math.round(100.0 * range.size() / total);
+      table.add(
+          cell(range.get(0).difference().ms()),
+          cell(range.get(range.size() - 1).difference().ms()),
+          range.size(),
+          percent == 0 ? "<1%" : percent + "%",
+          "partition " + median.partition() + ", offset " + median.difference().offset());
+    }
+    return table;
+  }
+
+  /** Prints the topic's description with the report as one more field. */
+  void printJson(OutputOptions output, DescribeTopicResponse topic) {
+    JsonObject document = JsonParser.parseString(OutputOptions.json(topic)).getAsJsonObject();
+    document.add("eventTimeSample", json());
+    output.line(new GsonBuilder().setPrettyPrinting().create().toJson(document));
+  }
+
+  /** Writes 64-bit numbers as strings, like the rest of the document. */
+  private JsonObject json() {
+    JsonArray partitions = new JsonArray();
+    for (ClockSample sample : samples) {
+      JsonObject partition = new JsonObject();
+      partition.addProperty("partition", sample.partition());
+      partition.addProperty("sampledCount", sample.recordCount());
+      List<Difference> sorted = sample.differences();
+      if (!sorted.isEmpty()) {
+        partition.addProperty("minDifferenceMs", text(sorted, 0));
+        partition.addProperty("medianDifferenceMs", text(sorted, sorted.size() / 2));
+        partition.addProperty("maxDifferenceMs", text(sorted, sorted.size() - 1));
+      }
+      JsonObject unusable = new JsonObject();
+      sample.unusable().forEach(unusable::addProperty);
+      partition.add("unusable", unusable);
+      partitions.add(partition);
+    }
+    JsonObject report = new JsonObject();
+    report.addProperty("eventTime", spec);
+    report.add("partitions", partitions);
+    return report;
+  }
+
+  private static String text(List<Difference> sorted, int index) {
+    return String.valueOf(sorted.get(index).ms());
+  }
+}

@@ -1,0 +1,114 @@
+package io.whence.cli;
+
+import io.whence.cli.options.Client;
+import io.whence.cli.output.BadInputException;
+import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.PartitionDescription;
+import io.whence.v1.ReadRecord;
+import io.whence.v1.ReadRequest;
+import io.whence.v1.ReadResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * The differences between the record timestamps and the event times in a sample of one partition.
+ * The sample consists of short runs at evenly spaced offsets, from the first record to the last.
+ * Single-writer.
+ */
+final class ClockSample {
+  /** Each read downloads at least one batch, so this limits the cost of sampling a topic. */
+  private static final int MAX_READS = 64;
+
+  private static final int MAX_READS_PER_PARTITION = 16;
+  private static final int MIN_READS_PER_PARTITION = 2;
+  private static final int RECORDS_PER_READ = 100;
+  private static final int BYTES_PER_READ = 256 << 10;
+
+  private final int partition;
+  private final List<Difference> differences = new ArrayList<>();
+  private final Map<String, Integer> unusable = new TreeMap<>();
+
+  /** {@code ms} is the record timestamp minus the event time. */
+  record Difference(long offset, long ms) {}
+
+  private ClockSample(int partition) {
+    this.partition = partition;
+  }
+
+  /** Samples the described partitions, or evenly spaced ones if there are too many. */
+  static List<ClockSample> take(Client client, DescribeTopicResponse topic, String spec) {
+    List<PartitionDescription> filled =
+        topic.getPartitionsList().stream()
+            .filter(each -> each.getHighWatermark() > each.getLogStartOffset())
+            .toList();
+    int count = Math.min(filled.size(), MAX_READS / MIN_READS_PER_PARTITION);
+    int reads = Math.min(MAX_READS_PER_PARTITION, MAX_READS / Math.max(1, count));
+    ReadRequest request =
+        ReadRequest.newBuilder()
+            .setSource(topic.getTopic().getSource())
+            .setTopic(topic.getTopic().getTopic())
+            .setEventTime(spec)
+            .setMaxRecords(RECORDS_PER_READ)
+            .setMaxBytes(BYTES_PER_READ)
+            .build();
+    return IntStream.range(0, count)
+        .mapToObj(i -> take(client, request, filled.get(i * filled.size() / count), reads))
+        .toList();
+  }
+
+  private static ClockSample take(
+      Client client, ReadRequest template, PartitionDescription log, int reads) {
+    ClockSample sample = new ClockSample(log.getPartition());
+    long next = log.getLogStartOffset();
+    long span = Math.max(0, log.getHighWatermark() - RECORDS_PER_READ - next);
+    for (int i = 0; i < reads && next < log.getHighWatermark(); i++) {
+      long offset = log.getLogStartOffset() + Math.round((double) span * i / (reads - 1));
+      ReadRequest request =
+          template.toBuilder()
+              .setPartition(log.getPartition())
+              .setOffset(Math.max(next, offset))
+              .build();
+      ReadResponse response = client.log(service -> service.read(request));
+      if (response.getEventTime().isEmpty()) {
+        throw new BadInputException(
+            "--event-time", "the server does not support --event-time; upgrade it");
+      }
+      response.getRecordsList().forEach(sample::add);
+      next = response.getNextOffset();
+    }
+    return sample;
+  }
+
+  private void add(ReadRecord record) {
+    if (!record.hasEventTimeMs()) {
+      unusable.merge(record.getEventTimeProblem(), 1, Integer::sum);
+    } else if (!record.getInfo().hasTimestampMs()) {
+      unusable.merge("the record has no Kafka timestamp", 1, Integer::sum);
+    } else {
+      long ms = record.getInfo().getTimestampMs() - record.getEventTimeMs();
+      differences.add(new Difference(record.getInfo().getOffset(), ms));
+    }
+  }
+
+  int partition() {
+    return partition;
+  }
+
+  /** Returns the differences in ascending order. */
+  List<Difference> differences() {
+    return differences.stream().sorted(Comparator.comparingLong(Difference::ms)).toList();
+  }
+
+  /** Counts the records that lack either time, by cause. */
+  Map<String, Integer> unusable() {
+    return unusable;
+  }
+
+  int recordCount() {
+    return differences.size() + unusable.values().stream().mapToInt(Integer::intValue).sum();
+  }
+}

@@ -1,0 +1,89 @@
+package io.whence.cli.output;
+
+import io.whence.v1.DescribeTopicResponse;
+import io.whence.v1.GetGroupLagResponse;
+import io.whence.v1.GetHistogramResponse;
+import io.whence.v1.PlanResetResponse;
+import io.whence.v1.ResolveOffsetResponse;
+import io.whence.v1.ResolveTimestampResponse;
+import io.whence.v1.ResolveWindowResponse;
+import io.whence.v1.WatchTimestampResponse;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * Announces that a command's times are event times, once per topic and before its results. It sees
+ * every response, so that no command can omit the note. Thread-safe.
+ */
+public final class ClockNotes {
+  private static final int MAX_LISTED_TOPICS = 5;
+
+  private final CommandSpec command;
+  private final Set<String> announced = new HashSet<>();
+
+  public ClockNotes(CommandSpec command) {
+    this.command = command;
+  }
+
+  /** Prints a note if the response names the event time of a new topic. */
+  public synchronized void observe(Object response) {
+    Map<String, TreeSet<String>> topicsBySpec = new TreeMap<>();
+    eventTimes(response)
+        .forEach(
+            (topic, spec) -> {
+              if (!spec.isEmpty() && announced.add(topic)) {
+                topicsBySpec.computeIfAbsent(spec, key -> new TreeSet<>()).add(topic);
+              }
+            });
+    topicsBySpec.forEach(
+        (spec, topics) ->
+            print(
+                "times in %s are event times from %s, not record timestamps"
+                    .formatted(
+                        topics.size() > MAX_LISTED_TOPICS
+                            ? topics.size() + " topics"
+                            : String.join(", ", topics),
+                        spec)));
+  }
+
+  /** A command without the standard formats, such as export, reserves standard output for data. */
+  private void print(String note) {
+    command.mixins().values().stream()
+        .map(CommandSpec::userObject)
+        .filter(OutputOptions.class::isInstance)
+        .map(OutputOptions.class::cast)
+        .findFirst()
+        .ifPresentOrElse(
+            output -> {
+              if (!output.json()) {
+                output.echo(note);
+              }
+            },
+            () -> OutputOptions.defaults(command).warn(note));
+  }
+
+  private static Map<String, String> eventTimes(Object response) {
+    if (response instanceof ResolveTimestampResponse timestamps) {
+      return timestamps.getEventTimesMap();
+    } else if (response instanceof ResolveWindowResponse windows) {
+      return windows.getEventTimesMap();
+    } else if (response instanceof ResolveOffsetResponse offsets) {
+      return offsets.getEventTimesMap();
+    } else if (response instanceof WatchTimestampResponse event) {
+      return event.getStarted().getEventTimesMap();
+    } else if (response instanceof GetGroupLagResponse lag) {
+      return lag.getEventTimesMap();
+    } else if (response instanceof PlanResetResponse plan) {
+      return plan.getEventTimesMap();
+    } else if (response instanceof GetHistogramResponse histogram) {
+      return Map.of(histogram.getTopic(), histogram.getEventTime());
+    } else if (response instanceof DescribeTopicResponse topic) {
+      return Map.of(topic.getTopic().getTopic(), topic.getTopic().getEventTime());
+    }
+    return Map.of();
+  }
+}

@@ -1,0 +1,26 @@
+package io.whence.service.request;
+
+import io.whence.source.LogSource;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Builds the response fields that name an event-time source's clock. */
+public final class EventTimes {
+  private EventTimes() {}
+
+  /** Returns {@code event_time}, which is empty if the source indexes record timestamps. */
+  public static String of(LogSource source, String topic) {
+    return source.eventTime().map(setting -> setting.of(topic).toString()).orElse("");
+  }
+
+  /** Returns {@code event_times}, which is empty if the source indexes record timestamps. */
+  public static Map<String, String> of(LogSource source, Stream<String> topics) {
+    if (source.eventTime().isEmpty()) {
+      return Map.of();
+    }
+    Map<String, String> specs = new TreeMap<>();
+    topics.forEach(topic -> specs.computeIfAbsent(topic, key -> of(source, key)));
+    return specs;
+  }
+}

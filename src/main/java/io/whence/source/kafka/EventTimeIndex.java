@@ -1,0 +1,122 @@
+package io.whence.source.kafka;
+
+import io.whence.decode.EventTimeExtractor;
+import io.whence.decode.EventTimeSetting;
+import io.whence.decode.EventTimeSpec;
+import io.whence.decode.RecordDecoder;
+import io.whence.log.file.AtomicFile;
+import io.whence.model.TopicId;
+import io.whence.model.TopicPartition;
+import io.whence.source.kafka.replica.EventTimeBatches;
+import io.whence.source.kafka.replica.ReplicaDirectories;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The clock of a Kafka source that indexes event time. Thread safety: immutable.
+ *
+ * <p>Invariant: all timestamps in a replica were extracted by the same rule. The file {@code
+ * event-time.properties} holds each topic's rule, and changes only after the replicas of other
+ * rules are deleted.
+ */
+public final class EventTimeIndex {
+  private static final String RULES_FILE = "event-time.properties";
+
+  /** The key of the default rule. It is not a valid topic name. */
+  private static final String OTHER_TOPICS = "*";
+
+  private static final Pattern REPLICA = Pattern.compile("([\\w-]{22})/([\\w.-]+)-(\\d{1,9})");
+
+  private final EventTimeSetting setting;
+  private final Optional<RecordDecoder> decoder;
+
+  public EventTimeIndex(EventTimeSetting setting, Optional<RecordDecoder> decoder) {
+    this.setting = setting;
+    this.decoder = decoder.map(RecordDecoder::withBackoff);
+  }
+
+  /**
+   * Returns where an event-time source keeps its replicas. A source without the setting, of any
+   * release, does not read that directory.
+   */
+  public static Path directory(Path configured) {
+    return configured.resolve("event-time");
+  }
+
+  EventTimeSetting setting() {
+    return setting;
+  }
+
+  EventTimeBatches batches(String topic) {
+    return new EventTimeBatches(new EventTimeExtractor(setting.of(topic), decoder));
+  }
+
+  /** Warns of overrides that match no topic, because a misspelled one has no other symptom. */
+  List<String> warnings(Set<String> topics) {
+    return setting.overrides().keySet().stream()
+        .filter(topic -> !topics.contains(topic))
+        .sorted()
+        .map("event-time-topics names topic '%s', which this source does not have"::formatted)
+        .toList();
+  }
+
+  /** Deletes the replicas whose rule has changed. Call it before opening any replica. */
+  void deleteOutdated(Path directory) throws IOException {
+    AtomicFile file = new AtomicFile(directory.resolve(RULES_FILE));
+    Properties stored = read(file);
+    Properties current = new Properties();
+    current.setProperty(OTHER_TOPICS, rule(setting.spec()));
+    setting.overrides().forEach((topic, spec) -> current.setProperty(topic, rule(spec)));
+    if (current.equals(stored)) {
+      return;
+    }
+    List<Path> paths;
+    try (Stream<Path> tree = Files.walk(directory.toRealPath(), 2)) {
+      paths = tree.map(directory.toRealPath()::relativize).toList();
+    }
+    for (Path path : paths) {
+      Matcher replica = REPLICA.matcher(path.toString());
+      if (replica.matches()
+          && !rule(current, replica.group(2)).equals(rule(stored, replica.group(2)))) {
+        ReplicaDirectories.delete(
+            directory,
+            TopicId.parse(replica.group(1)),
+            new TopicPartition(replica.group(2), Integer.parseInt(replica.group(3))));
+      }
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    current.store(bytes, null);
+    file.write(bytes.toByteArray());
+  }
+
+  /** Adding a registry makes more keys and values readable, so it is part of their rule. */
+  private String rule(EventTimeSpec spec) {
+    boolean decodes = decoder.isPresent() && spec.part() != EventTimeSpec.Part.HEADER;
+    return (decodes ? "registry " : "plain ") + spec;
+  }
+
+  private static String rule(Properties rules, String topic) {
+    return rules.getProperty(topic, rules.getProperty(OTHER_TOPICS, ""));
+  }
+
+  /** Returns no rules if the file is missing or malformed, so that every replica is rebuilt. */
+  private static Properties read(AtomicFile file) throws IOException {
+    try {
+      Properties rules = new Properties();
+      rules.load(new ByteArrayInputStream(file.read().orElse(new byte[0])));
+      return rules;
+    } catch (IllegalArgumentException e) {
+      return new Properties();
+    }
+  }
+}
