@@ -37,6 +37,14 @@ class FollowedLogOracleTest {
     check(200, System.nanoTime());
   }
 
+  @Test
+  void reopenedAboveItsStoredStart_thenTruncatedToEmpty_equalsBruteForce() {
+    baseSeed = 8_219_515_365_240L;
+    follow(1420);
+
+    assertThat(failures).isEmpty();
+  }
+
   private void check(int logs, long defaultSeed) {
     baseSeed = Long.getLong("whence.oracle.seed", defaultSeed);
     System.out.println("FollowedLogOracleTest seed=" + baseSeed + " logs=" + logs);

@@ -111,7 +111,14 @@ final class FollowedTraffic {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (AssertionError | RuntimeException e) {
-      throw new AssertionError("after steps: " + steps + " " + step + ": " + e, e);
+      throw new AssertionError(
+          "after steps: "
+              + steps.subList(Math.max(0, steps.size() - 8), steps.size())
+              + " "
+              + step
+              + ": "
+              + e,
+          e);
     }
   }
 

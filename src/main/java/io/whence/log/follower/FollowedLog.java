@@ -65,8 +65,9 @@ public final class FollowedLog {
   private FollowedLog(LogContext context, String source, long startOffset) throws IOException {
     this.context = context;
     this.head = new LeaderHead(source);
-    this.startOffset = startOffset;
     this.contents = FollowedContents.load(context, startOffset, List.of(), head);
+    // A truncation that deletes every segment must not move a stored log start forward.
+    this.startOffset = Math.min(startOffset, contents.segments().logStartOffset());
     this.snapshot = contents.snapshot();
     this.compactor =
         new FollowedCompactor(rewriting, lock, context, this::makeReady, this::publish);
